@@ -50,6 +50,9 @@ public final class StateMachine {
    */
   private @Nullable ZxidDigest fuzzyUntil;
 
+  /** The snapshot's digest if the tree didn't match it, until a transaction's digest decides. */
+  private @Nullable ZxidDigest unmatchedSnapshot;
+
   private long digestMismatches;
   private volatile long lastAppliedZxid;
 
@@ -201,9 +204,18 @@ public final class StateMachine {
   }
 
   /**
-   * Recounts the use of all quotas. Call after recovery: replaying the log on a fuzzy snapshot
-   * counts some transactions twice.
+   * Ends a recovery: reports a snapshot that didn't match its digest and that no transaction has
+   * completed, and recounts the quotas.
    */
+  public void endReplay() {
+    if (unmatchedSnapshot != null) {
+      mismatch(unmatchedSnapshot.zxid(), unmatchedSnapshot.digest());
+      unmatchedSnapshot = null;
+    }
+    recountQuotas();
+  }
+
+  /** Recounts the use of all quotas. A replay on a fuzzy snapshot counts some changes twice. */
   public void recountQuotas() {
     quotas.recount();
   }
@@ -454,6 +466,11 @@ public final class StateMachine {
     return digestMismatches;
   }
 
+  /** Whether the tree differs from its snapshot's digest, and no transaction has followed. */
+  public boolean differsFromSnapshotDigest() {
+    return unmatchedSnapshot != null;
+  }
+
   private void checkDigest(long zxid, @Nullable TxnDigest expected) {
     if (fuzzyUntil != null) {
       checkSnapshotDigest(zxid);
@@ -466,15 +483,18 @@ public final class StateMachine {
         digestLog.removeFirst();
       }
     }
-    if (expected != null
-        && expected.version() == TxnDigest.VERSION
-        && expected.treeDigest() != actual) {
-      mismatch(zxid, expected.treeDigest());
+    if (expected != null && expected.version() == TxnDigest.VERSION) {
+      unmatchedSnapshot = null;
+      if (expected.treeDigest() != actual) {
+        mismatch(zxid, expected.treeDigest());
+      }
     }
   }
 
   /**
    * Checks the digest of a fuzzy snapshot, which is valid only after the transaction that it names.
+   * A difference proves nothing yet. ZooKeeper updates this digest at the end of a transaction, so
+   * its snapshot may also contain a part of the next one.
    */
   private void checkSnapshotDigest(long zxid) {
     ZxidDigest until = fuzzyUntil;
@@ -486,7 +506,7 @@ public final class StateMachine {
         && zxid == until.zxid()
         && until.version() == TxnDigest.VERSION
         && until.digest() != tree.digest()) {
-      mismatch(zxid, until.digest());
+      unmatchedSnapshot = until;
     }
   }
 

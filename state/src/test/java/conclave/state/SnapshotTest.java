@@ -130,6 +130,7 @@ class SnapshotTest {
     restore.node("", new byte[0], -1, StoredStat.ZERO);
     restore.digest(7, 2, 42);
     StateMachine state = restore.finish(7);
+    state.endReplay();
     assertThat(told).hasToString("7 42");
     assertThat(state.digestMismatches()).isEqualTo(1);
   }

@@ -179,7 +179,7 @@ final class Recovery {
               + " is missing");
     }
     keys.check(state, lastZxid);
-    state.recountQuotas();
+    state.endReplay();
     return new Recovered(state, lastZxid, snapshotZxid, replayed, false, List.copyOf(warnings));
   }
 
@@ -228,8 +228,7 @@ final class Recovery {
     deleteTemporaryFiles(fresh);
     logNames().warnOfOtherFiles(lastZxid);
     warnOfOtherSnapshots();
-    // Replaying the log on a fuzzy snapshot counts some znodes twice.
-    state.recountQuotas();
+    state.endReplay();
     if (writtenByZooKeeper && lastZxid > snapshotZxid) {
       writeSnapshotAfterZooKeeper(state);
     }

@@ -52,8 +52,8 @@ public final class SnapshotIntake implements AutoCloseable {
   /**
    * Loads the state from the snapshot.
    *
-   * <p>A fuzzy snapshot of ZooKeeper may contain changes of later transactions, which no log
-   * completes here. Its digest can't be checked then. ZooKeeper accepts such snapshots, too.
+   * <p>A snapshot that ZooKeeper takes under load is fuzzy, and no log completes it here. So it may
+   * differ from its digest. As in ZooKeeper, it is accepted; checksums detect a damaged file.
    *
    * @param mostBytes limit for the uncompressed size
    * @throws DamagedException if the snapshot is incomplete, damaged or too large
@@ -76,9 +76,6 @@ public final class SnapshotIntake implements AutoCloseable {
     if (!state.keys().isConsistent()) {
       throw new DamagedException(
           path, "the snapshot doesn't contain the keys of the etcd API that belong to it");
-    }
-    if (state.digestMismatches() > 0) {
-      throw new DamagedException(path, "the znodes don't match the snapshot's digest");
     }
     state.endCatchingUp();
     return state;

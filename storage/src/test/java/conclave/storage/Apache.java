@@ -8,6 +8,7 @@ import conclave.state.StoredStat;
 import conclave.storage.Workload.Node;
 import conclave.storage.Workload.Picture;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.DataTree;
@@ -72,6 +74,20 @@ final class Apache implements AutoCloseable {
 
   void snapshot() throws IOException {
     files.save(tree, sessions, true);
+  }
+
+  /** Writes a snapshot during the transaction that creates this znode. */
+  void snapshotWhenCreated(String path) {
+    tree.addWatch(
+        path,
+        event -> {
+          try {
+            snapshot();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        },
+        ZooDefs.AddWatchModes.persistent);
   }
 
   /** Writes a fuzzy snapshot: the current tree under an older zxid. */

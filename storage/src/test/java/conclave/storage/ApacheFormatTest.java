@@ -2,8 +2,11 @@ package conclave.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.Acl;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
+import conclave.protocol.Request;
+import conclave.state.Caller;
 import conclave.state.EventSink;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
@@ -12,10 +15,12 @@ import conclave.storage.Workload.Picture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Random;
 import java.util.Scanner;
 import java.util.Set;
@@ -203,6 +208,66 @@ class ApacheFormatTest {
       assertThat(recovered.warnings()).isEmpty();
       assertThat(recovered.state().digestMismatches()).isZero();
       assertThat(Picture.of(recovered.state())).isEqualTo(theirs);
+    }
+  }
+
+  /**
+   * ZooKeeper calls watchers in the middle of a transaction. A snapshot from there is what its
+   * snapshot thread writes when the thread that applies transactions is interrupted.
+   */
+  private Picture snapshotInTheMiddleOfATransaction(boolean isLogged) throws IOException {
+    StateMachine maker = new StateMachine(Workload.CONFIG);
+    try (Apache apache = apache()) {
+      for (String path : List.of("/first", "/second")) {
+        if (path.equals("/second")) {
+          apache.snapshotWhenCreated(path);
+        }
+        Request create = new Request.Create(OpCode.CREATE, path, new byte[0], Acl.OPEN, 0, 0);
+        long zxid = maker.lastAppliedZxid() + 1;
+        LoggedTxn txn = maker.prepare(create, new Caller(0, 1, List.of()), zxid, 1000);
+        maker.apply(txn, EventSink.NONE);
+        if (isLogged || zxid == 1) {
+          apache.append(txn);
+          apache.commit();
+        }
+        apache.apply(txn);
+      }
+      return apache.picture();
+    }
+  }
+
+  @Test
+  void snapshotWithAPartOfTheNextTransactionIsNoDigestMismatch() throws IOException {
+    Picture theirs = snapshotInTheMiddleOfATransaction(true);
+    assertThat(theirs.nodes()).containsKey("/second");
+    try (Storage storage = Storage.open(options(), new RealDisk())) {
+      Recovered recovered = storage.recover(Workload.CONFIG, Notices.NONE);
+      assertThat(recovered.replayed()).isEqualTo(1);
+      assertThat(recovered.state().digestMismatches()).isZero();
+      assertThat(Picture.of(recovered.state())).isEqualTo(theirs);
+    }
+  }
+
+  @Test
+  void snapshotThatNoTransactionCompletesIsADigestMismatch() throws IOException {
+    snapshotInTheMiddleOfATransaction(false);
+    try (Storage storage = Storage.open(options(), new RealDisk())) {
+      assertThat(storage.recover(Workload.CONFIG, Notices.NONE).state().digestMismatches()).isOne();
+    }
+  }
+
+  @Test
+  void backupThatZooKeeperTookUnderLoadCanBeRestored() throws IOException {
+    snapshotInTheMiddleOfATransaction(true);
+    byte[] backup = Files.readAllBytes(dir.resolve("data/version-2/snapshot.1"));
+    try (Storage storage = Storage.open(options(), new RealDisk())) {
+      storage.recover(Workload.CONFIG, Notices.NONE);
+      try (SnapshotIntake intake = storage.intake()) {
+        intake.write(ByteBuffer.wrap(backup));
+        StateMachine restored = intake.read(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE);
+        assertThat(restored.differsFromSnapshotDigest()).isTrue();
+        assertThat(restored.stat("/first")).isNotNull();
+      }
     }
   }
 

@@ -206,6 +206,11 @@ public final class AdminRestore {
   private long restore(SnapshotIntake intake) throws IOException {
     long beganMs = parts.clock().monotonicMs();
     StateMachine made = intake.read(parts.stateConfig(), parts.notices(), MOST_UNPACKED_BYTES);
+    if (made.differsFromSnapshotDigest()) {
+      LOG.warn(
+          "The uploaded snapshot doesn't match its digest. This is normal if ZooKeeper took it under"
+              + " load: it contains only some of the writes of that time.");
+    }
     long snapshotZxid = made.lastAppliedZxid();
     int sessions = startNewEpoch(made, Math.max(snapshotZxid, parts.tree().lastAppliedZxid()));
     made.recountQuotas();
