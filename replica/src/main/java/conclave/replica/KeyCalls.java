@@ -35,6 +35,9 @@ final class KeyCalls {
   /** Keyspaces that the host isn't notified of yet. */
   private final ArrayDeque<Keyspace> changed = new ArrayDeque<>();
 
+  /** Answers that wait until the host is notified of those keyspaces. */
+  private final ArrayDeque<Runnable> answers = new ArrayDeque<>();
+
   private long clientId = NO_CLIENT;
   private int lastCxid;
 
@@ -77,10 +80,22 @@ final class KeyCalls {
     changed.addLast(next);
   }
 
-  /** Notifies the host of the changes. */
+  /** Notifies the host of the changes, then answers the calls that have seen them. */
   void report(Host host) {
     for (Keyspace next = changed.poll(); next != null; next = changed.poll()) {
       host.keysChanged(next);
+    }
+    for (Runnable answer = answers.poll(); answer != null; answer = answers.poll()) {
+      answer.run();
+    }
+  }
+
+  /** A caller that acts on its answer relies on the host's watchers having the same revision. */
+  private <T> void complete(CompletableFuture<T> call, T answer) {
+    if (changed.isEmpty()) {
+      call.complete(answer);
+    } else {
+      answers.add(() -> call.complete(answer));
     }
   }
 
@@ -94,7 +109,7 @@ final class KeyCalls {
   /** Answers a call, unless the term has ended. */
   <T> void answer(CompletableFuture<T> call, T answer) {
     questions.remove(call);
-    call.complete(answer);
+    complete(call, answer);
   }
 
   // --- changes
@@ -134,7 +149,7 @@ final class KeyCalls {
           before.reply(
               done.call.request(), Objects.requireNonNull(ReplicatedKeys.changeIn(txn.txn())));
     }
-    done.call.answer().complete(reply);
+    complete(done.call.answer(), reply);
   }
 
   /** The term has ended: the outcome of all calls in flight is unknown. */

@@ -83,6 +83,18 @@ class KeysTest extends OneMember {
     assertThat(called).contains("keysChanged");
   }
 
+  /** Otherwise a lock doesn't find its own key, and a new watcher gets an earlier change. */
+  @Test
+  void hostIsNotifiedOfAChangeBeforeAnyCallerSeesIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    CompletableFuture<Boolean> wasNotified =
+        execute(leader, PUT).thenApply(reply -> called.contains("keysChanged"));
+    long zxid = Zxid.beginOf(1) + 1;
+    leader.durable(zxid);
+    ack(leader, LINK, zxid);
+    assertThat(wasNotified).isCompletedWithValue(true);
+  }
+
   @Test
   void leaderThatServesNoSessionsExecutesChanges() {
     leaderServes = false;
