@@ -8,7 +8,7 @@
   </parent>
   <artifactId>conclave-bench</artifactId>
   <name>Conclave bench</name>
-  <description>JMH benchmarks, and comparisons with ZooKeeper</description>
+  <description>JMH benchmarks, and comparisons with ZooKeeper and etcd</description>
   <properties>
     <module.name>conclave.bench</module.name>
     <maven.install.skip>true</maven.install.skip>
@@ -18,6 +18,7 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-state</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
@@ -91,7 +92,7 @@
                 <configuration>
                   <outputDirectory>${dist.directory}/bench</outputDirectory>
                   <includeScope>runtime</includeScope>
-                  <excludeGroupIds>conclave,info.picocli,io.netty,org.slf4j,org.jspecify</excludeGroupIds>
+                  <excludeGroupIds>conclave,com.google.protobuf,info.picocli,io.netty,org.slf4j,org.jspecify</excludeGroupIds>
                 </configuration>
               </execution>
             </executions>

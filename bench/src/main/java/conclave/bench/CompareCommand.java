@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code conclave bench compare}: compares Conclave with ZooKeeper. */
+/** {@code conclave bench compare}: compares Conclave with ZooKeeper or etcd. */
 @Command(
     name = "compare",
     description = {
@@ -56,6 +56,7 @@ final class CompareCommand implements Callable<Integer> {
   enum Servers {
     BOTH,
     APACHE,
+    ETCD,
     CONCLAVE
   }
 
@@ -76,6 +77,13 @@ final class CompareCommand implements Callable<Integer> {
       })
   private boolean ensemble;
 
+  @Option(
+      names = "--etcd",
+      description =
+          "compare with the etcd on the PATH, by gRPC, with 10,000 and 1,000,000 keys."
+              + " Scenarios: GET, SET, WATCH")
+  private boolean etcd;
+
   @Option(names = "--soak", description = "also hold 10,000 idle sessions for five minutes")
   private boolean soak;
 
@@ -93,7 +101,10 @@ final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     peers.requireRealDisk();
-    Map<String, Scenario> scenarios = scenarios();
+    if (servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
+      throw peers.wrong(servers + (etcd ? " is not available with --etcd" : " requires --etcd"));
+    }
+    Comparison comparison = etcd ? withEtcd() : withZooKeeper();
     Path home = peers.freshHome();
     String name = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Results results = new Results(peers.json(), name);
@@ -103,16 +114,71 @@ final class CompareCommand implements Callable<Integer> {
     if (ensemble) {
       System.out.println("Ensembles of three servers each; CPU is the sum of all three.");
     }
-    boolean complete = runAll(scenarios, home, results, System.err);
-    new Report(results).print(System.out);
+    boolean complete = comparison.run(home, results);
     if (quick) {
-      System.out.println(
-          "Quick run with fewer sessions and znodes: the results aren't meaningful.");
+      System.out.println("Quick run with less time and data: the results aren't meaningful.");
     }
     if (!peers.keep()) {
       Bench.deleteTree(home);
     }
     return complete ? 0 : 1;
+  }
+
+  /** Measures and prints the report; returns whether all measurements succeeded. */
+  private interface Comparison {
+    boolean run(Path home, Results results) throws IOException, InterruptedException;
+  }
+
+  private Comparison withZooKeeper() {
+    Map<String, Scenario> scenarios = scenarios();
+    return (home, results) -> {
+      boolean complete = runAll(scenarios, home, results, System.err);
+      new Report(results).print(System.out);
+      return complete;
+    };
+  }
+
+  private Comparison withEtcd() {
+    Set<EtcdComparison.Operation> operations = etcdOperations();
+    List<EtcdServers.Kind> kinds =
+        servers == Servers.BOTH
+            ? List.of(EtcdServers.Kind.values())
+            : List.of(EtcdServers.Kind.valueOf(servers.name()));
+    Launcher launcher = new Launcher(peers.launchOptions(List.of(Implementation.CONCLAVE)));
+    return (home, results) -> {
+      EtcdComparison comparison =
+          new EtcdComparison(
+              ensemble ? Size.THREE : Size.ONE, operations, quick, results, System.err);
+      boolean complete = true;
+      for (int round = 1; round <= rounds; round++) {
+        for (EtcdServers.Kind kind : kinds) {
+          Path directory = Files.createTempDirectory(home, "run-");
+          complete &= comparison.measure(kind, round, launcher, directory);
+          if (!peers.keep()) {
+            Bench.deleteTree(directory);
+          }
+        }
+      }
+      comparison.report(System.out);
+      return complete;
+    };
+  }
+
+  private Set<EtcdComparison.Operation> etcdOperations() {
+    if (soak) {
+      throw peers.wrong("--soak is not available with --etcd");
+    }
+    Set<EtcdComparison.Operation> operations = EnumSet.noneOf(EtcdComparison.Operation.class);
+    for (Choice choice : only) {
+      operations.add(
+          switch (choice) {
+            case GET -> EtcdComparison.Operation.GET;
+            case SET -> EtcdComparison.Operation.PUT;
+            case WATCH -> EtcdComparison.Operation.WATCH;
+            default -> throw peers.wrong(choice + " is not available with --etcd");
+          });
+    }
+    return operations.isEmpty() ? EnumSet.allOf(EtcdComparison.Operation.class) : operations;
   }
 
   /** The servers alternate, so that a temporary disturbance affects both. */
@@ -221,6 +287,7 @@ final class CompareCommand implements Callable<Integer> {
       case BOTH -> List.of(Implementation.APACHE, Implementation.CONCLAVE);
       case APACHE -> List.of(Implementation.APACHE);
       case CONCLAVE -> List.of(Implementation.CONCLAVE);
+      case ETCD -> throw new IllegalStateException("requires --etcd");
     };
   }
 }

@@ -71,7 +71,8 @@ final class Launcher {
     return start(implementation, directory, members.clients().get(id - 1), members.lines());
   }
 
-  private ServerProcess start(
+  /** Starts a server with additional lines of {@code zoo.cfg}. */
+  ServerProcess start(
       Implementation implementation, Path directory, InetSocketAddress address, List<String> more)
       throws IOException {
     Path config = directory.resolve("zoo.cfg");
@@ -141,7 +142,7 @@ final class Launcher {
     return builder;
   }
 
-  private InetSocketAddress freeAddress() throws IOException {
+  InetSocketAddress freeAddress() throws IOException {
     return new InetSocketAddress(InetAddress.getByName("127.0.0.1"), freePort());
   }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
+import java.util.stream.DoubleStream;
 
 /** All samples of a run. Each is appended to a JSON lines file immediately. */
 final class Results {
@@ -27,16 +28,26 @@ final class Results {
 
   void add(Sample sample) {
     samples.add(sample);
+    write(
+        sample.implementation().name(),
+        sample.metric().name(),
+        sample.metric().unit(),
+        sample.round(),
+        sample.value());
+  }
+
+  /** Appends a sample to the file. */
+  void write(String server, String metric, Metric.Unit unit, int round, double value) {
     append(
         String.format(
             Locale.ROOT,
             "{\"run\":%s,\"server\":%s,\"metric\":%s,\"unit\":%s,\"round\":%d,\"value\":%.3f}",
             quote(run),
-            quote(lower(sample.implementation().name())),
-            quote(lower(sample.metric().name())),
-            quote(sample.metric().unit().symbol()),
-            sample.round(),
-            sample.value()));
+            quote(lower(server)),
+            quote(lower(metric)),
+            quote(unit.symbol()),
+            round,
+            value));
   }
 
   /** Writes the first line of a run: the machine and the command. */
@@ -70,12 +81,14 @@ final class Results {
   }
 
   OptionalDouble median(Implementation implementation, Metric metric) {
-    double[] sorted =
+    return median(
         samples.stream()
             .filter(s -> s.implementation() == implementation && s.metric() == metric)
-            .mapToDouble(Sample::value)
-            .sorted()
-            .toArray();
+            .mapToDouble(Sample::value));
+  }
+
+  static OptionalDouble median(DoubleStream values) {
+    double[] sorted = values.sorted().toArray();
     if (sorted.length == 0) {
       return OptionalDouble.empty();
     }

@@ -16,6 +16,8 @@ final class MainTest {
     assertThat(Main.execute("compare", "--ensemble", "--only", "heap")).isEqualTo(2);
     assertThat(Main.execute("compare", "--server", "apache", "--apache-lib", "/nowhere"))
         .isEqualTo(2);
+    assertThat(Main.execute("compare", "--etcd", "--only", "heap")).isEqualTo(2);
+    assertThat(Main.execute("compare", "--server", "etcd")).isEqualTo(2);
     assertThat(Main.execute("client", "--in-flight", "0")).isEqualTo(2);
     assertThat(Main.execute("client", "--client", "apache", "--apache-lib", "/nowhere"))
         .isEqualTo(2);
