@@ -12,6 +12,8 @@
   <properties>
     <module.name>conclave.etcd</module.name>
     <test.forks>2</test.forks>
+    <!-- Hashing passwords is many times slower without the optimizing compiler. -->
+    <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-keyspace</artifactId></dependency>
