@@ -93,7 +93,7 @@ final class AuthMethods {
         method(
             "AuthEnable",
             AuthEnableRequest.getDefaultInstance(),
-            request -> AuthChange.withSecret(Kind.ENABLE, "", Credentials.newSecret()),
+            request -> AuthChange.withSecret(Kind.ENABLE, "", signingKey()),
             header -> AuthEnableResponse.newBuilder().setHeader(header).build()),
         method(
             "AuthDisable",
@@ -182,6 +182,12 @@ final class AuthMethods {
             replies.reply(response.apply(header(reply.revision())));
           }
         });
+  }
+
+  /** Enabling authentication again keeps the key, so that tokens stay valid. */
+  private byte[] signingKey() {
+    Auth auth = service.applied().auth();
+    return auth.isEnabled() ? auth.secret() : Credentials.newSecret();
   }
 
   private static void refuse(Refusal refusal, ReplyStream replies) {

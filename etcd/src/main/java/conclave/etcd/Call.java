@@ -25,7 +25,7 @@ abstract class Call<Q extends Message> implements ReplyStream {
   private final RpcMethod<Q> method;
   private final RpcMethods methods;
   private final Budget memory;
-  private final String token;
+  private final ClientIdentity identity;
   private final long copies;
   private @Nullable CallHandler<Q> handler;
   private String user = "";
@@ -37,14 +37,13 @@ abstract class Call<Q extends Message> implements ReplyStream {
   private Runnable onEnd = () -> {};
 
   /**
-   * @param token which proves the user, or empty
    * @param copies how often a reply is in memory while it is sent
    */
-  Call(RpcMethod<Q> method, RpcMethods methods, String token, int copies) {
+  Call(RpcMethod<Q> method, RpcMethods methods, ClientIdentity identity, int copies) {
     this.method = method;
     this.methods = methods;
     this.memory = methods.memory();
-    this.token = token;
+    this.identity = identity;
     this.copies = copies;
   }
 
@@ -64,7 +63,7 @@ abstract class Call<Q extends Message> implements ReplyStream {
   // --- requests
 
   final void open() {
-    String known = methods.userOf(token);
+    String known = methods.userOf(identity);
     Refusal refusal = known == null ? Refusal.INVALID_TOKEN : methods.denial(method.path(), known);
     if (refusal != null) {
       end(GrpcStatus.of(refusal));

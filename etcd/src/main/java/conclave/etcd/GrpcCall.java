@@ -45,8 +45,8 @@ final class GrpcCall<Q extends Message> extends Call<Q> {
       Http2Stream stream,
       RpcMethod<Q> method,
       RpcMethods methods,
-      String token) {
-    super(method, methods, token, 1);
+      ClientIdentity identity) {
+    super(method, methods, identity, 1);
     this.connection = connection;
     this.stream = stream;
     this.methods = methods;

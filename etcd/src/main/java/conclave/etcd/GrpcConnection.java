@@ -36,6 +36,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
   private static final int MAX_RESETS = 10_000;
 
   private final RpcMethods methods;
+  private final String commonName;
   private final Budget watchers;
   private final PingLimit pings = new PingLimit();
   private final Http2Connection.PropertyKey callKey;
@@ -47,8 +48,10 @@ final class GrpcConnection extends Http2ConnectionHandler {
       Http2ConnectionDecoder decoder,
       Http2ConnectionEncoder encoder,
       Http2Settings settings,
-      RpcMethods methods) {
+      RpcMethods methods,
+      String commonName) {
     super(decoder, encoder, settings);
+    this.commonName = commonName;
     this.methods = methods;
     this.watchers = methods.newWatchers();
     this.callKey = connection().newKey();
@@ -74,16 +77,21 @@ final class GrpcConnection extends Http2ConnectionHandler {
             });
   }
 
-  static GrpcConnection create(RpcMethods methods) {
-    return new Builder(methods).build();
+  /**
+   * @param commonName of the client's certificate, or empty
+   */
+  static GrpcConnection create(RpcMethods methods, String commonName) {
+    return new Builder(methods, commonName).build();
   }
 
   private static final class Builder
       extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, Builder> {
     private final RpcMethods methods;
+    private final String commonName;
     private final Frames frames = new Frames();
 
-    Builder(RpcMethods methods) {
+    Builder(RpcMethods methods, String commonName) {
+      this.commonName = commonName;
       this.methods = methods;
       server(true);
       frameListener(frames);
@@ -105,7 +113,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
     @Override
     protected GrpcConnection build(
         Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
-      GrpcConnection connection = new GrpcConnection(decoder, encoder, settings, methods);
+      GrpcConnection connection =
+          new GrpcConnection(decoder, encoder, settings, methods, commonName);
       frames.connection = connection;
       return connection;
     }
@@ -224,7 +233,8 @@ final class GrpcConnection extends Http2ConnectionHandler {
     } else if (needsLeader && !methods.hasLeader()) {
       refuse(stream, GrpcStatus.of(UnavailableException.Reason.NO_LEADER), isLast);
     } else {
-      GrpcCall<?> call = new GrpcCall<>(this, stream, method, methods, GrpcHeaders.token(headers));
+      ClientIdentity identity = new ClientIdentity(GrpcHeaders.token(headers), commonName);
+      GrpcCall<?> call = new GrpcCall<>(this, stream, method, methods, identity);
       stream.setProperty(callKey, call);
       call.start(isLast, needsLeader);
     }

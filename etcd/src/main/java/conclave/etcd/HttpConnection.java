@@ -34,6 +34,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final String TEXT = "text/plain; charset=utf-8";
 
   private final RpcMethods methods;
+  private final String commonName;
   private final Budget watchers;
   private @Nullable HttpRequest request;
   private @Nullable CompositeByteBuf body;
@@ -41,7 +42,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable Future<?> bodyTimer;
   private @Nullable JsonCall<?> call;
 
-  HttpConnection(RpcMethods methods) {
+  /**
+   * @param commonName of the client's certificate, or empty
+   */
+  HttpConnection(RpcMethods methods, String commonName) {
+    this.commonName = commonName;
     this.methods = methods;
     this.watchers = methods.newWatchers();
   }
@@ -111,7 +116,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
               context,
               method,
               methods,
-              to.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+              new ClientIdentity(to.headers().get(HttpHeaderNames.AUTHORIZATION, ""), commonName),
               text,
               isKeptAlive);
       call.open();

@@ -40,10 +40,10 @@ final class JsonCall<Q extends Message> extends Call<Q> {
       ChannelHandlerContext context,
       RpcMethod<Q> method,
       RpcMethods methods,
-      String token,
+      ClientIdentity identity,
       String body,
       boolean isKeptAlive) {
-    super(method, methods, token, COPIES);
+    super(method, methods, identity, COPIES);
     this.connection = connection;
     this.context = context;
     this.input = new JsonInput(body);

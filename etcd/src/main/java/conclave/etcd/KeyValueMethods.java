@@ -64,10 +64,14 @@ final class KeyValueMethods {
     }
   }
 
-  /** Whether all its reads may be answered by this server alone. */
+  /**
+   * Whether all its reads may be answered by this server alone. Unlike in etcd, a transaction that
+   * has only conditions is linearizable.
+   */
   private static boolean isSerializable(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .allMatch(KeyValueMethods::isSerializable);
+    return txn.getSuccessCount() + txn.getFailureCount() > 0
+        && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+            .allMatch(KeyValueMethods::isSerializable);
   }
 
   private static boolean isSerializable(RequestOp operation) {

@@ -3,7 +3,6 @@ package conclave.etcd;
 import conclave.etcd.wire.LeaseGrantRequest;
 import conclave.etcd.wire.LeaseGrantResponse;
 import conclave.etcd.wire.LeaseKeepAliveRequest;
-import conclave.etcd.wire.LeaseKeepAliveResponse;
 import conclave.etcd.wire.LeaseLeasesRequest;
 import conclave.etcd.wire.LeaseLeasesResponse;
 import conclave.etcd.wire.LeaseRevokeRequest;
@@ -26,9 +25,13 @@ import org.jspecify.annotations.Nullable;
 /** The service Lease. */
 final class LeaseMethods {
   private final KeyspaceService service;
+  private final EtcdOptions options;
+  private final Budget memory;
 
-  LeaseMethods(KeyspaceService service) {
+  LeaseMethods(KeyspaceService service, EtcdOptions options, Budget memory) {
     this.service = service;
+    this.options = options;
+    this.memory = memory;
   }
 
   List<RpcMethod<?>> all() {
@@ -42,7 +45,7 @@ final class LeaseMethods {
         RpcMethod.streaming(
             "/etcdserverpb.Lease/LeaseKeepAlive",
             LeaseKeepAliveRequest.getDefaultInstance(),
-            KeepAlives::new),
+            replies -> new KeepAliveStream(service, options, memory, replies)),
         RpcMethod.unary(
             "/etcdserverpb.Lease/LeaseTimeToLive",
             LeaseTimeToLiveRequest.getDefaultInstance(),
@@ -154,36 +157,5 @@ final class LeaseMethods {
           }
           replies.reply(response.build());
         });
-  }
-
-  /** Renews leases one after the other, so that the answers have the order of the requests. */
-  private final class KeepAlives implements CallHandler<LeaseKeepAliveRequest> {
-    private final ReplyStream replies;
-
-    KeepAlives(ReplyStream replies) {
-      this.replies = replies;
-    }
-
-    @Override
-    public void onMessage(LeaseKeepAliveRequest request) {
-      // Taken before the renewal, so that the client sees no revision after a revocation.
-      ResponseHeader header = header(service.applied().revision());
-      replies.await(
-          service.keepAlive(request.getID()),
-          ttlSeconds -> {
-            replies.send(
-                LeaseKeepAliveResponse.newBuilder()
-                    .setHeader(header)
-                    .setID(request.getID())
-                    .setTTL(ttlSeconds)
-                    .build());
-            replies.proceed();
-          });
-    }
-
-    @Override
-    public void onRequestsEnd() {
-      replies.end(GrpcStatus.OK);
-    }
   }
 }

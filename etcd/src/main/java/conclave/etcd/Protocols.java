@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,14 +64,14 @@ final class Protocols extends ChannelInitializer<Channel> {
         : offered.contains(ApplicationProtocolNames.HTTP_2) ? ApplicationProtocolNames.HTTP_2 : "";
   }
 
-  private void serve(ChannelPipeline pipeline, boolean isHttp2) {
+  private void serve(ChannelPipeline pipeline, boolean isHttp2, String commonName) {
     if (isHttp2) {
-      pipeline.addLast(GrpcConnection.create(methods));
+      pipeline.addLast(GrpcConnection.create(methods, commonName));
     } else {
       pipeline.addLast(
           new HttpServerCodec(),
           new HttpServerExpectContinueHandler(),
-          new HttpConnection(methods));
+          new HttpConnection(methods, commonName));
     }
   }
 
@@ -83,8 +84,11 @@ final class Protocols extends ChannelInitializer<Channel> {
     @Override
     protected void configurePipeline(ChannelHandlerContext context, String unknown) {
       // Netty knows the protocol only if it has configured the engine.
-      String protocol = context.pipeline().get(SslHandler.class).engine().getApplicationProtocol();
-      serve(context.pipeline(), ApplicationProtocolNames.HTTP_2.equals(protocol));
+      SSLEngine engine = context.pipeline().get(SslHandler.class).engine();
+      serve(
+          context.pipeline(),
+          ApplicationProtocolNames.HTTP_2.equals(engine.getApplicationProtocol()),
+          ClientIdentity.commonName(engine.getSession()));
     }
 
     @Override
@@ -125,7 +129,7 @@ final class Protocols extends ChannelInitializer<Channel> {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
       if (in.readableBytes() >= PREFACE.length()) {
         String first = in.toString(in.readerIndex(), PREFACE.length(), StandardCharsets.US_ASCII);
-        serve(context.pipeline(), first.equals(PREFACE));
+        serve(context.pipeline(), first.equals(PREFACE), "");
         context.pipeline().remove(this);
       }
     }

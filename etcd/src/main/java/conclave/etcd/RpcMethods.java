@@ -83,7 +83,7 @@ final class RpcMethods {
     this.options = options;
     this.memory = new Budget(options.maxBytes());
     add(new KeyValueMethods(service, options).all());
-    add(new LeaseMethods(service).all());
+    add(new LeaseMethods(service, options, memory).all());
     add(new ServerMethods(service).all());
     add(new AuthMethods(service).all());
     add(new LockMethods(service, options, this::hub).all());
@@ -123,17 +123,25 @@ final class RpcMethods {
     return null;
   }
 
-  /** The user of a token: empty without a token or authentication, null if it isn't valid. */
-  @Nullable String userOf(String token) {
+  /** The user of a call: empty if it names none, null if its token isn't valid. */
+  @Nullable String userOf(ClientIdentity identity) {
     Auth auth = service.applied().auth();
-    return token.isEmpty() || !auth.isEnabled() ? "" : Credentials.userOf(auth, token);
+    return identity.token().isEmpty() || !auth.isEnabled()
+        ? identity.commonName()
+        : Credentials.userOf(auth, identity.token());
   }
 
   /** Returns why a user may not call a method at all, or null. */
   @Nullable Refusal denial(String path, String user) {
-    return user.isEmpty() && service.applied().auth().isEnabled() && !WITHOUT_USER.contains(path)
-        ? Refusal.EMPTY_USER
-        : null;
+    Auth auth = service.applied().auth();
+    if (!auth.isEnabled() || WITHOUT_USER.contains(path)) {
+      return null;
+    }
+    if (user.isEmpty()) {
+      return Refusal.EMPTY_USER;
+    }
+    // A certificate can name a user that doesn't exist.
+    return auth.password(user) == null ? Refusal.PERMISSION_DENIED : null;
   }
 
   boolean hasLeader() {

@@ -38,7 +38,10 @@ final class Turn implements WatcherOwner {
   private byte[] key = {};
   private long lease;
   private long createRevision;
-  private @Nullable Watcher predecessor;
+
+  /** While the client waits: the watchers of the preceding key and of its own. */
+  private List<Watcher> watchers = List.of();
+
   private boolean isSettled;
 
   /**
@@ -138,7 +141,9 @@ final class Turn implements WatcherOwner {
       return;
     }
     Keyspace keyspace = hub.update();
-    if (find(keyspace, Request.Range.of(KeyRange.of(key))) == null) {
+    KeyValue own = find(keyspace, Request.Range.of(KeyRange.of(key)));
+    // A key that was deleted and created again has a later place in the queue.
+    if (own == null || own.createRevision() != createRevision) {
       replies.end(new GrpcStatus(GrpcStatus.UNKNOWN, "mutex: session is expired"));
       return;
     }
@@ -148,9 +153,20 @@ final class Turn implements WatcherOwner {
       replies.reply(answer.apply(this, keyspace.revision()));
       return;
     }
-    KeyRange range = KeyRange.of(before.key());
-    predecessor = new Watcher(this, 0, range, keyspace.revision() + 1, ONLY_DELETES);
-    hub.add(predecessor);
+    watchers = List.of(watcher(before.key(), keyspace), watcher(key, keyspace));
+    watchers.forEach(hub::add);
+  }
+
+  private Watcher watcher(byte[] watched, Keyspace after) {
+    return new Watcher(this, 0, KeyRange.of(watched), after.revision() + 1, ONLY_DELETES);
+  }
+
+  /** Returns false if the client wasn't waiting. */
+  private boolean stopWaiting() {
+    boolean wasWaiting = !watchers.isEmpty();
+    watchers.forEach(hub::remove);
+    watchers = List.of();
+    return wasWaiting;
   }
 
   private @Nullable KeyValue find(Keyspace keyspace, Request.Range request) {
@@ -167,16 +183,14 @@ final class Turn implements WatcherOwner {
 
   @Override
   public void suspend(Watcher watcher, long nextRevision) {
-    hub.remove(watcher);
-    predecessor = null;
-    replies.eventLoop().execute(this::check);
+    if (stopWaiting()) {
+      replies.eventLoop().execute(this::check);
+    }
   }
 
   /** The call has ended: a client that still waits leaves the queue. */
   private void end() {
-    if (predecessor != null) {
-      hub.remove(predecessor);
-      predecessor = null;
+    if (stopWaiting()) {
       leave();
     }
     isSettled = true;

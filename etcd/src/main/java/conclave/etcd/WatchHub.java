@@ -64,6 +64,10 @@ final class WatchHub {
   Keyspace update() {
     for (Keyspace next = poll(); next != null; next = poll()) {
       if (next.revision() >= keyspace.revision()) {
+        if (next.auth() != keyspace.auth()) {
+          // Owners check their permissions when they resume.
+          suspendAll(keyspace.revision() + 1);
+        }
         deliver(next);
         keyspace = next;
       }

@@ -143,12 +143,9 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    Refusal denial = hub.update().denial(replies.user(), Request.Range.of(range));
+    String denial = denial(hub.update(), range);
     if (denial != null) {
-      return "rpc error: code = "
-          + (denial == Refusal.EMPTY_USER ? "InvalidArgument" : "PermissionDenied")
-          + " desc = "
-          + denial.text();
+      return denial;
     }
     long bytes = Watcher.sizeBytes(range);
     if (memory.take(bytes)) {
@@ -158,6 +155,18 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
       memory.release(bytes);
     }
     return UnavailableException.Reason.TOO_MANY_REQUESTS.text();
+  }
+
+  /** Returns why the client may not watch a range, or null. */
+  private @Nullable String denial(Keyspace keyspace, KeyRange range) {
+    Refusal denial = keyspace.denial(replies.user(), Request.Range.of(range));
+    if (denial == null) {
+      return null;
+    }
+    return "rpc error: code = "
+        + (denial == Refusal.EMPTY_USER ? "InvalidArgument" : "PermissionDenied")
+        + " desc = "
+        + denial.text();
   }
 
   private long chooseId(long requested) {
@@ -206,7 +215,8 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     if (isEnded) {
       return;
     }
-    watcher.nextRevision = nextRevision;
+    // A watcher may start at a later revision.
+    watcher.nextRevision = Math.max(watcher.nextRevision, nextRevision);
     hub.remove(watcher);
     suspended.add(watcher);
     continueLater();
@@ -234,7 +244,15 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
       return;
     }
     EventBatch batch = keyspace.events(watcher.range, watcher.nextRevision, MAX_EVENTS);
-    if (batch == null) {
+    String denial = denial(keyspace, watcher.range);
+    if (denial != null) {
+      remove(watcher);
+      replies.send(
+          response(keyspace.revision(), watcher.id)
+              .setCanceled(true)
+              .setCancelReason(denial)
+              .build());
+    } else if (batch == null) {
       remove(watcher);
       replies.send(
           response(0, watcher.id)
@@ -329,7 +347,10 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     long revision = hub.update().revision();
     if (suspended.isEmpty()) {
       isProgressRequested = false;
-      replies.send(response(revision, NO_WATCHER).build());
+      // Clients resume after this revision, so it must not precede the start of a watcher.
+      if (watchers.values().stream().allMatch(watcher -> watcher.nextRevision <= revision + 1)) {
+        replies.send(response(revision, NO_WATCHER).build());
+      }
     }
   }
 

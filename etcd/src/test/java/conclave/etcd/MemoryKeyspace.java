@@ -9,6 +9,7 @@ import conclave.keyspace.Limits;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +30,11 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
 
   /** The id of the leader; 0 for none. */
   volatile long leader = 1;
+
+  /** If set, it receives the answers of renewals, and the test completes them. */
+  volatile Queue<CompletableFuture<Long>> heldRenewals;
+
+  private volatile Keyspace lagging;
 
   MemoryKeyspace() {
     thread.scheduleWithFixedDelay(
@@ -57,13 +63,32 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
     return evaluation.reply();
   }
 
+  /** Makes changes of which listeners see only the result. */
+  void executeTogether(Request... requests) {
+    ask(() -> {
+          for (Request request : requests) {
+            keyspace =
+                keyspace.evaluate(request, Limits.DEFAULT, System.currentTimeMillis()).next();
+          }
+          listeners.forEach(listener -> listener.accept(keyspace));
+          return keyspace;
+        })
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** Hides all later changes from {@link #applied}. */
+  void lag() {
+    lagging = keyspace;
+  }
+
   private <T> CompletionStage<T> ask(Supplier<T> question) {
     return CompletableFuture.supplyAsync(question, thread);
   }
 
   @Override
   public Keyspace applied() {
-    return keyspace;
+    return lagging == null ? keyspace : lagging;
   }
 
   @Override
@@ -78,6 +103,12 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
 
   @Override
   public CompletionStage<Long> keepAlive(long lease) {
+    Queue<CompletableFuture<Long>> held = heldRenewals;
+    if (held != null) {
+      CompletableFuture<Long> answer = new CompletableFuture<>();
+      held.add(answer);
+      return answer;
+    }
     return ask(
         () -> {
           Lease kept = expiry.keepAlive(lease, nowMs());

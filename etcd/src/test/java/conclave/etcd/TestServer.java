@@ -11,6 +11,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -61,12 +62,16 @@ interface TestServer extends AutoCloseable {
     }
   }
 
-  /** etcd itself, which is the reference. Returns when it serves clients. */
-  static TestServer etcd(Path directory) throws IOException {
+  /**
+   * etcd itself, which is the reference. Returns when it serves clients.
+   *
+   * @param tlsFlags none for a port without TLS
+   */
+  static TestServer etcd(Path directory, String... tlsFlags) throws IOException {
     while (true) {
       int port = freePort();
       Path log = directory.resolve("etcd-" + port + ".log");
-      Process process = startEtcd(directory.resolve("etcd-" + port), port, log);
+      Process process = startEtcd(directory.resolve("etcd-" + port), port, log, tlsFlags);
       while (process.isAlive()) {
         if (Files.readString(log).contains("ready to serve client requests")) {
           return server(port, () -> process.destroyForcibly().onExit().join());
@@ -79,8 +84,9 @@ interface TestServer extends AutoCloseable {
     }
   }
 
-  private static Process startEtcd(Path data, int port, Path log) throws IOException {
-    String client = "http://127.0.0.1:" + port;
+  private static Process startEtcd(Path data, int port, Path log, String... tlsFlags)
+      throws IOException {
+    String client = (tlsFlags.length == 0 ? "http" : "https") + "://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + freePort();
     ProcessBuilder builder =
         new ProcessBuilder(
@@ -92,6 +98,7 @@ interface TestServer extends AutoCloseable {
             "--listen-peer-urls=" + peer,
             "--initial-advertise-peer-urls=" + peer,
             "--initial-cluster=one=" + peer);
+    builder.command().addAll(List.of(tlsFlags));
     builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
     return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
   }
