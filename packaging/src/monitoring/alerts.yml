@@ -39,6 +39,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} will close the connection that occupies the most memory."
+      - alert: TreeNearLimit
+        expr: tree_bytes > 0.8 * max_tree_bytes
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse to create znodes in large subtrees."
       - alert: FileDescriptorsNearLimit
         expr: open_file_descriptor_count > 0.8 * max_file_descriptor_count
         for: 5m

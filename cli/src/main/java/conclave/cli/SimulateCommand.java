@@ -100,6 +100,12 @@ final class SimulateCommand implements Callable<Integer> {
               + "sessions, observers without a log, groups, short epochs.")
   boolean plain;
 
+  @Option(names = "--overload", description = "Let clients flood the servers in every simulation.")
+  boolean overload;
+
+  @Option(names = "--etcd", description = "Add clients of the etcd API to every simulation.")
+  boolean etcd;
+
   @Option(names = "--trace", description = "Print every event.")
   boolean trace;
 
@@ -170,7 +176,9 @@ final class SimulateCommand implements Callable<Integer> {
   }
 
   private Options options(long s) {
-    return plain ? Options.plain(s, minutes * 60_000L) : Options.of(s, minutes * 60_000L);
+    Options drawn = plain ? Options.plain(s, minutes * 60_000L) : Options.of(s, minutes * 60_000L);
+    drawn = overload ? drawn.withOverload() : drawn;
+    return etcd ? drawn.withKeyClients(Options.KEY_CLIENTS) : drawn;
   }
 
   private Verdict run(long s) {
@@ -267,7 +275,9 @@ final class SimulateCommand implements Callable<Integer> {
         + from
         + " --minutes "
         + minutes
-        + (plain ? " --plain" : "");
+        + (plain ? " --plain" : "")
+        + (overload ? " --overload" : "")
+        + (etcd ? " --etcd" : "");
   }
 
   private void shrink(Verdict verdict) {

@@ -98,7 +98,8 @@ public final class History {
       throw broken("commit without a tail");
     }
     committedZxid = proposal.zxid();
-    window.addLast(proposal);
+    // The payload has a second copy of the data, which every young collection would have to move.
+    window.addLast(new Proposal(proposal.zxid(), proposal.body(), null));
     bytesInWindow += proposal.body().length;
     while (window.size() > windowCount || bytesInWindow > windowBytes) {
       Proposal oldest = window.removeFirst();

@@ -118,7 +118,9 @@ final class CommitProcessor {
     } else if (txn.txn() instanceof Txn.CloseSession) {
       context.sessions.closed(id, client);
     }
-    if (submission != null) {
+    if (submission == null) {
+      context.writes.share();
+    } else {
       submission.ordered(txn);
       context.sessions.answer(submission, outcome, session);
     }

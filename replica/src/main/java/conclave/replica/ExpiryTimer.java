@@ -4,18 +4,22 @@ import conclave.protocol.Request;
 import conclave.state.Caller;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
 
 /** Ends silent sessions, and deletes empty containers and expired TTL znodes. */
 final class ExpiryTimer {
   private final ReplicaContext context;
   private final BiConsumer<Caller, Request> requests;
+  private final LongPredicate isLate;
   private long nextExpiryMs;
   private long nextCollectionMs;
 
   /**
    * @param requests executes this server's own requests
+   * @param isLate see {@link SessionTable#expire}
    */
-  ExpiryTimer(ReplicaContext context, BiConsumer<Caller, Request> requests) {
+  ExpiryTimer(ReplicaContext context, BiConsumer<Caller, Request> requests, LongPredicate isLate) {
+    this.isLate = isLate;
     this.context = context;
     this.requests = requests;
     this.nextExpiryMs = context.nowMs() + context.config.tickTimeMs();
@@ -29,7 +33,7 @@ final class ExpiryTimer {
   void tick() {
     long nowMs = context.nowMs();
     if (nowMs >= nextExpiryMs) {
-      for (long id : context.sessions.expire()) {
+      for (long id : context.sessions.expire(isLate)) {
         context.host.sessionExpired(id);
         requests.accept(new Caller(id, 0, List.of()), new Request.CloseSession());
       }

@@ -59,6 +59,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   /** Servers with data of a later epoch that the log has named since they connected. */
   private final Set<Long> reportedAsLater = new HashSet<>();
 
+  private final LearnerReports reports = new LearnerReports(context.config.tickTimeMs());
   private final LeaderFigures figures;
   private final JuteWriter scratch = new JuteWriter(4096);
   private @Nullable ExpiryTimer expiry;
@@ -349,13 +350,26 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     } else {
       leading.propose(proposal, next);
     }
-    context.host.append(txn.zxid(), body);
+    context.append(txn.zxid(), body);
   }
 
   // --- learners
 
   @Override
+  void learnerConnected(long link) {
+    reports.connected(link, context.nowMs());
+    super.learnerConnected(link);
+  }
+
+  @Override
+  void learnerPacket(long link, QuorumPacket packet) {
+    reports.received(link, packet.is(QuorumPacketType.PING), context.nowMs());
+    super.learnerPacket(link, packet);
+  }
+
+  @Override
   void learnerClosed(long link) {
+    reports.closed(link);
     super.learnerClosed(link);
     leading.stepDownWithoutQuorumInSight(this::mayStillFollow);
   }
@@ -419,6 +433,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     Revalidation.Ask ask = Revalidation.Ask.read(packet.requiredData());
     if (!context.sessions.isLocal(ask.sessionId())
         && context.sessions.move(ask.sessionId(), link)) {
+      context.sessions.touch(ask.sessionId(), ask.timeoutMs());
       // The client must see the effects of its earlier requests. ZooKeeper doesn't ensure that.
       afterAll(0, () -> send(link, revalidated(ask)));
     } else {
@@ -450,6 +465,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public void close(long link, String why) {
+    reports.closed(link);
     context.peers().close(link, why);
   }
 
@@ -465,7 +481,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     context.needsSnapshot(false);
     context.mayOnlyObserve(false);
     context.sessions.monitorAll(context.state().sessions());
-    expiry = new ExpiryTimer(context, this::orderOwn);
+    expiry =
+        new ExpiryTimer(context, this::orderOwn, link -> reports.isLate(link, context.nowMs()));
     keys = new KeyOrder(context, () -> leading.allHave(QuorumFeatures.KEYS), this::order);
     context.configuration(context.memberships.current().text());
     election.established(newEpoch);
@@ -554,7 +571,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   void finish() {
-    if (endReason() == null) {
+    if (endReason() == null && !waitsForOwnDisk()) {
       leading.flush(context.nowMs());
     }
     // Learners first: their acknowledgements take longest.
@@ -568,6 +585,12 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       context.peers().flushLinks();
     }
     context.host.flushClients();
+  }
+
+  /** Without commits, all members stop sending writes. A disk that hangs isn't waited for. */
+  private boolean waitsForOwnDisk() {
+    long syncLimitMs = (long) ensemble.syncLimitTicks() * context.config.tickTimeMs();
+    return context.backlog.isFull() && context.nowMs() - context.backlog.progressMs() < syncLimitMs;
   }
 
   private void afterAll(long round, Runnable action) {

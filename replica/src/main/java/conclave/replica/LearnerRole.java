@@ -62,6 +62,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   /** Set while this member serves clients and hosts observers. */
   private @Nullable ObserverMaster observers;
 
+  private boolean isReading = true;
   private long startedMs;
   private long nextExpiryMs;
 
@@ -274,6 +275,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   void leaderConnected(long opened) {
     if (opened == connection.link()) {
+      isReading = true;
       following.connected(context.nowMs());
     } else {
       context.peers().close(opened, "another link is in use");
@@ -325,8 +327,8 @@ final class LearnerRole extends ServingRole implements LearnerPort {
         "The leader's history ends before this server's: truncating the log to 0x"
             + Long.toHexString(zxid)
             + ".");
-    context.peers().setReading(connection.link(), false);
     context.truncate(zxid);
+    updateReading();
   }
 
   @Override
@@ -335,14 +337,23 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     StateMachine made = (StateMachine) snapshot;
     configuration.installed(made);
     made.beginCatchingUp();
-    context.peers().setReading(connection.link(), false);
     context.install(made);
+    updateReading();
   }
 
   @Override
   void stateReplaced(boolean succeeded) {
-    context.peers().setReading(connection.link(), true);
+    updateReading();
     following.stateReplaced(succeeded, context.nowMs());
+  }
+
+  /** Packets stay at the leader while this member waits for its disk. */
+  private void updateReading() {
+    boolean reads = !context.isReplacingState() && !context.backlog.isFull();
+    if (reads != isReading) {
+      isReading = reads;
+      context.peers().setReading(connection.link(), reads);
+    }
   }
 
   @Override
@@ -359,7 +370,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   public void append(Proposal proposal) {
     configuration.logged(proposal);
-    context.host.append(proposal.zxid(), proposal.body());
+    context.append(proposal.zxid(), proposal.body());
   }
 
   @Override
@@ -508,7 +519,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     connectIfDue();
     if (context.nowMs() >= nextExpiryMs) {
       nextExpiryMs = context.nowMs() + Math.max(1, context.config.tickTimeMs() / 2);
-      context.sessions.expire();
+      context.sessions.expire(link -> false);
     }
     syncIfDue();
     following.tick(context.nowMs());
@@ -530,6 +541,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   void finish() {
     context.host.flushLog();
+    updateReading();
     boolean clientsFirst = canAnswerClientsFirst();
     if (endReason() == null) {
       following.flush();

@@ -305,7 +305,7 @@ public final class Replica implements PeerListener {
     if (submission.isRenewal()) {
       context.sessions.renewing(submission);
       role.submit(submission);
-    } else if (context.writes.isOpen() || !submission.hasClient()) {
+    } else if (!submission.hasClient() || context.writes.admit(submission)) {
       order(submission);
     } else {
       long sinceMs = context.nowMs();
@@ -374,6 +374,7 @@ public final class Replica implements PeerListener {
 
   /** The log is durable up to that transaction. */
   public void durable(long zxid) {
+    context.backlog.durable(zxid, context.nowMs());
     role.durable(zxid);
     inputProcessed();
   }

@@ -25,6 +25,7 @@ final class ReplicaContext {
   final Epochs epochs;
   final Memberships memberships;
   final WriteQueue writes;
+  final LogBacklog backlog;
   final SessionTable sessions;
   final CommitProcessor commits;
   final KeyCalls keyCalls;
@@ -63,7 +64,8 @@ final class ReplicaContext {
             ensemble == null ? 0 : ensemble.commitLogBytes());
     this.epochs = new Epochs(acceptedEpoch, currentEpoch, host);
     this.memberships = memberships(ensemble, host);
-    this.writes = new WriteQueue(config.maxBytesInFlight());
+    this.writes = new WriteQueue(config.maxBytesInFlight(), this::nowMs);
+    this.backlog = new LogBacklog(config.maxBytesInFlight());
     this.sessions = new SessionTable(config, this::nowMs, this::isInTree, writes::answered);
     this.commits = new CommitProcessor(this);
     this.keyCalls = new KeyCalls(newSessionId);
@@ -96,6 +98,12 @@ final class ReplicaContext {
     return state.sessionTimeoutMs(sessionId) != null;
   }
 
+  /** Passes a transaction of the ensemble to the log. */
+  void append(long zxid, byte[] body) {
+    backlog.appended(zxid, body.length, nowMs);
+    host.append(zxid, body);
+  }
+
   /** Starts a truncation of the log; {@link #stateReplaced} follows. */
   void truncate(long zxid) {
     isReplacingState = true;
@@ -123,6 +131,7 @@ final class ReplicaContext {
    */
   void stateReplaced(@Nullable StateMachine replacement) {
     isReplacingState = false;
+    backlog.clear();
     needsSnapshot = replacement == null;
     if (replacement != null) {
       state = replacement;

@@ -247,9 +247,11 @@ final class SessionTable {
   /**
    * Ends silent local sessions, and returns the other silent sessions. May leave some for the next
    * call.
+   *
+   * @param isLate whether the learner at a link is late with its report, so that its sessions wait
    */
-  List<Long> expire() {
-    List<Long> ids = expiry.expire(clockMs.getAsLong());
+  List<Long> expire(LongPredicate isLate) {
+    List<Long> ids = expiry.expire(clockMs.getAsLong(), id -> isLate.test(entry(id).source));
     ids.removeIf(
         id -> {
           Entry entry = entry(id);
@@ -299,6 +301,11 @@ final class SessionTable {
   void renewing(Submission renewal) {
     Entry entry = entry(renewal.caller().sessionId());
     close(entry.client);
+    SessionExpiry.Handle handle = entry.handle;
+    if (handle != null) {
+      // The answer waits for the writes in flight, which may be slow.
+      handle.touch(clockMs.getAsLong());
+    }
     if (entry.unanswered != null) {
       for (Submission earlier : entry.unanswered) {
         if (earlier.isRenewal()) {

@@ -24,7 +24,7 @@ final class StandaloneRole extends Role {
     super(context);
     this.preparedZxid = context.state().lastAppliedZxid();
     this.durableZxid = preparedZxid;
-    this.expiry = new ExpiryTimer(context, this::order);
+    this.expiry = new ExpiryTimer(context, this::order, link -> false);
     this.keys = newKeys();
   }
 

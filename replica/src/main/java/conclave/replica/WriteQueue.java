@@ -1,30 +1,69 @@
 package conclave.replica;
 
 import conclave.replica.fairness.FairQueue;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets tenants take turns with writes when these arrive faster than the ensemble can execute them.
  * The bytes in flight are limited, so that a small write never waits for many megabytes of other
- * clients.
+ * clients. A tenant that is alone may have more in flight, which uses the disks better.
  */
 final class WriteQueue {
   /** A request's share of the work, in addition to its length. */
   private static final int BYTES_PER_REQUEST = 256;
 
+  /** While several tenants write, the limit is divided by this. */
+  private static final int SHARED_DIVISOR = 8;
+
+  /** For so many bytes of the limit, one small request may exceed it. */
+  private static final int BYTES_PER_EXCEPTION = 64 * 1024;
+
+  /** A tenant is alone if no other one has written for so long. */
+  private static final long ALONE_AFTER_MS = 1000;
+
   private final long maxBytes;
+  private final LongSupplier clockMs;
   private final FairQueue<Object, Runnable> waiting = new FairQueue<>();
+  private final Set<Submission> beyondLimit = new HashSet<>();
   private long bytesInFlight;
+  private @Nullable Object lastTenant;
+  private long sharedUntilMs = Long.MIN_VALUE;
 
   /**
-   * @param maxBytes in flight; exceeded by at most one request
+   * @param maxBytes in flight; exceeded by one request, and by a few small ones
+   * @param clockMs monotonic milliseconds
    */
-  WriteQueue(long maxBytes) {
+  WriteQueue(long maxBytes, LongSupplier clockMs) {
     this.maxBytes = maxBytes;
+    this.clockMs = clockMs;
   }
 
-  /** Whether an input can be processed at once. Otherwise it must be {@link #add added}. */
-  boolean isOpen() {
-    return waiting.isEmpty() && bytesInFlight < maxBytes;
+  private boolean hasRoom() {
+    boolean isShared = clockMs.getAsLong() < sharedUntilMs;
+    return bytesInFlight < (isShared ? maxBytes / SHARED_DIVISOR : maxBytes);
+  }
+
+  /**
+   * Lets a request pass if it can be executed at once. Otherwise it must be {@link #add added}. A
+   * few small requests pass beyond the limit, because they would wait for a large one twice: here
+   * and in the log.
+   */
+  boolean admit(Submission submission) {
+    if (waiting.isEmpty() && hasRoom()) {
+      return true;
+    }
+    return submission.requestBytes() == 0
+        && beyondLimit.size() <= maxBytes / BYTES_PER_EXCEPTION
+        && !waiting.contains(submission.client().tenant())
+        && beyondLimit.add(submission);
+  }
+
+  /** A write was executed that this queue hasn't seen, for example of another member's client. */
+  void share() {
+    sharedUntilMs = clockMs.getAsLong() + ALONE_AFTER_MS;
   }
 
   boolean isEmpty() {
@@ -40,14 +79,24 @@ final class WriteQueue {
   void started(Submission submission) {
     int bytes = bytes(submission);
     bytesInFlight += bytes;
+    Object tenant = submission.client().tenant();
+    if (!tenant.equals(lastTenant)) {
+      if (lastTenant != null) {
+        share();
+      }
+      lastTenant = tenant;
+    }
     if (submission.requestBytes() > 0 || !waiting.isEmpty()) {
-      waiting.charge(submission.client().tenant(), bytes);
+      waiting.charge(tenant, bytes);
     }
   }
 
   /** A client's request has an outcome. */
   void answered(Submission submission) {
     bytesInFlight -= bytes(submission);
+    if (!beyondLimit.isEmpty()) {
+      beyondLimit.remove(submission);
+    }
   }
 
   private static int bytes(Submission submission) {
@@ -57,7 +106,7 @@ final class WriteQueue {
   /** Processes the inputs that have their turn. Returns whether there were any. */
   boolean proceed() {
     boolean any = false;
-    while (bytesInFlight < maxBytes) {
+    while (hasRoom()) {
       Runnable next = waiting.poll();
       if (next == null) {
         break;

@@ -3,6 +3,7 @@ package conclave.replica;
 import conclave.consensus.ElectionSettings;
 import conclave.consensus.LeaderSettings;
 import conclave.consensus.Membership;
+import conclave.protocol.AckEpoch;
 import conclave.protocol.LeaderInfo;
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.Notification;
@@ -59,6 +60,11 @@ abstract class OneMember {
   /** The first counter that no zxid has. */
   long lastCounter = Zxid.LAST_COUNTER;
 
+  long maxBytesInFlight = Long.MAX_VALUE;
+
+  /** Whether the link to the leader is read. */
+  boolean isReading = true;
+
   /** Null without reconfiguration. */
   ReplicaConfig.@Nullable Changes changes;
 
@@ -80,6 +86,7 @@ abstract class OneMember {
                   case "warn" -> warned.add((String) arguments[0]);
                   case "info" -> infos.add((String) arguments[0]);
                   case "serve" -> served.add(arguments[0]);
+                  case "setReading" -> isReading = (Boolean) arguments[1];
                   case "withTreeLocked" -> ((Runnable) arguments[0]).run();
                   default -> {}
                 }
@@ -117,7 +124,7 @@ abstract class OneMember {
             pauses,
             changes,
             lastCounter);
-    return new ReplicaConfig((int) sid, TICK_MS, 60_000, 1, 0, Long.MAX_VALUE, ensemble);
+    return new ReplicaConfig((int) sid, TICK_MS, 60_000, 1, 0, maxBytesInFlight, ensemble);
   }
 
   Replica start(long sid, LeaderSettings.Options leading, ReplicaConfig.Pauses pauses) {
@@ -143,6 +150,21 @@ abstract class OneMember {
     member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.NEWLEADER, Zxid.beginOf(1)));
     member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.UPTODATE, -1));
     member.finish();
+  }
+
+  /** Lets server 3 lead in epoch 1, with these followers. Their links have their numbers. */
+  static void establish(Replica leader, long... followers) {
+    leader.notified(1, notification(ServerState.LOOKING, 3));
+    leader.notified(2, notification(ServerState.LOOKING, 3));
+    for (long sid : followers) {
+      byte[] info = new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+      leader.learnerConnected(sid);
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+      byte[] ack = new AckEpoch(0).toBytes();
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACKEPOCH, 0, ack));
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+      leader.finish();
+    }
   }
 
   /** Lets time pass. As in the server, a tick comes only when the replica needs it. */

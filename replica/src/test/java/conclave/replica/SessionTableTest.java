@@ -97,16 +97,16 @@ class SessionTableTest extends OneMember {
     monitor(1, 2);
     for (now = 500; now <= 4_000; now += 500) {
       assertThat(table.touch(2, TIMEOUT_MS)).isTrue();
-      assertThat(table.expire()).isEmpty();
+      assertThat(table.expire(link -> false)).isEmpty();
     }
 
     now = 5_500;
-    assertThat(table.expire()).containsExactly(1L);
+    assertThat(table.expire(link -> false)).containsExactly(1L);
     table.closing(1, 9);
     assertThat(table.isAlive(1)).isFalse();
     assertThat(table.touch(1, TIMEOUT_MS)).isFalse();
     now = 6_000;
-    assertThat(table.expire()).isEmpty();
+    assertThat(table.expire(link -> false)).isEmpty();
   }
 
   @Test
@@ -221,10 +221,10 @@ class SessionTableTest extends OneMember {
     table.detach(1, client);
 
     for (now = 500; now <= 4_000; now += 500) {
-      assertThat(table.expire()).isEmpty();
+      assertThat(table.expire(link -> false)).isEmpty();
       assertThat(table.isLocal(1)).isTrue();
     }
-    assertThat(table.expire()).as("expires without a transaction").isEmpty();
+    assertThat(table.expire(link -> false)).as("expires without a transaction").isEmpty();
     assertThat(table.isLocal(1)).isFalse();
     assertThat(table.handles()).isEmpty();
   }

@@ -3,19 +3,16 @@ package conclave.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.consensus.LeaderSettings;
-import conclave.protocol.AckEpoch;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
-import conclave.protocol.LearnerInfo;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;
 import conclave.protocol.Revalidation;
-import conclave.protocol.ServerState;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
@@ -29,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class SessionsInEnsembleTest extends OneMember {
   private static final int TIMEOUT_MS = 2_000;
   private static final long SESSION = 77;
-  private static final long LINK = 5;
+  private static final long LINK = 1;
 
   private final RecordingClient client = new RecordingClient(SESSION);
 
@@ -62,13 +59,7 @@ class SessionsInEnsembleTest extends OneMember {
 
   private Replica leader() {
     Replica leader = start(3);
-    leader.notified(1, notification(ServerState.LOOKING, 3));
-    leader.notified(2, notification(ServerState.LOOKING, 3));
-    byte[] info = new LearnerInfo(1, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
-    leader.learnerConnected(LINK);
-    leader.learnerPacket(LINK, packet(QuorumPacketType.FOLLOWERINFO, 0, info));
-    leader.learnerPacket(LINK, packet(QuorumPacketType.ACKEPOCH, 0, new AckEpoch(0).toBytes()));
-    leader.learnerPacket(LINK, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+    establish(leader, LINK);
     assertThat(served).containsExactly(Serving.ALL);
     return leader;
   }

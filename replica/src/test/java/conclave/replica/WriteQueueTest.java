@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 final class WriteQueueTest {
   private static final int MEGABYTE = 1_000_000;
 
-  private final WriteQueue queue = new WriteQueue(2 * MEGABYTE);
+  private long nowMs;
+  private final WriteQueue queue = new WriteQueue(2 * MEGABYTE, () -> nowMs);
   private final RecordingClient noisy = new RecordingClient(1);
   private final RecordingClient calm = new RecordingClient(2);
   private final List<Submission> executed = new ArrayList<>();
@@ -27,7 +28,7 @@ final class WriteQueueTest {
 
     answer(0);
     assertThat(queue.proceed()).isTrue();
-    assertThat(executed.subList(2, executed.size())).contains(small).hasSize(2);
+    assertThat(executed.subList(2, executed.size())).containsExactly(small);
   }
 
   @Test
@@ -60,11 +61,44 @@ final class WriteQueueTest {
     assertThat(executed).hasSize(2);
   }
 
+  @Test
+  void aFewSmallWritesDoNotWaitForLargeOnes() {
+    for (int xid = 1; xid <= 10; xid++) {
+      write(noisy, xid, MEGABYTE);
+    }
+    Submission behindItsOwn = write(noisy, 11, 0);
+    for (int xid = 1; xid <= 100; xid++) {
+      write(calm, xid, 0);
+    }
+    assertThat(executed).doesNotContain(behindItsOwn).hasSizeBetween(2 + 16, 2 + 32);
+    for (int i = 0; i < 111; i++) {
+      answer(i);
+      queue.proceed();
+    }
+    assertThat(executed)
+        .filteredOn(submission -> submission.client() == calm)
+        .extracting(submission -> submission.caller().cxid())
+        .hasSize(100)
+        .isSorted();
+  }
+
+  @Test
+  void aTenantHasLessInFlightWhileOthersWrite() {
+    queue.share();
+    for (int xid = 1; xid <= 30; xid++) {
+      write(noisy, xid, 100_000);
+    }
+    assertThat(executed).hasSize(3);
+    nowMs += 1000;
+    queue.proceed();
+    assertThat(executed).hasSize(20);
+  }
+
   private Submission write(RecordingClient client, int xid, int bytes) {
     Request request = new Request.SetData("/a", null, -1);
     Submission submission =
         new Submission(client, new Caller(client.sessionId(), xid, List.of()), request, 0, bytes);
-    if (queue.isOpen()) {
+    if (queue.admit(submission)) {
       execute(submission);
     } else {
       queue.add(client.tenant(), () -> execute(submission));

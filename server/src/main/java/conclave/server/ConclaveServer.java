@@ -457,7 +457,8 @@ public final class ConclaveServer implements AutoCloseable {
         limits.maxRecordBytes(),
         ephemeralBytes < 0 ? Long.MAX_VALUE : ephemeralBytes,
         limits.growth().aclEntries(),
-        config.ports().etcd().quotaBytes());
+        config.ports().etcd().quotaBytes(),
+        limits.growth().treeBytes());
   }
 
   private static StorageOptions storageOptions(ServerConfig config) {

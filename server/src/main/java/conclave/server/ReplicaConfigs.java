@@ -23,8 +23,8 @@ final class ReplicaConfigs {
   /** The server id in the session ids of a standalone server, as in ZooKeeper. */
   private static final int STANDALONE_ID = 1;
 
-  /** Limits the committed transactions in memory if they are large. */
-  private static final long COMMIT_LOG_BYTES = 64L << 20;
+  /** Limits large committed transactions in memory, which prolong garbage collections. */
+  private static final long COMMIT_LOG_BYTES = 16L << 20;
 
   private static final int FINALIZE_WAIT_MS = 200;
 

@@ -334,6 +334,11 @@ final class ServerStatus implements ServerView {
   }
 
   @Override
+  public long treeBytes() {
+    return tree.look(StateMachine::treeBytes);
+  }
+
+  @Override
   public long requestBytes() {
     return loops.requestBytes();
   }

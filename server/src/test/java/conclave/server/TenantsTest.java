@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.Acl;
+import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
 import java.io.IOException;
@@ -53,6 +54,7 @@ class TenantsTest {
   private WireClient greedy() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     Socket socket = new Socket(loopback, server.clientPort(), InetAddress.getByName(GREEDY), 0);
+    socket.setTcpNoDelay(true);
     return WireClient.on(socket).withSession();
   }
 
@@ -105,7 +107,7 @@ class TenantsTest {
           .containsPattern(
               "\"tenant\":\"127.0.0.2\",\"operations\":5,\"received_bytes\":100\\d{3},"
                   + "\"sent_bytes\":\\d{3},\"waited_ms\":0,\"quota_ms\":0,\"connections\":2,\"sessions\":2,"
-                  + "\"watches\":2}");
+                  + "\"watches\":2,\"ephemerals\":0}");
       List<String> metrics = get(server.metricsPort(), "/metrics").lines().toList();
       assertThat(metrics)
           .contains(
@@ -116,6 +118,11 @@ class TenantsTest {
   }
 
   private static int create(WireClient client, String path, String data) throws IOException {
+    return create(client, path, data, CreateMode.PERSISTENT);
+  }
+
+  private static int create(WireClient client, String path, String data, CreateMode mode)
+      throws IOException {
     return client
         .request(
             3,
@@ -124,7 +131,7 @@ class TenantsTest {
               writer.writeString(path);
               writer.writeBuffer(data.getBytes(StandardCharsets.UTF_8));
               Acl.writeList(writer, Acl.OPEN);
-              writer.writeInt(0);
+              writer.writeInt(mode.flag());
             })
         .error();
   }
@@ -142,13 +149,7 @@ class TenantsTest {
     try (WireClient calm = WireClient.to(server.clientPort()).withSession();
         WireClient greedy = greedy()) {
       limit(calm, "ip:" + GREEDY, "operationsPerSecond=20,sessions=2,watches=3");
-      String tenant = "\"tenant\":\"ip:127.0.0.2\"";
-      Awaitility.await()
-          .until(
-              () ->
-                  get(server.adminPort(), "/commands/tenants")
-                      .replaceAll("\\s", "")
-                      .contains(tenant));
+      awaitInTenants("\"ip:127.0.0.2\"");
 
       for (int i = 0; i < 3; i++) {
         assertThat(watch(greedy, "/w" + i)).isEqualTo(ErrorCode.NO_NODE.code());
@@ -166,6 +167,88 @@ class TenantsTest {
         assertThat(set(greedy, 0)).isZero();
       }
       assertThat(System.nanoTime() - beganNanos).isGreaterThan(1_500_000_000L);
+    }
+  }
+
+  private void awaitInTenants(String text) {
+    Awaitility.await()
+        .until(
+            () ->
+                get(server.adminPort(), "/commands/tenants").replaceAll("\\s", "").contains(text));
+  }
+
+  private static int delete(WireClient client, String path) throws IOException {
+    return client
+        .request(
+            4,
+            OpCode.DELETE.code(),
+            writer -> {
+              writer.writeString(path);
+              writer.writeInt(-1);
+            })
+        .error();
+  }
+
+  @Test
+  void sessionsOfATenantShareItsQuotaOfEphemerals() throws Exception {
+    int refused = ErrorCode.BAD_ARGUMENTS.code();
+    try (WireClient calm = WireClient.to(server.clientPort()).withSession()) {
+      assertThat(create(calm, "/calm", "", CreateMode.EPHEMERAL)).isZero();
+      awaitInTenants("\"ephemerals\":1");
+      limit(calm, "ip:" + GREEDY, "ephemerals=2");
+      try (WireClient one = greedy();
+          WireClient another = greedy()) {
+        Awaitility.await()
+            .until(
+                () ->
+                    get(server.metricsPort(), "/metrics")
+                        .contains("tenant_sessions{tenant=\"ip:127.0.0.2\"} 2.0"));
+        assertThat(create(one, "/a", "", CreateMode.EPHEMERAL)).isZero();
+        assertThat(create(another, "/a", "", CreateMode.EPHEMERAL))
+            .isEqualTo(ErrorCode.NODE_EXISTS.code());
+        for (int i = 0; i < 10; i++) {
+          assertThat(create(one, "/lock", "", CreateMode.EPHEMERAL)).isZero();
+          assertThat(create(another, "/b", "", CreateMode.EPHEMERAL)).isEqualTo(refused);
+          assertThat(delete(one, "/lock")).isZero();
+        }
+        assertThat(create(another, "/b", "", CreateMode.EPHEMERAL)).isZero();
+        assertThat(create(another, "/persistent", "")).isZero();
+        assertThat(create(calm, "/c", "", CreateMode.EPHEMERAL)).isZero();
+
+        assertThat(delete(calm, "/a")).isZero();
+        Awaitility.await().until(() -> create(another, "/d", "", CreateMode.EPHEMERAL) == 0);
+      }
+    }
+  }
+
+  @Test
+  void tenantWithFewWatchesSetsMoreWhenAnotherHasUsedUpTheMemory() throws Exception {
+    server.close();
+    server = Servers.start(dir, "maxWatchBytes=100000");
+    try (WireClient calm = WireClient.to(server.clientPort()).withSession();
+        WireClient greedy = greedy()) {
+      int watches = 0;
+      while (watches < 1000 && watch(greedy, "/w" + watches) != ErrorCode.BAD_ARGUMENTS.code()) {
+        watches++;
+      }
+      assertThat(watches).isBetween(400, 450);
+      assertThat(watch(calm, "/calm")).isEqualTo(ErrorCode.NO_NODE.code());
+    }
+  }
+
+  @Test
+  void smallSubtreeGrowsWhenAnotherHasUsedUpTheMemory() throws Exception {
+    server.close();
+    server = Servers.start(dir, "maxTreeBytes=100000");
+    try (WireClient client = greedy()) {
+      create(client, "/large", "");
+      int znodes = 0;
+      while (znodes < 1000 && create(client, "/large/" + znodes, "x".repeat(1000)) == 0) {
+        znodes++;
+      }
+      assertThat(znodes).isBetween(85, 95);
+      assertThat(create(client, "/small", "")).isZero();
+      assertThat(create(client, "/small/leader", "x".repeat(500))).isZero();
     }
   }
 }

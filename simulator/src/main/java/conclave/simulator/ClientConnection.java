@@ -14,6 +14,7 @@ final class ClientConnection implements Network.Handler {
   private final SimulatedClient client;
   private final Scheduler scheduler;
   final int server;
+  final long openedUs;
   Network.@Nullable End end;
 
   /** Whether the client has a session on this connection. */
@@ -38,6 +39,7 @@ final class ClientConnection implements Network.Handler {
     this.client = client;
     this.scheduler = scheduler;
     this.server = server;
+    this.openedUs = scheduler.nowUs();
     this.receivedUs = scheduler.nowUs();
     this.sentUs = scheduler.nowUs();
   }

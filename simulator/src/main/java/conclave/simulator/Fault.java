@@ -6,6 +6,11 @@ package conclave.simulator;
  */
 public sealed interface Fault {
 
+  /** Whether it only makes servers slow, so that no session may expire because of it. */
+  default boolean isLoad() {
+    return this instanceof Flood || this instanceof SlowDisk || this instanceof Snapshot;
+  }
+
   /** How a process crashes. */
   enum CrashKind {
     /** The process ends; its disk keeps everything that was written. */
@@ -42,6 +47,9 @@ public sealed interface Fault {
 
   /** A client doesn't reach the members in the mask. */
   record ClientCut(int client, int mask, long forMs) implements Fault {}
+
+  /** A client sends that many requests at once. */
+  record Flood(int client, int requests) implements Fault {}
 
   /** The connection of a client breaks. */
   record ClientBreak(int client) implements Fault {}

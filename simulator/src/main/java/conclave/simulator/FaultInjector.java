@@ -35,6 +35,9 @@ final class FaultInjector {
 
   void inject(Fault fault) {
     scheduler.log(() -> "FAULT " + fault);
+    if (!fault.isLoad()) {
+      ensemble.invariants().heartbeats().end();
+    }
     if (fault instanceof Fault.Crash crash) {
       SimulatedHost host = member(crash.member()).host();
       if (host != null) {
@@ -107,6 +110,8 @@ final class FaultInjector {
   private void injectIntoClient(Fault fault) {
     if (fault instanceof Fault.ClientCut cut) {
       isolate(clients.get(cut.client() % clients.size()).address(), cut.mask(), cut.forMs());
+    } else if (fault instanceof Fault.Flood flood) {
+      clients.get(flood.client() % clients.size()).flood(flood.requests());
     } else if (fault instanceof Fault.ClientBreak broken) {
       clients.get(broken.client() % clients.size()).breakConnection();
     } else if (fault instanceof Fault.MachineKill kill) {

@@ -39,6 +39,11 @@ final class FaultPlan {
       LongSupplier gapMs = () -> 1_000 + random.nextLong(60_000);
       add(faults, options, 0, gapMs, () -> rename(random, options));
     }
+    if (options.overload) {
+      faults.removeIf(timed -> timed.atMs() < options.durationMs() / 3 && !timed.fault().isLoad());
+      SplittableRandom random = new Randoms(seed).of(Purpose.OVERLOAD, 0);
+      add(faults, options, 0, () -> gapMs(random, 20_000), () -> load(random, options));
+    }
     faults.sort(Comparator.comparingLong(Timed::atMs));
     return faults;
   }
@@ -55,6 +60,13 @@ final class FaultPlan {
 
   private static long gapMs(SplittableRandom random, long meanMs) {
     return (long) (-Math.log(1 - random.nextDouble()) * meanMs) + 1;
+  }
+
+  private static Fault load(SplittableRandom random, Options options) {
+    return random.nextInt(3) == 0
+        ? new Fault.SlowDisk(
+            random.nextInt(options.members()), 20 << random.nextInt(7), random.nextLong(60_000))
+        : new Fault.Flood(random.nextInt(options.clients), 10 << random.nextInt(6));
   }
 
   private static Fault rename(SplittableRandom random, Options options) {

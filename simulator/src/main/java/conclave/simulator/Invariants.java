@@ -34,6 +34,7 @@ final class Invariants {
   /** Entries that a member has logged and that aren't committed yet, by zxid and hash. */
   private final Map<Long, byte[]> uncommitted = new HashMap<>();
 
+  private final HeartbeatChecker heartbeats = new HeartbeatChecker();
   private final CRC32 crc = new CRC32();
 
   Invariants(Scheduler scheduler, List<Member> members, Quorums quorums, CommittedLog log) {
@@ -45,6 +46,10 @@ final class Invariants {
 
   CommittedLog log() {
     return log;
+  }
+
+  HeartbeatChecker heartbeats() {
+    return heartbeats;
   }
 
   Quorums quorums() {
@@ -80,6 +85,7 @@ final class Invariants {
   void ordered(SimulatedHost host, long zxid, byte[] entry) {
     LoggedTxn txn = LoggedTxn.read(new JuteReader(entry));
     if (txn.txn() instanceof Txn.CloseSession && txn.header().cxid() == 0) {
+      heartbeats.checkExpiry(host, txn.header().clientId());
       host.activity().checkExpiry(host, txn.header().clientId());
     }
     // A leader that has lost its quorum without noticing may continue in its own epoch.

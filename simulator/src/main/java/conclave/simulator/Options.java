@@ -13,6 +13,9 @@ import java.util.function.Consumer;
  */
 public final class Options implements Cloneable {
 
+  /** The number of etcd clients in an ensemble that has some. */
+  public static final int KEY_CLIENTS = 3;
+
   /** Kinds of faults. */
   public enum Kind {
     KILL,
@@ -102,6 +105,9 @@ public final class Options implements Cloneable {
   /** Clients of the etcd API. */
   int keyClients;
 
+  /** Whether clients flood the servers. The first third has no other faults than slow disks. */
+  boolean overload;
+
   // --- faults, network and disks
 
   /** For how long there are faults and requests. */
@@ -162,8 +168,9 @@ public final class Options implements Cloneable {
     options.observerMasters = random.nextBoolean();
     options.mixedVersions = random.nextBoolean();
     if (!options.mixedVersions && new Randoms(seed).of(Purpose.KEY_CLIENTS, -1).nextBoolean()) {
-      options.keyClients = 3;
+      options.keyClients = KEY_CLIENTS;
     }
+    options.overload = new Randoms(seed).of(Purpose.OVERLOAD, -1).nextInt(4) == 0;
     boolean reconfigs = new Randoms(seed).of(Purpose.RECONFIGS, 0).nextInt(4) == 0;
     return reconfigs ? options.withReconfigs() : options;
   }
@@ -236,6 +243,11 @@ public final class Options implements Cloneable {
           copy.keyClients = count;
           copy.mixedVersions = false;
         });
+  }
+
+  /** Adds floods of requests. */
+  public Options withOverload() {
+    return with(copy -> copy.overload = true);
   }
 
   Options withHistory(int newSnapCount, int newCommitLogCount) {

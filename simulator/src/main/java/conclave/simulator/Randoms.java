@@ -36,7 +36,8 @@ final class Randoms {
     CORE,
     RENAMES,
     VERSIONS,
-    KEY_CLIENTS
+    KEY_CLIENTS,
+    OVERLOAD
   }
 
   static long mix(long value) {

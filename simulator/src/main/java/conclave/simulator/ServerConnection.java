@@ -16,6 +16,9 @@ import java.util.List;
 final class ServerConnection implements ClientLink, Network.Handler {
   private static final int PACKET_HEADER_BYTES = 64;
 
+  /** Shorter requests are limited by their number alone. */
+  private static final int COUNTED_BYTES = 1024;
+
   private final SimulatedClients clients;
   private final Network.End end;
   private final ClientSession session;
@@ -24,6 +27,7 @@ final class ServerConnection implements ClientLink, Network.Handler {
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
 
   private boolean isEstablished;
+  private boolean isCheckScheduled;
 
   ServerConnection(SimulatedClients clients, Network.End end, String address) {
     this.clients = clients;
@@ -46,8 +50,6 @@ final class ServerConnection implements ClientLink, Network.Handler {
   public void received(Object frame) {
     clients.run(
         () -> {
-          session.bytesReceived(((byte[]) frame).length);
-          clients.touched(session);
           unread.addLast((byte[]) frame);
           resume();
         });
@@ -57,7 +59,24 @@ final class ServerConnection implements ClientLink, Network.Handler {
   public void resume() {
     while (!unread.isEmpty() && session.acceptsFrames()) {
       byte[] frame = unread.removeFirst();
-      session.processFrame(new JuteReader(frame, Integer.BYTES, frame.length - Integer.BYTES), 0);
+      int length = frame.length - Integer.BYTES;
+      session.bytesReceived(frame.length);
+      clients.touched(session);
+      session.processFrame(
+          new JuteReader(frame, Integer.BYTES, length), length < COUNTED_BYTES ? 0 : length);
+    }
+    if (!unread.isEmpty() && session.isOpen() && !isCheckScheduled) {
+      isCheckScheduled = true;
+      clients.runAfter(Scheduler.SECOND, this::extendUnread);
+    }
+  }
+
+  /** As in the server, time in which the socket isn't read doesn't count towards the timeout. */
+  private void extendUnread() {
+    isCheckScheduled = false;
+    if (!unread.isEmpty() && session.isOpen()) {
+      session.touch();
+      resume();
     }
   }
 
@@ -68,6 +87,11 @@ final class ServerConnection implements ClientLink, Network.Handler {
 
   @Override
   public void closed() {
+    clients.run(session::inputEnded);
+  }
+
+  @Override
+  public void closeAfterClient() {
     clients.run(this::disconnected);
   }
 
@@ -107,6 +131,6 @@ final class ServerConnection implements ClientLink, Network.Handler {
   public void close() {
     session.close();
     end.close();
-    closed();
+    closeAfterClient();
   }
 }

@@ -152,6 +152,13 @@ final class SimulatedClient implements Network.Listener {
     }
   }
 
+  /** Sends requests without waiting for their replies. */
+  void flood(int count) {
+    for (int i = 0; i < count && working && isConnected() && !isReadOnly(); i++) {
+      requests.next().forEach(this::send);
+    }
+  }
+
   // --- state
 
   int address() {
@@ -181,6 +188,14 @@ final class SimulatedClient implements Network.Listener {
 
   boolean isConnected() {
     return connection != null && connection.established;
+  }
+
+  /** Whether it has kept one connection, and sent heartbeats on it, for its whole timeout. */
+  boolean hasSentHeartbeats() {
+    return connection != null
+        && connection.established
+        && !connection.readOnly
+        && scheduler.nowUs() - connection.openedUs >= timeoutMs * Scheduler.MS;
   }
 
   /** Whether it waits for no reply. */

@@ -34,6 +34,8 @@ final class SimulatedClients extends SessionLoop {
   /** A few replies. */
   private static final int FEW_BYTES = 200;
 
+  private static final int FEW_REQUEST_BYTES = 1500;
+
   private static final int FEW_PER_SECOND = 20;
 
   /** The names of the clients that have a quota, in turn. */
@@ -78,8 +80,8 @@ final class SimulatedClients extends SessionLoop {
         1,
         Integer.MAX_VALUE,
         outstanding,
-        Long.MAX_VALUE,
-        Long.MAX_VALUE,
+        outstanding < 1000 ? FEW_REQUEST_BYTES : Long.MAX_VALUE,
+        outstanding < 1000 ? FEW_REQUEST_BYTES : Long.MAX_VALUE,
         outstanding < 1000 ? FEW_BYTES : Long.MAX_VALUE,
         false,
         false,
@@ -171,6 +173,10 @@ final class SimulatedClients extends SessionLoop {
         });
   }
 
+  void runAfter(long us, Runnable task) {
+    scheduler().after(us, () -> run(task));
+  }
+
   /** The replica has delivered something, or a session has something to continue with. */
   void settleSoon() {
     if (!settleScheduled) {
@@ -187,6 +193,7 @@ final class SimulatedClients extends SessionLoop {
   private void turn() {
     settleScheduled = false;
     changeQuotas();
+    beginTurn();
     processDeliveries();
   }
 
@@ -199,7 +206,7 @@ final class SimulatedClients extends SessionLoop {
       updateQuotas(
           QUOTAS_OF.get(turns / 20 % QUOTAS_OF.size()).stream()
               .collect(Collectors.toMap(name -> name, name -> quota)));
-      connections.forEach(connection -> connection.session().updateTenant());
+      List.copyOf(connections).forEach(connection -> connection.session().updateTenant());
     }
   }
 
@@ -310,12 +317,15 @@ final class SimulatedClients extends SessionLoop {
 
   @Override
   protected <T> T look(Function<StateMachine, T> question) {
+    T answer;
     looking = true;
     try {
-      return question.apply(state());
+      answer = question.apply(state());
     } finally {
       looking = false;
     }
+    letReplicaRun();
+    return answer;
   }
 
   @Override

@@ -181,6 +181,7 @@ public final class Simulation {
     Violation violation = null;
     try {
       begin();
+      invariants.heartbeats().begin(clients);
       planned.forEach(this::schedule);
       scheduler.runUntil(options.durationMs * Scheduler.MS);
       end();
@@ -218,6 +219,7 @@ public final class Simulation {
 
   /** Ends the faults, and checks everything that must be true after them. */
   void end() {
+    invariants.heartbeats().end();
     heal();
     isolateMinority();
     heal();

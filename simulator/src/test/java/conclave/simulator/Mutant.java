@@ -294,6 +294,10 @@ enum Mutant {
   ZXIDS_DECREASE(
       FaultySession.Fault.ZXIDS_DECREASE,
       "the zxids of the replies on one connection never decrease"),
+  HEARTBEATS_WAIT_BEHIND_WRITES(
+      FaultySession.Fault.HEARTBEATS_WAIT_BEHIND_WRITES,
+      "a session whose client sends its heartbeats doesn't expire",
+      Kind.SLOW_DISK),
   FORGETS_WRITES(
       FaultySession.Fault.FORGETS_WRITES, "requests are answered in their order", Kind.KILL),
 

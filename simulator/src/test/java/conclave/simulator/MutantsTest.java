@@ -3,6 +3,7 @@ package conclave.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -12,8 +13,15 @@ class MutantsTest {
   private static final int MAX_SEEDS = 40;
   private static final long DURATION_MS = 60_000;
 
+  /** Faults that show only if a request arrives within microseconds of a change. */
+  private static final Set<Mutant> NEED_MUCH_LOAD =
+      Set.of(Mutant.SHOWS_DATA_BEFORE_THE_EVENT, Mutant.ZXIDS_DECREASE);
+
   static Options options(Mutant mutant, long seed) {
     Options drawn = Options.plain(seed, DURATION_MS);
+    if (mutant == Mutant.HEARTBEATS_WAIT_BEHIND_WRITES) {
+      drawn = drawn.withOverload();
+    }
     if (mutant.reconfigures()) {
       return drawn
           .withMembers(5, 0)
@@ -23,7 +31,7 @@ class MutantsTest {
     }
     return drawn
         .withMembers(3, 0)
-        .withLoad(6, mutant == Mutant.SHOWS_DATA_BEFORE_THE_EVENT ? 60 : 500, 4)
+        .withLoad(6, NEED_MUCH_LOAD.contains(mutant) ? 60 : 500, 4)
         .withHistory(60, 20)
         .withFaults(mutant.kinds().isEmpty() ? 0 : 3_000, mutant.kinds());
   }
@@ -34,7 +42,7 @@ class MutantsTest {
           Mutant.NEEDS_ONLY_THE_NEW_QUORUM, 6L,
           Mutant.SERVES_WITHOUT_A_LEADER, 3L,
           Mutant.SYNCS_ALONE, 4L,
-          Mutant.ZXIDS_DECREASE, 3L);
+          Mutant.HEARTBEATS_WAIT_BEHIND_WRITES, 5L);
 
   @ParameterizedTest
   @EnumSource

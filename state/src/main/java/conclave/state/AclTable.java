@@ -19,12 +19,16 @@ final class AclTable {
   /** A znode has 24 bits for the ACL's number. */
   private static final int MAX = (1 << 24) - 1;
 
+  /** The objects of one entry, without their characters. */
+  private static final int ENTRY_BYTES = 128;
+
   private final Map<List<Acl>, Integer> numbers = new HashMap<>();
   private @Nullable List<Acl>[] lists;
   private int[] uses = new int[8];
   private int[] free = new int[8];
   private int freeCount;
   private int used = 1;
+  private long bytes;
 
   AclTable() {
     this.lists = newLists(8);
@@ -60,6 +64,7 @@ final class AclTable {
     lists[number] = copy;
     uses[number] = 1;
     numbers.put(copy, number);
+    bytes += bytesOf(copy);
     return number;
   }
 
@@ -70,11 +75,30 @@ final class AclTable {
     }
     List<Acl> list = list(number);
     numbers.remove(list);
+    bytes -= bytesOf(list);
     lists[number] = null;
     if (freeCount == free.length) {
       free = Arrays.copyOf(free, 2 * free.length);
     }
     free[freeCount++] = number;
+  }
+
+  /** Approximate memory of all ACLs. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** The memory that a further use of this ACL needs. */
+  long moreBytesFor(List<Acl> acl) {
+    return acl.equals(Acl.OPEN) || numbers.containsKey(acl) ? 0 : bytesOf(acl);
+  }
+
+  private static long bytesOf(List<Acl> acl) {
+    long sum = 0;
+    for (Acl entry : acl) {
+      sum += ENTRY_BYTES + entry.id().id().length();
+    }
+    return sum;
   }
 
   /** The number of ACLs in use, without the open one. */

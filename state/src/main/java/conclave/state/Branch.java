@@ -24,6 +24,9 @@ final class Branch {
   /** The number of znodes below this one, at any depth. */
   int descendants;
 
+  /** Approximate memory of these znodes. */
+  long descendantBytes;
+
   /** The zxid of the last created or deleted child. */
   long pzxid;
 

@@ -4,17 +4,36 @@ package conclave.state;
  * What the clients of one tenant may use on each server. &minus;1 means no limit.
  *
  * @param sessions that are connected at the same time
+ * @param sessionsPerSecond new ones
+ * @param ephemerals of the connected sessions
  */
 public record ClientQuota(
-    long operationsPerSecond, long bytesPerSecond, long sessions, long watches) {
+    long operationsPerSecond,
+    long bytesPerSecond,
+    long sessions,
+    long watches,
+    long sessionsPerSecond,
+    long ephemerals) {
   public static final ClientQuota NONE = new ClientQuota(-1, -1, -1, -1);
+
+  /** A quota without limits for new sessions and ephemerals. */
+  public ClientQuota(long operationsPerSecond, long bytesPerSecond, long sessions, long watches) {
+    this(operationsPerSecond, bytesPerSecond, sessions, watches, -1, -1);
+  }
+
+  /** Whether anything is limited by the second. */
+  public boolean hasRates() {
+    return operationsPerSecond > 0 || bytesPerSecond > 0 || sessionsPerSecond > 0;
+  }
 
   static ClientQuota of(QuotaText text) {
     return new ClientQuota(
         limit(text, "operationsPerSecond"),
         limit(text, "bytesPerSecond"),
         limit(text, "sessions"),
-        limit(text, "watches"));
+        limit(text, "watches"),
+        limit(text, "sessionsPerSecond"),
+        limit(text, "ephemerals"));
   }
 
   /** At least 1, so that a client can still correct the quota. */

@@ -23,13 +23,21 @@ final class Preparer {
   private static final String NUL = "\0";
 
   private final StateConfig config;
+  private final Tree tree;
   private final Overlay overlay;
   private final Sessions sessions;
   private final Quotas quotas;
   private final Notices notices;
 
-  Preparer(StateConfig config, Overlay overlay, Sessions sessions, Quotas quotas, Notices notices) {
+  Preparer(
+      StateConfig config,
+      Tree tree,
+      Overlay overlay,
+      Sessions sessions,
+      Quotas quotas,
+      Notices notices) {
     this.config = config;
+    this.tree = tree;
     this.notices = notices;
     this.overlay = overlay;
     this.sessions = sessions;
@@ -137,6 +145,9 @@ final class Preparer {
     }
     if (error != ErrorCode.OK) {
       return refuse(error);
+    }
+    if (exceedsMemory(path, Znode.OVERHEAD_BYTES + length(request.data()), acl, caller)) {
+      return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     return create(request, mode, path, acl, parent, caller, zxid, timeMs);
   }
@@ -342,8 +353,12 @@ final class Preparer {
     if (!permits(node, Acl.WRITE, caller)) {
       return refuse(ErrorCode.NO_AUTH);
     }
-    if (exceedsQuota(path, (long) length(request.data()) - Math.max(0, node.dataLength), 0)) {
+    long moreBytes = (long) length(request.data()) - Math.max(0, node.dataLength);
+    if (exceedsQuota(path, moreBytes, 0)) {
       return refuse(ErrorCode.QUOTA_EXCEEDED);
+    }
+    if (exceedsMemory(path, moreBytes, Acl.OPEN, caller)) {
+      return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     if (!matches(request.version(), node.version)) {
       return refuse(ErrorCode.BAD_VERSION);
@@ -411,6 +426,9 @@ final class Preparer {
     }
     if (!matches(request.version(), node.aversion)) {
       return refuse(ErrorCode.BAD_VERSION);
+    }
+    if (exceedsMemory(path, 0, acl, caller)) {
+      return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     Pending changed = overlay.change(node);
     changed.aversion = next(node.aversion);
@@ -576,6 +594,19 @@ final class Preparer {
     return config.skipAcl()
         ? !AclRules.isReserved(node.acl)
         : AclRules.permits(node.acl, perm, caller.ids(), config.authSchemes());
+  }
+
+  /** Requests in flight aren't counted; their bytes have a small limit of their own. */
+  private boolean exceedsMemory(String path, long moreDataBytes, List<Acl> acl, Caller caller) {
+    long limit = config.limits().maxTreeBytes();
+    if (tree.memoryBytes() + moreDataBytes <= limit) {
+      return false;
+    }
+    long moreBytes = moreDataBytes + tree.acls.moreBytesFor(acl);
+    long total = tree.memoryBytes() + moreBytes;
+    return moreBytes > 0
+        && MemoryLimit.refuses(limit, total, tree.applicationBytes(path, moreBytes))
+        && exceeds(caller, "bytes of all znodes (maxTreeBytes)", total, limit);
   }
 
   private boolean exceedsQuota(String path, long moreBytes, long moreCount) {

@@ -33,8 +33,7 @@ final class Reader {
     return switch (request.op()) {
       case EXISTS -> exists(((Request.Exists) request).path(), caller, out);
       case GET_DATA -> getData(((Request.GetData) request).path(), caller, out);
-      case GET_CHILDREN -> getChildren(((Request.GetChildren) request).path(), false, caller, out);
-      case GET_CHILDREN2 -> getChildren(((Request.GetChildren) request).path(), true, caller, out);
+      case GET_CHILDREN, GET_CHILDREN2 -> getChildren((Request.GetChildren) request, caller, out);
       case GET_ACL -> getAcl(((Request.GetAcl) request).path(), caller, out);
       case GET_ALL_CHILDREN_NUMBER ->
           getAllChildrenNumber(((Request.GetAllChildrenNumber) request).path(), caller, out);
@@ -78,32 +77,21 @@ final class Reader {
     return ErrorCode.OK;
   }
 
-  private ErrorCode getChildren(String path, boolean withStat, Caller caller, JuteWriter out) {
-    Znode node = tree.find(path);
+  private ErrorCode getChildren(Request.GetChildren request, Caller caller, JuteWriter out) {
+    ChildList children = children(request, caller);
+    children.write(out);
+    return children.error();
+  }
+
+  ChildList children(Request.GetChildren request, Caller caller) {
+    Znode node = tree.find(request.path());
     if (node == null) {
-      return ErrorCode.NO_NODE;
+      return ChildList.refused(ErrorCode.NO_NODE);
     }
     if (!permits(node, Acl.READ, caller)) {
-      return ErrorCode.NO_AUTH;
+      return ChildList.refused(ErrorCode.NO_AUTH);
     }
-    int countAt = out.length();
-    out.writeInt(0);
-    int count = 0;
-    Branch branch = node.branch;
-    if (branch != null) {
-      for (Znode child : branch.slots()) {
-        if (child != null) {
-          byte[] content = child.content;
-          out.writeBuffer(content, Content.nameStart(content), Content.nameLength(content));
-          count++;
-        }
-      }
-    }
-    out.putInt(countAt, count);
-    if (withStat) {
-      stats.write(node, node.content, out);
-    }
-    return ErrorCode.OK;
+    return ChildList.of(node, request.op() == OpCode.GET_CHILDREN2 ? stats.of(node) : null);
   }
 
   private ErrorCode getAcl(String path, Caller caller, JuteWriter out) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import java.util.function.LongPredicate;
 
 /**
  * Finds sessions that have timed out.
@@ -121,6 +122,15 @@ public final class SessionExpiry {
    * receive heartbeats, so the gap doesn't count towards the timeouts.
    */
   public List<Long> expire(long nowMs) {
+    return expire(nowMs, id -> false);
+  }
+
+  /**
+   * Like {@link #expire(long)}.
+   *
+   * @param isPostponed whether a silent session is checked again in the next tick
+   */
+  public List<Long> expire(long nowMs, LongPredicate isPostponed) {
     noticePause(nowMs);
     List<Long> expired = new ArrayList<>();
     while (isDue(nowMs) && expired.size() < MAX_AT_ONCE) {
@@ -132,6 +142,8 @@ public final class SessionExpiry {
         long deadlineMs = deadline(handle);
         if (deadlineMs > nowMs) {
           put(handle, deadlineMs);
+        } else if (isPostponed.test(handle.sessionId)) {
+          put(handle, nextTickMs(nowMs));
         } else {
           handle.deadlineMs = 0;
           size--;
@@ -174,6 +186,10 @@ public final class SessionExpiry {
   }
 
   private long deadline(Handle handle) {
-    return (Math.floorDiv(handle.heardMs() + handle.timeoutMs(), tickMs) + 1) * tickMs;
+    return nextTickMs(handle.heardMs() + handle.timeoutMs());
+  }
+
+  private long nextTickMs(long afterMs) {
+    return (Math.floorDiv(afterMs, tickMs) + 1) * tickMs;
   }
 }

@@ -12,9 +12,20 @@ import conclave.protocol.TxnLength;
  *     transaction that closes it ({@code ephemeralNodes.total.byte.limit})
  * @param maxAclEntries the maximum number of entries of an ACL ({@code maxAclEntries})
  * @param maxKeyBytes the quota for keys of the etcd API ({@code etcdQuotaBackendBytes})
+ * @param maxTreeBytes the memory for znodes and ACLs ({@code maxTreeBytes})
  */
 public record StateLimits(
-    long maxTxnBytes, long maxEphemeralBytes, int maxAclEntries, long maxKeyBytes) {
+    long maxTxnBytes,
+    long maxEphemeralBytes,
+    int maxAclEntries,
+    long maxKeyBytes,
+    long maxTreeBytes) {
+
+  /** Limits without one for the whole tree. */
+  public StateLimits(
+      long maxTxnBytes, long maxEphemeralBytes, int maxAclEntries, long maxKeyBytes) {
+    this(maxTxnBytes, maxEphemeralBytes, maxAclEntries, maxKeyBytes, Long.MAX_VALUE);
+  }
 
   /** The limits for ZooKeeper's default {@code jute.maxbuffer}. */
   public static final StateLimits DEFAULT = of(2 * 0xfffff);

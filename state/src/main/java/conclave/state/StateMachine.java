@@ -84,7 +84,7 @@ public final class StateMachine {
     this.sessions = sessions;
     this.quotas = new Quotas(tree, notices);
     this.overlay = new Overlay(tree, config.digestEnabled());
-    this.preparer = new Preparer(config, overlay, sessions, quotas, notices);
+    this.preparer = new Preparer(config, tree, overlay, sessions, quotas, notices);
     this.keys = new ReplicatedKeys(config.limits(), tree, preparer, this::logged);
     this.applier = new Applier(tree, sessions, quotas, keys);
     this.reader = new Reader(config, tree);
@@ -365,6 +365,11 @@ public final class StateMachine {
     return error;
   }
 
+  /** The result of getChildren, which stays valid after the shared lock is released. */
+  public ChildList children(Request.GetChildren request, Caller caller) {
+    return reader.children(request, caller);
+  }
+
   /** A znode's metadata, or null if it doesn't exist. */
   public @Nullable Stat stat(String path) {
     Znode node = tree.find(path);
@@ -420,6 +425,12 @@ public final class StateMachine {
     return all;
   }
 
+  /** The number of one session's ephemerals. */
+  public int ephemeralCount(long sessionId) {
+    ZnodeSet owned = tree.ephemeralsOf(sessionId);
+    return owned == null ? 0 : owned.size();
+  }
+
   public int ephemeralCount() {
     return tree.ephemeralCount();
   }
@@ -434,6 +445,11 @@ public final class StateMachine {
   /** Characters of all paths plus bytes of all data; counts the root's path as ZooKeeper does. */
   public long approximateDataSize() {
     return tree.dataSize() + 1;
+  }
+
+  /** Approximate memory of all znodes and ACLs, which {@code maxTreeBytes} limits. */
+  public long treeBytes() {
+    return tree.memoryBytes();
   }
 
   /** The number of distinct ACLs, without the open one. */

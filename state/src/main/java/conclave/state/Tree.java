@@ -4,6 +4,7 @@ import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
 import conclave.protocol.EphemeralOwner;
 import conclave.protocol.Paths;
+import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +77,9 @@ final class Tree {
    */
   private void addConfig() {
     Znode config = addInitial(Paths.CONFIG, acls.acquire(Acl.READ_ONLY));
-    config.content = Content.withAversion(config.content, -1, config.czxid, config.ctimeMs);
+    byte[] content = Content.withAversion(config.content, -1, config.czxid, config.ctimeMs);
+    countInAncestors(config, 0, content.length - config.content.length);
+    config.content = content;
   }
 
   /** Adds an initial znode: all metadata is 0, and its parent's counters stay the same. */
@@ -187,6 +190,25 @@ final class Tree {
     return dataSize;
   }
 
+  /** Approximate memory of all znodes and ACLs. */
+  long memoryBytes() {
+    return root.subtreeBytes() + acls.bytes();
+  }
+
+  /**
+   * Approximate memory of the application that a path belongs to, after it has grown: that of the
+   * path's first segment. A znode directly below the root counts as if all its siblings had its
+   * size, because one application may have created all of them.
+   */
+  long applicationBytes(String path, long moreBytes) {
+    int end = path.indexOf('/', 1);
+    Znode top = find(end < 0 ? path : path.substring(0, end));
+    if (end < 0) {
+      return (moreBytes + (top == null ? 0 : top.bytes())) * (root.childCount() + 1);
+    }
+    return moreBytes + (top == null ? 0 : top.subtreeBytes());
+  }
+
   long digest() {
     return digest;
   }
@@ -230,9 +252,7 @@ final class Tree {
     unregister(path, node);
     Branch branch = parent.ensureBranch();
     branch.remove(node);
-    for (Znode up = parent; up != null; up = up.parent) {
-      up.ensureBranch().descendants--;
-    }
+    countInAncestors(node, -1, -node.bytes());
     acls.release(node.acl());
     digester.forget(node);
   }
@@ -287,6 +307,11 @@ final class Tree {
     beforeChange(node);
     long before = digestOf(path, node);
     dataSize -= Math.max(0, Content.dataLength(node.content));
+    if (content.length != node.content.length) {
+      countInAncestors(node, 0, content.length - node.content.length);
+    }
+    // A ChildList reads names without a lock, and must not find an array that is still empty.
+    VarHandle.storeStoreFence();
     node.content = content;
     dataSize += Math.max(0, Content.dataLength(content));
     digest += digestOf(path, node) - before;
@@ -298,8 +323,14 @@ final class Tree {
       throw new IllegalStateException("the root has no parent");
     }
     parent.ensureBranch().add(node);
-    for (Znode up = parent; up != null; up = up.parent) {
-      up.ensureBranch().descendants++;
+    countInAncestors(node, 1, node.bytes());
+  }
+
+  private static void countInAncestors(Znode node, int znodes, int bytes) {
+    for (Znode up = node.parent; up != null; up = up.parent) {
+      Branch branch = up.ensureBranch();
+      branch.descendants += znodes;
+      branch.descendantBytes += bytes;
     }
   }
 

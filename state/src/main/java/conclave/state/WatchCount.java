@@ -6,9 +6,16 @@ package conclave.state;
  */
 public final class WatchCount {
   private int count;
+  private long bytes;
 
-  void add(int change) {
-    count += change;
+  void add(int watches, long theirBytes) {
+    count += watches;
+    bytes += theirBytes;
+  }
+
+  /** Approximate memory of the watches, as if no two of them shared a path. */
+  public long bytes() {
+    return bytes;
   }
 
   public int count() {

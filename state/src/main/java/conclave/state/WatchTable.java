@@ -116,9 +116,9 @@ public final class WatchTable {
       this.number = number;
     }
 
-    void count(int change) {
+    void count(int watches, long theirBytes) {
       if (count != null) {
-        count.add(change);
+        count.add(watches, theirBytes);
       }
     }
   }
@@ -184,9 +184,9 @@ public final class WatchTable {
     Watching watching = byWatcher.get(watcher);
     if (watching != null) {
       int all = watching.paths.size();
-      watching.count(-all);
+      watching.count(-all, -watching.bytes);
       watching.count = watcher.watchCount();
-      watching.count(all);
+      watching.count(all, watching.bytes);
     }
   }
 
@@ -233,8 +233,9 @@ public final class WatchTable {
     if (old == 0 || modes == 0) {
       int sign = modes == 0 ? -1 : 1;
       bytes += sign * WATCH_BYTES;
-      watching.bytes += sign * (WATCH_BYTES + pathBytes(watched.path));
-      watching.count(sign);
+      long unsharedBytes = sign * (WATCH_BYTES + pathBytes(watched.path));
+      watching.bytes += unsharedBytes;
+      watching.count(sign, unsharedBytes);
       watching.paths.set(watched.number, modes == 0 ? 0 : 1);
       if (watching.paths.isEmpty()) {
         byWatcher.remove(watching.watcher);
@@ -369,6 +370,12 @@ public final class WatchTable {
   public long bytes(Watcher watcher) {
     Watching watching = byWatcher.get(watcher);
     return watching == null ? 0 : watching.bytes;
+  }
+
+  /** The number of paths that one watcher watches. */
+  public int size(Watcher watcher) {
+    Watching watching = byWatcher.get(watcher);
+    return watching == null ? 0 : watching.paths.size();
   }
 
   /** Under the shared lock; may be slightly out of date. */

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class Znode {
   private static final int MARK_BITS = 8;
 
+  /** The object, the header of its content, and its share of the parent's table. */
+  static final int OVERHEAD_BYTES = 72;
+
   /** The highest snapshot mark. */
   static final int MAX_MARK = (1 << MARK_BITS) - 1;
 
@@ -96,6 +99,17 @@ final class Znode {
   int descendants() {
     Branch b = branch;
     return b == null ? 0 : b.descendants;
+  }
+
+  /** Approximate memory of this znode, without its ACL. */
+  int bytes() {
+    return OVERHEAD_BYTES + content.length;
+  }
+
+  /** Approximate memory of this znode and all below it, without their ACLs. */
+  long subtreeBytes() {
+    Branch b = branch;
+    return bytes() + (b == null ? 0 : b.descendantBytes);
   }
 
   long pzxid() {

@@ -173,4 +173,77 @@ class StateLimitsTest {
     assertThat(h.error(create("/a", 0, eleven.subList(0, 10), 0))).isEqualTo(ErrorCode.OK);
     assertThat(h.error(new Request.SetAcl("/a", eleven, -1))).isEqualTo(ErrorCode.INVALID_ACL);
   }
+
+  private Harness withTreeBytes(long bytes) {
+    return harness(new StateLimits(MAX_TXN_BYTES, Long.MAX_VALUE, 10, Long.MAX_VALUE, bytes));
+  }
+
+  /** Creates znodes until one is refused. */
+  private static void fill(Harness h, String prefix) {
+    for (int i = 0; i < 10_000; i++) {
+      if (h.error(create(prefix + i, 1000, Acl.OPEN, 0)) == ErrorCode.BAD_ARGUMENTS) {
+        return;
+      }
+    }
+    throw new AssertionError("no znode was refused");
+  }
+
+  @Test
+  void fullTreeRefusesGrowthOnlyToLargeSubtrees() {
+    Harness h = withTreeBytes(1_000_000);
+    h.create("/large");
+    fill(h, "/large/n");
+    assertThat(h.state.treeBytes()).isBetween(998_000L, 1_000_100L);
+    assertThat(notices).last().asString().contains("maxTreeBytes");
+
+    h.create("/small");
+    assertThat(h.error(create("/small/a", 5000, Acl.OPEN, EPHEMERAL))).isEqualTo(ErrorCode.OK);
+    assertThat(h.error(create("/small/b", 6000, Acl.OPEN, 0))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+
+    assertThat(h.set("/large/n0", "x".repeat(1001))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    assertThat(h.error(new Request.SetAcl("/large/n0", List.of(new Acl(Acl.ALL, ids(1)[0])), -1)))
+        .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    h.open(99);
+    assertThat(h.state.sessions()).containsKey(99L);
+    assertThat(h.set("/large", "")).isEqualTo(ErrorCode.OK);
+    assertThat(h.set("/large/n0", "x".repeat(1000))).isEqualTo(ErrorCode.OK);
+    for (int i = 0; i < 10; i++) {
+      assertThat(h.delete("/large/n" + i)).isEqualTo(ErrorCode.OK);
+    }
+    assertThat(h.error(create("/large/n0", 1000, Acl.OPEN, 0))).isEqualTo(ErrorCode.OK);
+  }
+
+  @Test
+  void manyZnodesBelowTheRootDoNotUseTheReserve() {
+    Harness h = withTreeBytes(1_000_000);
+    h.create("/small");
+    fill(h, "/n");
+    assertThat(h.state.treeBytes()).isLessThan(1_000_100);
+    assertThat(h.error(create("/small/a", 5000, Acl.OPEN, 0))).isEqualTo(ErrorCode.OK);
+  }
+
+  @Test
+  void smallSubtreesAreRefusedAtTheEndOfTheReserve() {
+    Harness h = withTreeBytes(1_000_000);
+    for (int i = 0; i < 300; i++) {
+      h.create("/app" + i);
+    }
+    for (int i = 0; i < 300; i++) {
+      h.error(create("/app" + i + "/n", 5000, Acl.OPEN, 0));
+    }
+    assertThat(h.state.treeBytes()).isBetween(1_119_000L, 1_125_100L);
+  }
+
+  @Test
+  void deletedZnodesAndAclsReleaseTheirMemory() {
+    Harness h = new Harness();
+    long before = h.state.treeBytes();
+    h.create("/a");
+    h.run(create("/a/b", 100, List.of(new Acl(Acl.ALL, ids(1)[0])), 0));
+    h.set("/a", "x".repeat(500));
+    assertThat(h.state.treeBytes()).isGreaterThan(before + 800);
+    h.delete("/a/b");
+    h.delete("/a");
+    assertThat(h.state.treeBytes()).isEqualTo(before);
+  }
 }

@@ -11,8 +11,14 @@ import java.util.Map;
  * @param waitedMs the total time that requests have waited for their turn
  */
 record TenantLoad(
-    long operations, long received, long sent, long waitedMs, long sessions, long watches) {
-  static final TenantLoad NONE = new TenantLoad(0, 0, 0, 0, 0, 0);
+    long operations,
+    long received,
+    long sent,
+    long waitedMs,
+    long sessions,
+    long watches,
+    long ephemerals) {
+  static final TenantLoad NONE = new TenantLoad(0, 0, 0, 0, 0, 0, 0);
 
   static Map<String, TenantLoad> byHttp(String host, int port) throws IOException {
     if (!(AdminPage.get(host, port, "tenants").get("tenants") instanceof List<?> tenants)) {
@@ -34,7 +40,8 @@ record TenantLoad(
         (long) AdminPage.number(tenant.get("sent_bytes")),
         (long) AdminPage.number(tenant.get("waited_ms")),
         (long) AdminPage.number(tenant.get("sessions")),
-        (long) AdminPage.number(tenant.get("watches")));
+        (long) AdminPage.number(tenant.get("watches")),
+        (long) AdminPage.number(tenant.get("ephemerals")));
   }
 
   TenantLoad plus(TenantLoad other) {
@@ -44,11 +51,13 @@ record TenantLoad(
         sent + other.sent,
         waitedMs + other.waitedMs,
         sessions + other.sessions,
-        watches + other.watches);
+        watches + other.watches,
+        ephemerals + other.ephemerals);
   }
 
   /**
-   * The average use in one second since an earlier sample. Sessions and watches are the present.
+   * The average use in one second since an earlier sample. The numbers of objects are the present
+   * ones.
    */
   TenantLoad perSecond(TenantLoad earlier, double seconds) {
     return new TenantLoad(
@@ -57,7 +66,8 @@ record TenantLoad(
         rate(sent - earlier.sent, seconds),
         rate(waitedMs - earlier.waitedMs, seconds),
         sessions,
-        watches);
+        watches,
+        ephemerals);
   }
 
   private static long rate(long difference, double seconds) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     header = "Show the load of each server until Ctrl-C")
 final class TopCommand implements ShellCommand {
   private static final String FORMAT = "%-21s %-10s %6s %6s %7s %4s %5s %5s %8s";
-  private static final String TENANT_FORMAT = "%-21s %7s %10s %10s %6s %8s %8s";
+  private static final String TENANT_FORMAT = "%-19s %7s %10s %10s %6s %7s %6s %8s";
   private static final int MOST_TENANTS = 20;
   private static final int DEFAULT_ADMIN_PORT = 8080;
 
@@ -254,6 +254,7 @@ final class TopCommand implements ShellCommand {
                       "OUT B/S",
                       "SESSNS",
                       "WATCHES",
+                      "EPHEMS",
                       "WAITMS/S")));
     }
     Comparator<Map.Entry<String, TenantLoad>> byBytes =
@@ -282,6 +283,8 @@ final class TopCommand implements ShellCommand {
               load.sessions(),
               "watches",
               load.watches(),
+              "ephemerals",
+              load.ephemerals(),
               "waitedMsPerSecond",
               load.waitedMs()));
       return;
@@ -296,6 +299,7 @@ final class TopCommand implements ShellCommand {
             load.sent(),
             load.sessions(),
             load.watches(),
+            load.ephemerals(),
             load.waitedMs()));
   }
 }

@@ -89,6 +89,12 @@ public final class FairQueue<T, E> {
     }
   }
 
+  /** Whether the queue has an element of this tenant. */
+  public boolean contains(T tenant) {
+    Account<E> account = accounts.get(tenant);
+    return account != null && !account.elements.isEmpty();
+  }
+
   public boolean isEmpty() {
     return order.isEmpty();
   }

@@ -31,6 +31,12 @@ public interface ClientLink {
   /** Closes the connection without a reply. The client tries another server. */
   void close();
 
+  /**
+   * Closes the connection of a client that has closed its side. Unlike after {@link #close}, its
+   * remaining writes are executed: see {@link ClientSession#disconnected}.
+   */
+  void closeAfterClient();
+
   /** Logs why the connection is closed, and closes it after the replies. */
   default void refuse(String why) {
     reportClosing(why);

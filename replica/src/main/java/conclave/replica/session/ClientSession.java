@@ -73,6 +73,7 @@ public class ClientSession implements Client {
   private long sessionId;
   private SessionExpiry.@Nullable Handle session;
   private boolean hasWatches;
+  private boolean hasInputEnded;
 
   /** The zxid of the newest reply. */
   private long newestZxid;
@@ -183,7 +184,7 @@ public class ClientSession implements Client {
   public void bytesReceived(int bytes) {
     use().received(bytes, loop.nowNanos());
     touch();
-    if (isServing() && loop.hasTooManyBytes()) {
+    if (isServing() && loop.hasTooManyBytes(use())) {
       requests.throttle();
     }
   }
@@ -337,7 +338,7 @@ public class ClientSession implements Client {
     writer.putInt(0, writer.length() - Integer.BYTES);
     use().sent(writer.length(), loop.nowNanos());
     link.sendReply(writer.array(), writer.length());
-    loop.replied(this, writer.length());
+    loop.charge(this, writer.length());
   }
 
   void reply(int xid, long zxid, ErrorCode error, Reply body) {
@@ -423,9 +424,14 @@ public class ClientSession implements Client {
     touch();
   }
 
-  /** Applies changed quotas. Call regularly. */
+  /** Applies changed quotas, and counts the session's ephemerals. Call regularly. */
   public void updateTenant() {
     tenancy.update();
+    tenancy.countEphemerals();
+  }
+
+  Tenancy tenancy() {
+    return tenancy;
   }
 
   /** What the clients of this tenant may use. */
@@ -447,6 +453,35 @@ public class ClientSession implements Client {
   /** The server stops: answers the requests in process, and takes no more. */
   public void stop() {
     requests.stop();
+  }
+
+  /**
+   * The client has closed its side. The connection is closed in the tenant's turn, because
+   * thousands may end at the same time.
+   */
+  public void inputEnded() {
+    hasInputEnded = true;
+    if (isServing() && loop.isTurnOver()) {
+      loop.ready(this);
+    } else {
+      closeAfterInput();
+    }
+  }
+
+  private void closeAfterInput() {
+    hasInputEnded = false;
+    long watches = hasWatches ? loop.look(tree -> loop.watches().size(this)) : 0;
+    loop.charge(this, SessionLoop.CONNECTION_BYTES + SessionLoop.WATCH_BYTES * watches);
+    link.closeAfterClient();
+  }
+
+  /** It is this session's turn. */
+  void proceed() {
+    if (hasInputEnded) {
+      closeAfterInput();
+    } else {
+      requests.proceed();
+    }
   }
 
   /** The connection is being closed. */

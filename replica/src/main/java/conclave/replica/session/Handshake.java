@@ -34,6 +34,7 @@ final class Handshake {
   }
 
   void process(JuteReader in) {
+    loop.charge(session, SessionLoop.CONNECTION_BYTES);
     ConnectRequest request;
     try {
       request = ConnectRequest.read(in);
@@ -62,6 +63,12 @@ final class Handshake {
     String refusal = loop.refusalOfSession(session, request.sessionId() != 0);
     if (refusal != null) {
       link.refuse(refusal);
+      return;
+    }
+    if (request.sessionId() == 0 && !session.use().beginSession(loop.nowNanos())) {
+      link.refuse(
+          "too many new sessions of client %s (quota: sessionsPerSecond=%s)"
+              .formatted(session.tenant(), session.quota().sessionsPerSecond()));
       return;
     }
     loop.count(SessionFigure.CONNECTION_REQUESTS, 1);

@@ -5,10 +5,13 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
 import conclave.protocol.RecordTooLargeException;
 import conclave.protocol.Reply;
+import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
+import conclave.state.ChildList;
 import conclave.state.StateMachine;
 import conclave.state.WatchTable;
 import conclave.state.WatchTable.Mode;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Reads {
   private static final int OPTIMISTIC_ATTEMPTS = 3;
+
+  /** A longer reply takes so long that changes would overtake it again. */
+  private static final int LARGEST_REPEATED_BYTES = 64 * 1024;
+
+  private static final Runnable NOTHING = () -> {};
 
   private final SessionLoop loop;
 
@@ -55,34 +63,55 @@ final class Reads {
         session.endReply(writer);
         return true;
       }
+      if (writer.length() > LARGEST_REPEATED_BYTES) {
+        break;
+      }
     }
     return false;
   }
 
-  /** Answers while no change is applied, and so nothing delivered. */
+  /** Reads while no change is applied, and so nothing delivered. */
   private void serveExclusively(ClientSession session, int xid, Request request) {
-    boolean served;
+    Optional<Runnable> rest;
     do {
       // Not inside of look: what is passed on may close sessions, which looks at the tree, too.
       loop.drain();
-      served =
+      if (!session.isOpen()) {
+        return;
+      }
+      rest =
           loop.look(
-              state -> {
-                if (session.isOpen() && loop.hasDeliveries()) {
-                  return false;
-                }
-                if (session.isOpen()) {
-                  reply(session, xid, request, state);
-                }
-                return true;
-              });
-    } while (!served);
+              state ->
+                  loop.hasDeliveries()
+                      ? Optional.empty()
+                      : Optional.of(read(session, xid, request, state)));
+    } while (rest.isEmpty());
+    rest.get().run();
+  }
+
+  /** Returns the part of the work that needs no lock. */
+  private Runnable read(ClientSession session, int xid, Request request, StateMachine state) {
+    if (setsWatches(request) && refusesWatches(session, xid, request)) {
+      return NOTHING;
+    }
+    if (request instanceof Request.GetChildren get) {
+      long zxid = loop.lastAppliedZxid();
+      ChildList children = state.children(get, session.reader());
+      setWatch(session, request, children.error());
+      return () -> reply(session, xid, zxid, children);
+    }
+    reply(session, xid, request, state);
+    return NOTHING;
+  }
+
+  private static void reply(ClientSession session, int xid, long zxid, ChildList children) {
+    JuteWriter writer = session.beginReply();
+    ReplyHeader.write(writer, xid, zxid, children.error().code());
+    children.write(writer);
+    session.endReply(writer);
   }
 
   private void reply(ClientSession session, int xid, Request request, StateMachine state) {
-    if (setsWatches(request) && refusesWatches(session, xid, request)) {
-      return;
-    }
     if (request instanceof Request.AddWatch add) {
       ErrorCode error = addWatch(session, add);
       reply(session, xid, error, error == ErrorCode.OK ? new Reply.OfNumber(0) : Reply.NOTHING);
@@ -90,6 +119,7 @@ final class Reads {
       reply(session, xid, checkOrRemove(session, watches), Reply.NOTHING);
     } else if (request instanceof Request.SetWatches set) {
       session.setsWatches();
+      loop.charge(session, (long) SessionLoop.WATCH_BYTES * pathsOf(set));
       state.setWatches(set, session, loop.watches(), (event, watcher) -> session.notify(event));
       reply(session, xid, ErrorCode.OK, Reply.NOTHING);
     } else if (request instanceof Request.WhoAmI) {
@@ -100,6 +130,14 @@ final class Reads {
       setWatch(session, request, error);
       session.endReply(writer);
     }
+  }
+
+  private static int pathsOf(Request.SetWatches set) {
+    return set.data().size()
+        + set.exist().size()
+        + set.child().size()
+        + set.persistent().size()
+        + set.persistentRecursive().size();
   }
 
   private void reply(ClientSession session, int xid, ErrorCode error, Reply body) {
@@ -122,10 +160,11 @@ final class Reads {
     return true;
   }
 
-  /** Whether the reply depends on nothing but the tree. */
+  /** Whether the reply depends on nothing but the tree, and is cheap to repeat. */
   private static boolean isPlain(Request request) {
     return !(request instanceof Request.Watches
         || request instanceof Request.WhoAmI
+        || request instanceof Request.GetChildren
         || setsWatches(request));
   }
 

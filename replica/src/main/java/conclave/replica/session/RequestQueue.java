@@ -135,7 +135,7 @@ final class RequestQueue {
     if (!isWrite(request)) {
       return isSettled() && !mustWaitForTurn();
     }
-    if (stopped || isThrottled) {
+    if (stopped || isThrottled || !isSettled() && exceedsEphemerals(request)) {
       return false;
     }
     boolean isFull = loop.isFull();
@@ -145,6 +145,10 @@ final class RequestQueue {
       loop.held(session);
     }
     return !isFull;
+  }
+
+  private boolean exceedsEphemerals(@Nullable Request request) {
+    return request != null && session.tenancy().exceedsEphemerals(request);
   }
 
   private boolean mustWaitForQuota(@Nullable Request request) {
@@ -175,6 +179,12 @@ final class RequestQueue {
       // As in ZooKeeper, with zxid -1.
       session.reply(xid, -1, ErrorCode.UNIMPLEMENTED, Reply.NOTHING);
       link.closeAfterReplies();
+    } else if (isSettled() && exceedsEphemerals(request)) {
+      link.reportRefusal(
+          "too many ephemerals of client %s (quota: ephemerals=%s)"
+              .formatted(session.tenant(), session.quota().ephemerals()));
+      session.replyWithNewestZxid(xid, ErrorCode.BAD_ARGUMENTS);
+      release(bytes);
     } else if (isWrite(request)) {
       submit(xid, request, bytes, receivedNanos);
     } else {
@@ -236,14 +246,15 @@ final class RequestQueue {
   void submit(int xid, Request request, int bytes, long receivedNanos) {
     Caller caller = new Caller(session.sessionId(), xid, session.ids());
     submit(new Submission(session, caller, request, receivedNanos, bytes));
-    if (loop.exceedsLimits()) {
+    if (loop.exceedsLimits(session.use())) {
       throttle();
     }
   }
 
   void submit(Submission submission) {
     writesSubmitted++;
-    loop.submitted(submission.requestBytes());
+    session.tenancy().submitted(submission.request());
+    loop.countInFlight(session.use(), 1, submission.requestBytes());
     loop.submit(submission);
   }
 
@@ -251,8 +262,11 @@ final class RequestQueue {
   void answered(int bytes) {
     writesAnswered++;
     release(bytes);
-    if (!waiting.isEmpty() && isSettled()) {
-      loop.ready(session);
+    if (isSettled()) {
+      session.tenancy().settled();
+      if (!waiting.isEmpty()) {
+        loop.ready(session);
+      }
     }
   }
 
@@ -342,6 +356,7 @@ final class RequestQueue {
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       Request request = next.request();
       drops |= next.throttled() && loop.settings().throttle().dropsWithConnection();
+      drops |= exceedsEphemerals(request);
       boolean closes = request instanceof Request.CloseSession && !stopped;
       if (request != null && isWrite(request) && (!drops || closes)) {
         submit(next.xid(), request, next.bytes(), next.receivedNanos());

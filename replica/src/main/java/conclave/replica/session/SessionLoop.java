@@ -39,10 +39,16 @@ public abstract class SessionLoop {
   private static final int SCRATCH_BYTES = 8 * 1024;
 
   /** A buffer that a large reply has extended beyond this is not kept. */
-  private static final int LARGEST_KEPT_SCRATCH = 1024 * 1024;
+  private static final int LARGEST_KEPT_SCRATCH = 4 * 1024 * 1024;
 
-  /** Shorter replies aren't counted for their tenants. */
-  private static final int LARGE_REPLY_BYTES = 16 * 1024;
+  /** Less work counts for a tenant only while sessions wait. */
+  private static final int COUNTED_BYTES = 16 * 1024;
+
+  /** Setting or removing a watch takes as long as so many bytes of a reply. */
+  static final int WATCH_BYTES = 200;
+
+  /** The same for opening or closing a connection. */
+  static final int CONNECTION_BYTES = 16 * 1024;
 
   private final Reads reads = new Reads(this);
   private final Tenants tenants = new Tenants(name -> settings().rates().remove(name));
@@ -72,6 +78,12 @@ public abstract class SessionLoop {
 
   /** Bytes of these requests, without small ones. Written by the event loop alone. */
   private volatile long requestBytes;
+
+  /** The number of tenants with requests in flight. */
+  private int tenantsInFlight;
+
+  /** Requests that were answered since the oldest of {@link #throttled} was added. */
+  private long answeredSinceThrottling;
 
   /** Requests that the replica hasn't answered; any thread. */
   public final int inFlight() {
@@ -106,10 +118,9 @@ public abstract class SessionLoop {
   Tenant connected(String name) {
     Tenant tenant = tenants.connected(name);
     ClientQuota quota = rules.quotaOf(name);
-    boolean hasRates = quota.operationsPerSecond() > 0 || quota.bytesPerSecond() > 0;
     tenant.limit(
         quota,
-        hasRates
+        quota.hasRates()
             ? settings().rates().computeIfAbsent(name, absent -> new TenantRates(nowNanos()))
             : null);
     return tenant;
@@ -123,7 +134,6 @@ public abstract class SessionLoop {
    * newest state, and the events of that state may be anywhere among the deliveries.
    */
   public void processDeliveries() {
-    turnBytes = 0;
     drain();
     releaseThrottled();
     while (!isTurnOver()) {
@@ -131,14 +141,18 @@ public abstract class SessionLoop {
       if (next == null) {
         break;
       }
-      next.requests().proceed();
+      next.proceed();
       drain();
       releaseThrottled();
     }
+  }
+
+  /** The event loop has looked at its sockets, so reads that have waited for that can continue. */
+  public void beginTurn() {
     turnBytes = 0;
   }
 
-  /** Whether {@link #processDeliveries} must be called again, after a look at the sockets. */
+  /** Whether {@link #beginTurn} and {@link #processDeliveries} must follow. */
   public boolean hasReady() {
     return !ready.isEmpty();
   }
@@ -148,22 +162,25 @@ public abstract class SessionLoop {
     return turnBytes >= settings().turnBytes();
   }
 
-  /** A session has a reply of this length. */
-  void replied(ClientSession session, int bytes) {
+  /**
+   * Counts work for a session towards the turn.
+   *
+   * @param bytes of a reply that takes as long
+   */
+  void charge(ClientSession session, long bytes) {
     turnBytes += bytes;
-    if (bytes >= LARGE_REPLY_BYTES) {
+    if (bytes >= COUNTED_BYTES || hasReady()) {
       ready.charge(session.tenant(), bytes);
     }
   }
 
   /** Passes on everything that the replica has delivered. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // written by the event loop alone
   public void drain() {
     for (Delivery delivery = poll(); delivery != null; delivery = poll()) {
       ClientSession session = (ClientSession) delivery.client();
       if (delivery instanceof Submission submission) {
-        inFlight--;
-        requestBytes -= submission.requestBytes();
+        countInFlight(session.use(), -1, -submission.requestBytes());
+        answeredSinceThrottling++;
         session.answered(submission);
       } else if (delivery instanceof Delivery.Event fired) {
         session.notify(fired.event());
@@ -199,14 +216,19 @@ public abstract class SessionLoop {
 
   // --- limits
 
-  /** A session has passed a request to the replica. */
+  /** Counts requests that were passed to the replica or, if negative, answered. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // written by the event loop alone
-  void submitted(int bytes) {
-    inFlight++;
+  void countInFlight(Tenant tenant, int requests, int bytes) {
+    inFlight += requests;
     requestBytes += bytes;
+    tenantsInFlight -= Integer.signum(tenant.inFlight);
+    tenant.inFlight += requests;
+    tenant.requestBytes += bytes;
+    tenantsInFlight += Integer.signum(tenant.inFlight);
   }
 
   void throttled(ClientSession session) {
+    answeredSinceThrottling = throttled.isEmpty() ? 0 : answeredSinceThrottling;
     throttled.add(session);
   }
 
@@ -241,17 +263,25 @@ public abstract class SessionLoop {
     return settings().throttle().isFull(inFlight);
   }
 
-  boolean hasTooManyBytes() {
-    return requestBytes > settings().outstandingBytes();
+  boolean hasTooManyBytes(Tenant tenant) {
+    return exceeds(requestBytes, settings().outstandingBytes(), tenant.requestBytes);
   }
 
-  boolean exceedsLimits() {
-    return inFlight > settings().outstandingLimit() || hasTooManyBytes();
+  boolean exceedsLimits(Tenant tenant) {
+    return exceeds(inFlight, settings().outstandingLimit(), tenant.inFlight)
+        || hasTooManyBytes(tenant);
   }
 
+  /** Beyond a limit, tenants with less than the average continue, up to twice the limit. */
+  private boolean exceeds(long total, long limit, long ofTenant) {
+    return total > limit && (ofTenant * tenantsInFlight >= total || total / 2 > limit);
+  }
+
+  /** Small tenants may keep the load above half of the limits, but must not starve the others. */
   private boolean hasCaughtUp() {
-    return inFlight <= settings().outstandingLimit() / 2
-        && requestBytes <= settings().outstandingBytes() / 2;
+    int divisor = answeredSinceThrottling > settings().outstandingLimit() ? 1 : 2;
+    return inFlight <= settings().outstandingLimit() / divisor
+        && requestBytes <= settings().outstandingBytes() / divisor;
   }
 
   // --- for the sessions
@@ -354,6 +384,11 @@ public abstract class SessionLoop {
   protected abstract WatchTable watches();
 
   // --- limits and figures
+
+  /** What a session's tenant uses on all event loops of the server. */
+  protected TenantUse usedByTenantOf(ClientSession session) {
+    return session.use().use();
+  }
 
   /** Why a client can't have a session at the moment, or null. */
   protected abstract @Nullable String refusalOfSession(ClientSession session, boolean renewed);

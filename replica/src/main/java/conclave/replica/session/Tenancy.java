@@ -1,5 +1,6 @@
 package conclave.replica.session;
 
+import conclave.protocol.CreateMode;
 import conclave.protocol.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,12 @@ final class Tenancy {
 
   private boolean hasSession;
   private boolean hasEnded;
+
+  /** The session's ephemerals in the tree; with a quota for them, also those in flight. */
+  private int ephemerals;
+
+  /** Whether the session has written since {@link #ephemerals} was counted. */
+  private boolean hasWritten;
 
   Tenancy(ClientSession session, SessionLoop loop) {
     this.session = session;
@@ -46,6 +53,7 @@ final class Tenancy {
 
   private void leave(Tenant left) {
     left.sessionConnected(hasSession ? -1 : 0);
+    left.addEphemerals(-ephemerals);
     loop.tenants().disconnected(left);
   }
 
@@ -68,6 +76,52 @@ final class Tenancy {
     }
   }
 
+  /** Whether a request would create more ephemerals than the quota permits. */
+  boolean exceedsEphemerals(Request request) {
+    long most = tenant.quota().ephemerals();
+    int more = most < 0 ? 0 : ephemeralsIn(request);
+    return more > 0 && loop.usedByTenantOf(session).ephemerals() + more > most;
+  }
+
+  /** A request was passed to the replica. */
+  void submitted(Request request) {
+    hasWritten = true;
+    if (tenant.quota().ephemerals() >= 0 && !hasEnded) {
+      addEphemerals(ephemeralsIn(request));
+    }
+  }
+
+  /** The replica has answered all requests. */
+  void settled() {
+    if (tenant.quota().ephemerals() >= 0) {
+      countEphemerals();
+    }
+  }
+
+  /** Takes the number of ephemerals from the tree, where other clients can delete them, too. */
+  void countEphemerals() {
+    boolean hasInFlight = tenant.quota().ephemerals() >= 0 && !session.requests().isSettled();
+    if ((hasWritten || ephemerals > 0) && !hasEnded && !hasInFlight) {
+      hasWritten = !session.requests().isSettled();
+      addEphemerals(loop.look(tree -> tree.ephemeralCount(session.sessionId())) - ephemerals);
+    }
+  }
+
+  private void addEphemerals(int change) {
+    ephemerals += change;
+    tenant.addEphemerals(change);
+  }
+
+  private static int ephemeralsIn(Request request) {
+    if (request instanceof Request.Create create) {
+      CreateMode mode = CreateMode.of(create.flags());
+      return mode != null && mode.isEphemeral() ? 1 : 0;
+    }
+    return request instanceof Request.Multi multi
+        ? multi.ops().stream().mapToInt(Tenancy::ephemeralsIn).sum()
+        : 0;
+  }
+
   /** Finds the tenant again if anything has changed. */
   @SuppressWarnings("ReferenceEquality") // the rules are replaced when they change
   void update() {
@@ -78,6 +132,7 @@ final class Tenancy {
     Tenant before = tenant;
     tenant = loop.connected(rules.nameOf(session.ids(), root));
     tenant.sessionConnected(hasSession ? 1 : 0);
+    tenant.addEphemerals(ephemerals);
     leave(before);
     if (tenant != before) {
       loop.look(

@@ -17,11 +17,16 @@ final class Tenant {
   private static final int CONNECTIONS = 4;
   private static final int SESSIONS = 5;
   private static final int QUOTA_NANOS = 6;
+  private static final int EPHEMERALS = 7;
 
   private final String name;
-  private final AtomicLongArray figures = new AtomicLongArray(7);
+  private final AtomicLongArray figures = new AtomicLongArray(8);
   private final WatchCount watches = new WatchCount();
   private ClientQuota quota = ClientQuota.NONE;
+
+  // Requests that the replica hasn't answered, and their bytes. Event loop only.
+  int inFlight;
+  long requestBytes;
 
   /** Null if no rate is limited. */
   private @Nullable TenantRates rates;
@@ -75,6 +80,22 @@ final class Tenant {
     return rates != null && rates.areExceeded(nowNanos);
   }
 
+  /** Counts a new session, unless the quota refuses it. Returns whether it was counted. */
+  boolean beginSession(long nowNanos) {
+    if (rates == null || quota.sessionsPerSecond() < 0) {
+      return true;
+    }
+    if (rates.sessions.isExceeded(nowNanos)) {
+      return false;
+    }
+    rates.sessions.use(1, quota.sessionsPerSecond(), nowNanos);
+    return true;
+  }
+
+  void addEphemerals(int change) {
+    add(EPHEMERALS, change);
+  }
+
   /** A read, a write or a handshake was answered. */
   void answered() {
     add(OPERATIONS, 1);
@@ -114,6 +135,7 @@ final class Tenant {
         figures.getOpaque(QUOTA_NANOS) / 1_000_000,
         (int) figures.getOpaque(CONNECTIONS),
         (int) figures.getOpaque(SESSIONS),
-        watches.count());
+        watches.count(),
+        (int) figures.getOpaque(EPHEMERALS));
   }
 }

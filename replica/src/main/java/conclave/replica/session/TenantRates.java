@@ -4,10 +4,12 @@ package conclave.replica.session;
 public final class TenantRates {
   final TenantRate operations;
   final TenantRate bytes;
+  final TenantRate sessions;
 
   TenantRates(long nowNanos) {
     operations = new TenantRate(nowNanos);
     bytes = new TenantRate(nowNanos);
+    sessions = new TenantRate(nowNanos);
   }
 
   boolean areExceeded(long nowNanos) {

@@ -9,6 +9,7 @@ package conclave.replica.session;
  *     read because of too many requests
  * @param quotaMs the total time that requests have waited because the tenant exceeded its quota
  * @param sessions those that are connected
+ * @param ephemerals of these sessions, as of the last second
  */
 public record TenantUse(
     long operations,
@@ -18,9 +19,10 @@ public record TenantUse(
     long quotaMs,
     int connections,
     int sessions,
-    int watches) {
+    int watches,
+    int ephemerals) {
 
-  public static final TenantUse NONE = new TenantUse(0, 0, 0, 0, 0, 0, 0, 0);
+  public static final TenantUse NONE = new TenantUse(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   /** An operation's share of the work, in addition to its bytes. */
   private static final int BYTES_PER_OPERATION = 256;
@@ -34,10 +36,11 @@ public record TenantUse(
         quotaMs + other.quotaMs,
         connections + other.connections,
         sessions + other.sessions,
-        watches + other.watches);
+        watches + other.watches,
+        ephemerals + other.ephemerals);
   }
 
-  /** What was used since an earlier moment; connections, sessions and watches are the present. */
+  /** What was used since an earlier moment; the numbers of objects are the present ones. */
   public TenantUse since(TenantUse earlier) {
     return new TenantUse(
         Math.max(0, operations - earlier.operations),
@@ -47,7 +50,8 @@ public record TenantUse(
         Math.max(0, quotaMs - earlier.quotaMs),
         connections,
         sessions,
-        watches);
+        watches,
+        ephemerals);
   }
 
   /** The load that the tenant has caused, in bytes. */

@@ -17,6 +17,7 @@ import conclave.replica.Submission;
 import conclave.state.ClientQuota;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchEvent;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +40,14 @@ class ClientSessionTest {
     openWith(link);
   }
 
-  private void openWith(RecordingLink of) {
+  private static JuteReader handshake(long id) {
     JuteWriter frame = new JuteWriter();
-    new ConnectRequest(0, 0, 10_000, 0, new byte[SessionPassword.LENGTH], false).write(frame);
-    session.processFrame(new JuteReader(frame.toByteArray()), 0);
+    new ConnectRequest(0, 0, 10_000, id, SessionPassword.of(id), false).write(frame);
+    return new JuteReader(frame.toByteArray());
+  }
+
+  private void openWith(RecordingLink of) {
+    session.processFrame(handshake(0), 0);
     Submission create = next();
     Answers.create(create, new SessionExpiry(1000).add(7, 10_000, 0));
     deliver(create);
@@ -55,7 +60,20 @@ class ClientSessionTest {
 
   private void deliver(Delivery delivery) {
     session.deliver(delivery);
+    nextTurn();
+  }
+
+  private void nextTurn() {
+    server.beginTurn();
     server.processDeliveries();
+  }
+
+  /** Opens another session, which becomes {@link #session}. */
+  private RecordingLink openFrom(String address) {
+    RecordingLink other = new RecordingLink();
+    session = new ClientSession(server, other, List.of(new Id("ip", address)), true);
+    openWith(other);
+    return other;
   }
 
   private void answer(long zxid) {
@@ -128,26 +146,24 @@ class ClientSessionTest {
   @Test
   void clientsWithManyReadsLetOthersHaveTheirTurn() {
     open();
+    ClientSession greedy = session;
+    RecordingLink otherLink = openFrom("127.0.0.2");
     for (int xid = 1; xid <= 100; xid++) {
-      session.request(xid, READ, 0);
+      greedy.request(xid, READ, 0);
     }
     int inFirstTurn = link.news().size();
     assertThat(inFirstTurn).isBetween(1, 50);
 
-    RecordingLink otherLink = new RecordingLink();
-    ClientSession greedy = session;
     RecordingLink greedyLink = link;
-    session = new ClientSession(server, otherLink, List.of(new Id("ip", "127.0.0.2")), true);
-    openWith(otherLink);
     session.request(1, READ, 0);
-    server.processDeliveries();
-    server.processDeliveries();
+    nextTurn();
+    nextTurn();
     assertThat(otherLink.news()).containsExactly("1@1");
 
     int answered = inFirstTurn + greedyLink.news().size();
     assertThat(answered).isLessThan(100);
     while (server.hasReady()) {
-      server.processDeliveries();
+      nextTurn();
     }
     assertThat(answered + greedyLink.news().size()).isEqualTo(100);
     assertThat(greedy.acceptsFrames()).isTrue();
@@ -242,6 +258,90 @@ class ClientSessionTest {
     assertThat(link.news()).containsExactly("event /a@5");
   }
 
+  @Test
+  void aTurnEndsOnlyWhenTheEventLoopHasLookedAtItsSockets() {
+    open();
+    for (int xid = 1; xid <= 100; xid++) {
+      session.request(xid, READ, 0);
+    }
+    link.news();
+    server.processDeliveries();
+    assertThat(link.news()).isEmpty();
+    nextTurn();
+    assertThat(link.news()).isNotEmpty();
+  }
+
+  @Test
+  void connectionsThatEndTogetherAreClosedInTurns() {
+    List<ClientSession> crowd = new ArrayList<>();
+    List<RecordingLink> links = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      links.add(openFrom("127.0.1.1"));
+      crowd.add(session);
+    }
+    RecordingLink calm = openFrom("127.0.0.2");
+    crowd.forEach(ClientSession::inputEnded);
+    session.request(1, READ, 0);
+    nextTurn();
+    assertThat(calm.news()).containsExactly("1@1");
+    assertThat(links).filteredOn(each -> each.closed).hasSizeLessThan(3);
+    while (server.hasReady()) {
+      nextTurn();
+    }
+    assertThat(links).allMatch(each -> each.closed);
+  }
+
+  @Test
+  void onlyTenantsAboveTheAverageAreThrottledUntilTwiceTheLimit() {
+    server.settings = FakeServer.settings(10, Long.MAX_VALUE);
+    List<ClientSession> calm = new ArrayList<>();
+    for (int i = 0; i < 11; i++) {
+      openFrom("127.0.1." + i);
+      calm.add(session);
+    }
+    openFrom("127.0.0.2");
+    for (int xid = 1; xid <= 11; xid++) {
+      session.request(xid, WRITE, 0);
+    }
+    calm.forEach(each -> each.request(1, WRITE, 0));
+    assertThat(session.isThrottled()).isTrue();
+    assertThat(calm.subList(0, 10)).noneMatch(ClientSession::isThrottled);
+    assertThat(calm.get(10).isThrottled()).isTrue();
+  }
+
+  @Test
+  void smallTenantsDoNotStarveAThrottledOne() {
+    server.settings = FakeServer.settings(10, Long.MAX_VALUE);
+    open();
+    ClientSession large = session;
+    openFrom("127.0.0.2");
+    for (int xid = 1; xid <= 11; xid++) {
+      large.request(xid, WRITE, 0);
+    }
+    answer(5);
+    for (int xid = 1; xid <= 11; xid++) {
+      answer(5);
+      session.request(xid, WRITE, 0);
+      assertThat(server.inFlight()).isGreaterThan(5);
+    }
+    assertThat(large.isThrottled()).isFalse();
+  }
+
+  @Test
+  void newSessionsBeyondTheirRateAreRefused() {
+    server.updateQuotas(Map.of("default", new ClientQuota(-1, -1, -1, -1, 5, -1)));
+    for (int second = 0; second < 2; second++) {
+      for (int i = 0; i < 20; i++) {
+        newSession().processFrame(handshake(0), 0);
+      }
+      assertThat(server.submitted).hasSizeBetween(5, 6);
+      server.submitted.clear();
+      newSession().processFrame(handshake(7), 0);
+      assertThat(next().isRenewal()).isTrue();
+      server.nowNanos += 1_000_000_000;
+    }
+  }
+
   private TenantUse use(String tenant) {
     Map<String, TenantUse> all = new HashMap<>();
     server.tenants().addTo(all);
@@ -251,10 +351,8 @@ class ClientSessionTest {
   @Test
   void theUseOfClientsWithOneAddressIsSummedUp() {
     open();
-    RecordingLink otherLink = new RecordingLink();
     ClientSession first = session;
-    session = new ClientSession(server, otherLink, List.of(new Id("ip", "127.0.0.1")), true);
-    openWith(otherLink);
+    openFrom("127.0.0.1");
     session.bytesReceived(40);
     session.request(1, new Request.Exists("/x", true), 0);
     first.bytesReceived(60);
@@ -309,7 +407,7 @@ class ClientSessionTest {
     for (int i = 0; i < 100 * seconds; i++) {
       server.nowNanos += 10_000_000;
       server.releaseWithinQuota();
-      server.processDeliveries();
+      nextTurn();
     }
     return server.submitted.size() - before;
   }

@@ -54,6 +54,11 @@ final class RecordingLink implements ClientLink {
   }
 
   @Override
+  public void closeAfterClient() {
+    closed = true;
+  }
+
+  @Override
   public void authenticate(int xid, Request request) {}
 
   @Override

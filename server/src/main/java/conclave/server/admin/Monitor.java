@@ -101,6 +101,8 @@ public final class Monitor {
     sink.gauge("max_unread_bytes", limits.maxUnreadBytes());
     sink.gauge("request_bytes", view.requestBytes());
     sink.gauge("max_request_bytes", limits.clientMemory().requestBytes());
+    sink.gauge("tree_bytes", view.treeBytes());
+    sink.gauge("max_tree_bytes", limits.growth().treeBytes());
     sink.gauge("auth_failed_count", metrics.read(Counter.AUTH_FAILED_COUNT));
     sink.gauge("non_mtls_remote_conn_count", metrics.read(Counter.NON_MTLS_REMOTE_CONN_COUNT));
     sink.gauge("non_mtls_local_conn_count", metrics.read(Counter.NON_MTLS_LOCAL_CONN_COUNT));

@@ -159,6 +159,9 @@ public interface ServerView {
    */
   int watchCount();
 
+  /** The number of bytes that count towards {@code maxTreeBytes}. */
+  long treeBytes();
+
   /** The number of bytes that count towards {@code maxRequestBytes}. */
   long requestBytes();
 

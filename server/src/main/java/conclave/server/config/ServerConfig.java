@@ -196,8 +196,9 @@ public record ServerConfig(
    *
    * @param ephemeralBytes total length of the paths of a session's ephemerals, -1 for no limit
    * @param aclEntries entries of a znode's ACL
+   * @param treeBytes memory of all znodes and ACLs
    */
-  public record Growth(long ephemeralBytes, int aclEntries) {}
+  public record Growth(long ephemeralBytes, int aclEntries, long treeBytes) {}
 
   /**
    * Memory limits for connections.

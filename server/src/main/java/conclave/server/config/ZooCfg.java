@@ -414,7 +414,10 @@ public final class ZooCfg {
         options
             .property("ephemeralNodes.total.byte.limit")
             .whole(ephemeralBytes, -1, Long.MAX_VALUE),
-        options.property("maxAclEntries").integer(1000, 1));
+        options.property("maxAclEntries").integer(1000, 1),
+        options
+            .property("maxTreeBytes")
+            .whole(Runtime.getRuntime().maxMemory() / 5 * 3, 1, Long.MAX_VALUE));
   }
 
   private static int unlimitedIfNegative(Setting setting, int byDefault) {

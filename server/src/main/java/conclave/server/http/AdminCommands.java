@@ -227,6 +227,7 @@ public final class AdminCommands {
     members.put("connections", use.connections());
     members.put("sessions", use.sessions());
     members.put("watches", use.watches());
+    members.put("ephemerals", use.ephemerals());
     return members;
   }
 

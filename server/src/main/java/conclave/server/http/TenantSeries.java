@@ -49,6 +49,7 @@ final class TenantSeries {
     family(text, "tenant_connections", "gauge", TenantUse::connections);
     family(text, "tenant_sessions", "gauge", TenantUse::sessions);
     family(text, "tenant_watches", "gauge", TenantUse::watches);
+    family(text, "tenant_ephemerals", "gauge", TenantUse::ephemerals);
   }
 
   private void family(
@@ -77,6 +78,7 @@ final class TenantSeries {
         use.sentBytes(),
         use.waitedMs(),
         use.quotaMs(),
+        0,
         0,
         0,
         0);

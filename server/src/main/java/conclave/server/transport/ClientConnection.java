@@ -442,6 +442,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public void closeAfterClient() {
+    channel.close();
+  }
+
+  @Override
   public void reportClosing(String why) {
     port.refusals().refused(why, remoteAddress());
   }
@@ -475,7 +480,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
     if (event instanceof ChannelInputShutdownEvent && !closing) {
-      ctx.close();
+      session.inputEnded();
+      loop.finishLater();
     }
     ctx.fireUserEventTriggered(event);
   }

@@ -253,6 +253,7 @@ public final class ClientPort implements AutoCloseable {
     onEveryLoop(
         loop -> {
           do {
+            loop.beginTurn();
             loop.processDeliveries();
           } while (loop.hasReady());
           loop.connections().forEach(connection -> closing.add(connection.closeWithReplies()));

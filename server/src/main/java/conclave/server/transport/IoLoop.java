@@ -19,6 +19,7 @@ import conclave.server.admin.Summary;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.Clock;
 import conclave.state.Caller;
+import conclave.state.MemoryLimit;
 import conclave.state.StateMachine;
 import conclave.state.WatchTable;
 import io.netty.channel.EventLoop;
@@ -145,6 +146,9 @@ final class IoLoop extends SessionLoop {
     flush();
     // Deliveries that have arrived meanwhile cost nothing here, and keep the queue short.
     processDeliveries();
+    if (!hasReady()) {
+      beginTurn();
+    }
     boolean isReply = unflushed.size() == 1 && inFlight() == 0;
     flushOutput();
     if (isReply && lingering != null) {
@@ -176,7 +180,13 @@ final class IoLoop extends SessionLoop {
   private void continueReady() {
     isTurnScheduled = false;
     updateTime();
-    finish();
+    // Replies that are complete don't wait for this turn's reads.
+    drain();
+    flushOutput();
+    beginTurn();
+    flush();
+    processDeliveries();
+    flushOutput();
   }
 
   /** Makes the event loop process its deliveries; called by the replica's thread. */
@@ -326,7 +336,8 @@ final class IoLoop extends SessionLoop {
     return server().admission().session(renewed, nowNanos / 1_000_000);
   }
 
-  private TenantUse usedByTenantOf(ClientSession session) {
+  @Override
+  protected TenantUse usedByTenantOf(ClientSession session) {
     return server().loops().use((String) session.tenant());
   }
 
@@ -341,7 +352,9 @@ final class IoLoop extends SessionLoop {
       return "too many watches of one connection (maxClientWatchBytes=%s)"
           .formatted(limits.clientWatchBytes());
     }
-    return server().loops().watchBytes() > limits.watchBytes()
+    // A tenant's connections are spread evenly over the event loops.
+    long tenantBytes = session.watchCount().bytes() * server().loops().all().size();
+    return MemoryLimit.refuses(limits.watchBytes(), server().loops().watchBytes(), tenantBytes)
         ? "too many watches (maxWatchBytes=" + limits.watchBytes() + ")"
         : null;
   }

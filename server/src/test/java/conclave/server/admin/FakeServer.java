@@ -165,6 +165,11 @@ class FakeServer implements ServerView {
   }
 
   @Override
+  public long treeBytes() {
+    return 7_000;
+  }
+
+  @Override
   public long requestBytes() {
     return 6_000;
   }

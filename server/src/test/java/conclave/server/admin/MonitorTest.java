@@ -37,7 +37,13 @@ class MonitorTest {
   void namesMatchAStandaloneZooKeeperServer() throws IOException {
     List<String> names =
         new ArrayList<>(
-            List.of("unread_bytes", "max_unread_bytes", "request_bytes", "max_request_bytes"));
+            List.of(
+                "unread_bytes",
+                "max_unread_bytes",
+                "request_bytes",
+                "max_request_bytes",
+                "tree_bytes",
+                "max_tree_bytes"));
     try (InputStream in = getClass().getResourceAsStream("mntr-standalone-3.9.5.txt")) {
       new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
           .lines()

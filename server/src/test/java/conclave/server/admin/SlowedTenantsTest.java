@@ -13,7 +13,7 @@ class SlowedTenantsTest {
   private final SlowedTenants slowed = new SlowedTenants(() -> Map.copyOf(tenants));
 
   private void use(String name, long bytes, long waitedMs) {
-    tenants.merge(name, new TenantUse(1, bytes, 0, waitedMs, 0, 1, 1, 0), TenantUse::plus);
+    tenants.merge(name, new TenantUse(1, bytes, 0, waitedMs, 0, 1, 1, 0, 0), TenantUse::plus);
   }
 
   @Test

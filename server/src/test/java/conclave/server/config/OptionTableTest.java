@@ -304,6 +304,7 @@ class OptionTableTest {
         heapBytes / 8,
         "0",
         c -> c.limits().clientMemory().clientWatchBytes());
+    number(PROPERTY, "maxTreeBytes", heapBytes / 5 * 3, "0", c -> c.limits().growth().treeBytes());
     number(
         PROPERTY, "maxWatchBytes", heapBytes / 4, "0", c -> c.limits().clientMemory().watchBytes());
     number(

@@ -13,7 +13,7 @@ class TenantSeriesTest {
   private final Map<String, TenantUse> tenants = new HashMap<>();
 
   private void use(String tenant, long operations) {
-    tenants.merge(tenant, new TenantUse(operations, 0, 0, 0, 0, 0, 1, 0), TenantUse::plus);
+    tenants.merge(tenant, new TenantUse(operations, 0, 0, 0, 0, 0, 1, 0, 0), TenantUse::plus);
   }
 
   private Map<String, Double> read(String metric) {

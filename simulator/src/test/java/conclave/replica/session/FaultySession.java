@@ -24,6 +24,8 @@ public final class FaultySession extends ClientSession {
     ZXIDS_DECREASE,
     /** A sync is answered like a read, without asking the leader. */
     SYNCS_ALONE,
+    /** Heartbeats don't count while the session has a write in flight. */
+    HEARTBEATS_WAIT_BEHIND_WRITES,
     /** The connection survives the loss of the leader. */
     SERVES_WITHOUT_A_LEADER,
     /** The same, and requests from before there is a new leader are never answered. */
@@ -61,6 +63,13 @@ public final class FaultySession extends ClientSession {
       super.request(xid, new Request.GetData("/", false), bytes);
     } else {
       super.request(xid, request, bytes);
+    }
+  }
+
+  @Override
+  public void touch() {
+    if (fault != Fault.HEARTBEATS_WAIT_BEHIND_WRITES || requests().isSettled()) {
+      super.touch();
     }
   }
 

@@ -1,0 +1,61 @@
+package conclave.replica;
+
+import java.util.ArrayDeque;
+
+/**
+ * The transactions that a member has passed to its log and that aren't durable yet. A quorum can
+ * commit without this member, so they would fill its memory if its disk is the slowest.
+ */
+final class LogBacklog {
+  /** The limit, as a multiple of the bytes that one member has in flight. */
+  private static final int LIMIT = 8;
+
+  /** Transactions up to a zxid, counted together. */
+  private record Part(long zxid, long bytes) {}
+
+  private final long bytesInFlight;
+  private final ArrayDeque<Part> parts = new ArrayDeque<>();
+  private long bytes;
+
+  /** Appended after the last part. */
+  private long newBytes;
+
+  private long progressMs;
+
+  LogBacklog(long bytesInFlight) {
+    this.bytesInFlight = bytesInFlight;
+  }
+
+  void appended(long zxid, int length, long nowMs) {
+    newBytes += length;
+    if (newBytes >= bytesInFlight / LIMIT) {
+      progressMs = parts.isEmpty() ? nowMs : progressMs;
+      parts.addLast(new Part(zxid, newBytes));
+      bytes += newBytes;
+      newBytes = 0;
+    }
+  }
+
+  void durable(long zxid, long nowMs) {
+    progressMs = nowMs;
+    while (!parts.isEmpty() && parts.getFirst().zxid() <= zxid) {
+      bytes -= parts.removeFirst().bytes();
+    }
+  }
+
+  /** The log was truncated or replaced, and is durable. */
+  void clear() {
+    parts.clear();
+    bytes = 0;
+  }
+
+  /** Whether the member must wait for its disk before it accepts more transactions. */
+  boolean isFull() {
+    return bytes / LIMIT > bytesInFlight;
+  }
+
+  /** When the disk last completed a sync, or the backlog began. */
+  long progressMs() {
+    return progressMs;
+  }
+}

@@ -1,0 +1,169 @@
+package conclave.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.consensus.LeaderSettings;
+import conclave.protocol.ForwardedRequest;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.Request;
+import conclave.protocol.Revalidation;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
+import conclave.protocol.Zxid;
+import conclave.state.Caller;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A slow link or disk lets no session expire, and fills no member's memory. */
+class SlowMembersTest extends OneMember {
+  private static final int TIMEOUT_MS = 2 * TICK_MS;
+  private static final long SESSION = 77;
+  private static final long SLOW = 1;
+  private static final long FAST = 2;
+  private static final byte[] DATA = new byte[1000];
+
+  SlowMembersTest() {
+    super(false);
+    maxBytesInFlight = DATA.length;
+  }
+
+  private Replica start(long sid) {
+    return start(sid, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+  }
+
+  private Replica leaderWithSessionAtSlowFollower() {
+    Replica leader = start(3);
+    establish(leader, SLOW, FAST);
+    forward(leader, new Request.CreateSession(TIMEOUT_MS));
+    leader.durable(leader.history().lastZxid());
+    acknowledge(leader, FAST);
+    assertThat(state.sessions()).containsKey(SESSION);
+    return leader;
+  }
+
+  private static void forward(Replica leader, Request request) {
+    JuteWriter body = new JuteWriter();
+    request.write(body);
+    byte[] data =
+        ForwardedRequest.toBytes(SESSION, 1, request.op().code(), body.array(), 0, body.length());
+    leader.learnerPacket(
+        SLOW, new QuorumPacket(QuorumPacketType.REQUEST, ForwardedRequest.NO_ZXID, data));
+  }
+
+  private static void acknowledge(Replica leader, long link) {
+    leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.ACK, leader.history().lastZxid()));
+    leader.finish();
+  }
+
+  private static void reportNoSessions(Replica leader, long link) {
+    leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.PING, 0, new byte[0]));
+  }
+
+  /** Lets four ticks pass, which is longer than the session lasts. */
+  private void passTimeout(Replica leader, Runnable eachHalfTick) {
+    for (int i = 0; i < 8; i++) {
+      pass(leader, TICK_MS / 2);
+      reportNoSessions(leader, FAST);
+      eachHalfTick.run();
+    }
+  }
+
+  @Test
+  void sessionWaitsForTheReportOfAFollowerThatLags() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    passTimeout(leader, () -> acknowledge(leader, SLOW));
+    assertThat(called).doesNotContain("sessionExpired");
+
+    passTimeout(leader, () -> reportNoSessions(leader, SLOW));
+    assertThat(called).contains("sessionExpired");
+  }
+
+  @Test
+  void sessionAtASilentFollowerExpiresInTime() {
+    passTimeout(leaderWithSessionAtSlowFollower(), () -> {});
+    assertThat(called).contains("sessionExpired");
+  }
+
+  @Test
+  void renewalsExtendASessionWhileTheyWaitForASlowWrite() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    forward(leader, new Request.SetData("/", null, -1));
+    byte[] question = new Revalidation.Ask(SESSION, TIMEOUT_MS).toBytes();
+    passTimeout(
+        leader,
+        () ->
+            leader.learnerPacket(
+                FAST, new QuorumPacket(QuorumPacketType.REVALIDATE, -1, question)));
+    assertThat(called).doesNotContain("sessionExpired");
+  }
+
+  @Test
+  void renewalsAtTheLeaderExtendASessionWhileTheyWaitForASlowWrite() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    forward(leader, new Request.SetData("/", null, -1));
+    Caller caller = new Caller(SESSION, 0, List.of());
+    passTimeout(
+        leader,
+        () ->
+            leader.submit(Submission.renewal(new RecordingClient(SESSION), caller, TIMEOUT_MS, 0)));
+    assertThat(called).doesNotContain("sessionExpired");
+  }
+
+  /** The followers acknowledge 20 writes that the leader's disk doesn't have. */
+  private static void outrunDisk(Replica leader) {
+    for (int i = 0; i < 20; i++) {
+      forward(leader, new Request.SetData("/", DATA, -1));
+      acknowledge(leader, SLOW);
+      acknowledge(leader, FAST);
+    }
+  }
+
+  @Test
+  void leaderCommitsNoFurtherAheadOfItsDiskThanALimit() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    outrunDisk(leader);
+    assertThat(leader.history().tailSize()).isBetween(10, 14);
+
+    leader.durable(leader.history().lastZxid() - 2);
+    leader.finish();
+    assertThat(leader.history().tailSize()).isZero();
+  }
+
+  @Test
+  void leaderStopsWaitingForItsDiskAfterSyncLimit() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    outrunDisk(leader);
+    long waitingZxid = leader.history().lastZxid();
+    passTimeout(leader, () -> reportNoSessions(leader, SLOW));
+    assertThat(leader.history().committedZxid()).isLessThan(waitingZxid);
+    pass(leader, TICK_MS);
+    assertThat(leader.history().committedZxid()).isGreaterThanOrEqualTo(waitingZxid);
+  }
+
+  @Test
+  void followerReadsNoMoreProposalsWhileItsDiskIsFarBehind() {
+    Replica follower = start(1);
+    synchronise(follower);
+    long zxid = Zxid.beginOf(1);
+    while (isReading && Zxid.counter(zxid) < 100) {
+      JuteWriter body = new JuteWriter();
+      new LoggedTxn(
+              new TxnHeader(SESSION, 1, ++zxid, 0),
+              new Txn.SetData(OpCode.SET_DATA, "/", DATA, 1),
+              null)
+          .write(body);
+      follower.leaderPacket(
+          -1, new QuorumPacket(QuorumPacketType.PROPOSAL, zxid, body.toByteArray()));
+      follower.finish();
+    }
+    assertThat(Zxid.counter(zxid)).isBetween(7L, 9L);
+
+    follower.durable(zxid);
+    follower.finish();
+    assertThat(isReading).isTrue();
+  }
+}
