@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Parameters;
     header = "Run a server",
     description =
         "Without a file, the server listens on port 2181 on all addresses and stores its data "
-            + "in ./data. Ctrl-C or SIGTERM stops it; a second signal kills it.",
+            + "in ./data. Clients of etcd on this machine can connect to port 2379, unless it is in "
+            + "use. Ctrl-C or SIGTERM stops it; a second signal kills it.",
     footer = {
       "  conclave server",
       "  conclave server --port 2182 --data /srv/conclave --listen 127.0.0.1",
@@ -43,6 +45,8 @@ import picocli.CommandLine.Parameters;
 final class ServerCommand implements Callable<Integer> {
   private static final Path DEFAULT_DATA = Path.of("data");
   private static final int DEFAULT_PORT = 2181;
+  private static final int DEFAULT_ETCD_PORT = 2379;
+  private static final String OFF = "off";
 
   @Parameters(
       arity = "0..1",
@@ -70,16 +74,24 @@ final class ServerCommand implements Callable<Integer> {
               + "combined with ZOO.CFG.")
   @Nullable String listen;
 
+  @Option(
+      names = "--etcd-port",
+      paramLabel = "PORT|off",
+      description =
+          "Port for clients of etcd on this machine. Default: 2379, unless it is in use. Can't be "
+              + "combined with ZOO.CFG.")
+  @Nullable String etcdPort;
+
   @Override
   public Integer call() throws CommandFailure {
     if (file == null) {
-      return run(withoutFile());
+      return run(withoutFile(), etcdPort == null);
     }
-    if (port != null || data != null || listen != null) {
+    if (port != null || data != null || listen != null || etcdPort != null) {
       throw new CommandFailure(
           ExitCode.BAD_INVOCATION,
-          "--port, --data and --listen can't be combined with a file; set clientPort, dataDir and"
-              + " clientPortAddress in "
+          "--port, --data, --listen and --etcd-port can't be combined with a file; set clientPort,"
+              + " dataDir, clientPortAddress and etcdClientPort in "
               + file
               + " instead.");
     }
@@ -87,12 +99,20 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   static int run(@Nullable Path file) throws CommandFailure {
-    return run(file == null ? new ServerCommand().withoutFile() : configuration(file));
+    return file == null ? new ServerCommand().call() : run(configuration(file), false);
   }
 
-  private static int run(ServerConfig config) throws CommandFailure {
+  private static int run(ServerConfig config, boolean hasDefaultEtcdPort) throws CommandFailure {
     try {
-      return ServerProcess.run(config, server -> printBanner(config, server, System.out));
+      return ServerProcess.run(
+          config,
+          server -> {
+            printBanner(config, server, System.out);
+            if (hasDefaultEtcdPort) {
+              // After the banner, because loading the port's classes would delay it.
+              openEtcdPortIfFree(server, DEFAULT_ETCD_PORT);
+            }
+          });
     } catch (DataDirectoryException e) {
       throw new CommandFailure(
           ExitCode.DATA_DIRECTORY, e.getMessage() + "." + elsewhere(config.file()), e);
@@ -113,12 +133,25 @@ final class ServerCommand implements Callable<Integer> {
     }
   }
 
+  static void openEtcdPortIfFree(ConclaveServer server, int port) {
+    try {
+      server.openEtcdPort(new ServerConfig.Listener("127.0.0.1", port));
+    } catch (BindException e) {
+      LoggerFactory.getLogger(ServerCommand.class)
+          .warn(
+              "{}. Clients of etcd can't connect. Use --etcd-port PORT, or --etcd-port off.",
+              e.getMessage());
+    }
+  }
+
   private static String otherPort(ServerConfig config, BindException failure) {
     boolean isInUse = String.valueOf(failure.getMessage()).contains("in use");
     return (isInUse
             ? "Stop the process that uses the port, or choose another port "
             : "Choose another address or port ")
-        + (config.file() == null ? "with --listen and --port." : "in the configuration.");
+        + (config.file() == null
+            ? "with --listen, --port or --etcd-port."
+            : "in the configuration.");
   }
 
   private static String elsewhere(@Nullable Path file) {
@@ -149,6 +182,9 @@ final class ServerCommand implements Callable<Integer> {
       if (!properties.containsKey("zookeeper.admin.serverAddress")) {
         settings.put("admin.serverAddress", listen);
       }
+    }
+    if (etcdPort != null && !etcdPort.equals(OFF)) {
+      settings.put("etcdClientPort", etcdPort);
     }
     if (!properties.containsKey("zookeeper.4lw.commands.whitelist")) {
       settings.put("4lw.commands.whitelist", String.join(",", Words.READ_ONLY));

@@ -142,6 +142,33 @@ class ServerCommandTest {
   }
 
   @Test
+  void serverContinuesWithoutItsDefaultEtcdPortIfThatIsInUse() throws Exception {
+    String data = directory.resolve("data").toString();
+    ServerConfig config =
+        parsed("--port", "0", "--data", data, "--listen", "127.0.0.1").withoutFile();
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ConclaveServer server =
+            ConclaveServer.start(config, (code, what, cause) -> fail(what, cause))) {
+      ServerCommand.openEtcdPortIfFree(server, taken.getLocalPort());
+      assertThat(server.etcdClientPort()).isEqualTo(-1);
+
+      ServerCommand.openEtcdPortIfFree(server, 0);
+      assertThat(server.etcdClientPort()).isPositive();
+      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), "mntr", 10_000))
+          .contains("etcd_keys\t0");
+    }
+  }
+
+  @Test
+  void etcdPortCanBeChosenOrTurnedOff() throws Exception {
+    assertThat(parsed("--etcd-port", "12379").withoutFile().ports().etcd().port())
+        .isEqualTo(new ServerConfig.Listener("127.0.0.1", 12379));
+    assertThat(parsed("--etcd-port", "off").withoutFile().ports().etcd().port()).isNull();
+    assertThatThrownBy(() -> parsed("--etcd-port", "many").withoutFile())
+        .hasMessageContaining("etcdClientPort=many");
+  }
+
+  @Test
   void portAndDataOptionsAreRefusedWithAConfigurationFile() throws IOException {
     Path file = write("dataDir=data\nclientPort=0\n");
     assertThatThrownBy(() -> parsed("--port", "2182", file.toString()).call())

@@ -43,6 +43,7 @@ import conclave.storage.Storage;
 import conclave.storage.StorageOptions;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -70,7 +71,9 @@ public final class ConclaveServer implements AutoCloseable {
   private final @Nullable ClientTls tls;
   private final @Nullable AuditLog audit;
   private final HttpPorts http = new HttpPorts();
-  private @Nullable EtcdPort etcd;
+  private final ServerStatus status;
+  private final SharedTree tree;
+  private volatile @Nullable EtcdPort etcd;
   private @Nullable OracleFile oracle;
   private @Nullable MovingClientPort movingClientPort;
   private volatile int clientPort = -1;
@@ -84,7 +87,9 @@ public final class ConclaveServer implements AutoCloseable {
       @Nullable QuorumNetwork peers,
       ClientPort clients,
       @Nullable ClientTls tls,
-      @Nullable AuditLog audit) {
+      @Nullable AuditLog audit,
+      ServerStatus status,
+      SharedTree tree) {
     this.storage = storage;
     this.loops = loops;
     this.replica = replica;
@@ -92,6 +97,8 @@ public final class ConclaveServer implements AutoCloseable {
     this.clients = clients;
     this.tls = tls;
     this.audit = audit;
+    this.status = status;
+    this.tree = tree;
   }
 
   /**
@@ -226,7 +233,8 @@ public final class ConclaveServer implements AutoCloseable {
                 sasl,
                 audit,
                 clock));
-    ConclaveServer server = new ConclaveServer(storage, loops, replica, peers, clients, tls, audit);
+    ConclaveServer server =
+        new ConclaveServer(storage, loops, replica, peers, clients, tls, audit, status, tree);
     if (peers == null) {
       // A client may connect before the replica's thread has enabled this.
       loops.serve(Serving.ALL);
@@ -252,18 +260,9 @@ public final class ConclaveServer implements AutoCloseable {
           new AdminRestore(config, permission, replica, parts));
       ServerConfig.Listener etcdPort = config.ports().etcd().port();
       if (etcdPort != null) {
-        server.etcd =
-            EtcdPort.open(
-                config,
-                etcdPort,
-                config.ports().etcd().tls() ? tls : null,
-                ioThreads(config),
-                replica,
-                tree,
-                status);
-        status.bound(server.etcd);
+        server.openEtcdPort(etcdPort);
       }
-      server.listen(config, status, changing);
+      server.listen(config, changing);
       if (audit != null) {
         audit.started();
       }
@@ -281,8 +280,25 @@ public final class ConclaveServer implements AutoCloseable {
     }
   }
 
-  private void listen(
-      ServerConfig config, ServerStatus status, @Nullable DynamicConfiguration changing)
+  /**
+   * Opens the port for clients of etcd. A server with {@code etcdClientPort} does that at startup.
+   *
+   * @throws BindException if the address can't be bound; the server continues to run
+   * @throws IllegalStateException if the server already has this port, or is closed
+   */
+  public synchronized void openEtcdPort(ServerConfig.Listener listener) throws BindException {
+    if (closed || etcd != null) {
+      throw new IllegalStateException("closed=" + closed + " etcdClientPort=" + etcdClientPort());
+    }
+    ServerConfig config = status.config();
+    ClientTls encryption = config.ports().etcd().tls() ? tls : null;
+    EtcdPort port =
+        EtcdPort.open(config, listener, encryption, ioThreads(config), replica, tree, status);
+    etcd = port;
+    status.bound(port);
+  }
+
+  private void listen(ServerConfig config, @Nullable DynamicConfiguration changing)
       throws IOException {
     ServerConfig.Listener plain = config.ports().client();
     if (plain != null) {
