@@ -136,6 +136,10 @@ abstract class Call<Q extends Message> implements ReplyStream {
 
   @Override
   public final boolean reserve(long bytes) {
+    if (hasEnded) {
+      // Nothing would release the memory.
+      return false;
+    }
     if (bytes < LARGE_BYTES && isWritable()) {
       return true;
     }

@@ -26,6 +26,14 @@ public final class EtcdServer implements AutoCloseable {
     SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress client);
   }
 
+  /** Decides whether a new connection may stay. Called by any event loop. */
+  public interface Admission {
+    /**
+     * @param connections the number of open connections, including this one
+     */
+    boolean admits(InetSocketAddress client, int connections);
+  }
+
   private final ChannelGroup channels =
       new DefaultChannelGroup("etcd", GlobalEventExecutor.INSTANCE);
   private final RpcMethods methods;
@@ -46,8 +54,21 @@ public final class EtcdServer implements AutoCloseable {
       EventLoopGroup eventLoops,
       Class<? extends ServerChannel> channelType)
       throws IOException {
+    this(service, options, address, tls, eventLoops, channelType, (client, connections) -> true);
+  }
+
+  /** Opens the port, and closes the connections that {@code admission} refuses. */
+  public EtcdServer(
+      KeyspaceService service,
+      EtcdOptions options,
+      InetSocketAddress address,
+      @Nullable TlsHandlers tls,
+      EventLoopGroup eventLoops,
+      Class<? extends ServerChannel> channelType,
+      Admission admission)
+      throws IOException {
     this.methods = new RpcMethods(service, options);
-    Protocols protocols = new Protocols(methods, tls, channels);
+    Protocols protocols = new Protocols(methods, tls, channels, admission);
     ChannelFuture bound =
         new ServerBootstrap()
             .group(eventLoops)

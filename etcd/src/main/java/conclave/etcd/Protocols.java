@@ -1,5 +1,6 @@
 package conclave.etcd;
 
+import conclave.etcd.EtcdServer.Admission;
 import conclave.etcd.EtcdServer.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -32,8 +33,14 @@ final class Protocols extends ChannelInitializer<Channel> {
   private final RpcMethods methods;
   private final @Nullable TlsHandlers tls;
   private final ChannelGroup connections;
+  private final Admission admission;
 
-  Protocols(RpcMethods methods, @Nullable TlsHandlers tls, ChannelGroup connections) {
+  Protocols(
+      RpcMethods methods,
+      @Nullable TlsHandlers tls,
+      ChannelGroup connections,
+      Admission admission) {
+    this.admission = admission;
     this.methods = methods;
     this.tls = tls;
     this.connections = connections;
@@ -42,10 +49,12 @@ final class Protocols extends ChannelInitializer<Channel> {
   @Override
   protected void initChannel(Channel channel) {
     connections.add(channel);
-    if (tls == null) {
+    InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
+    if (!admission.admits(client, connections.size())) {
+      channel.close();
+    } else if (tls == null) {
       channel.pipeline().addLast(new Detector());
     } else {
-      InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
       SslHandler handler = tls.newHandler(channel.alloc(), client);
       handler
           .engine()

@@ -12,7 +12,7 @@ interface ReplyStream {
   /**
    * Reserves memory for the next reply before it is built.
    *
-   * @return false if the replies that clients haven't taken occupy too much
+   * @return false if the replies that clients haven't taken occupy too much, or the call has ended
    */
   boolean reserve(long bytes);
 

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -135,6 +136,45 @@ class EtcdServerTest {
     assertThatThrownBy(() -> client.call("KV/Range", all, RangeResponse.getDefaultInstance()))
         .isInstanceOf(StatusRuntimeException.class)
         .hasMessage("RESOURCE_EXHAUSTED: etcdserver: too many requests");
+  }
+
+  @Test
+  void cancelledReadsOccupyNoMemory() throws Exception {
+    put(ByteString.copyFrom(new byte[900_000]));
+    BlockingQueue<CompletableFuture<Keyspace>> held = new LinkedBlockingQueue<>();
+    keyspace.heldReads = held;
+    RangeRequest get = RangeRequest.newBuilder().setKey(copyFromUtf8("a")).build();
+    RangeRequest local = get.toBuilder().setSerializable(true).build();
+    for (int i = 0; i < 3; i++) {
+      CompletableFuture<Keyspace> read;
+      try (ApiClient.Stream<RangeResponse> call =
+          client.open("KV/Range", RangeResponse.getDefaultInstance())) {
+        call.send(get);
+        call.halfClose();
+        read = held.take();
+      }
+      // After this reply, the server has seen the cancellation.
+      assertThat(client.call("KV/Range", local, RangeResponse.getDefaultInstance()).getCount())
+          .isOne();
+      read.complete(keyspace.applied());
+    }
+  }
+
+  @Test
+  void connectionsBeyondTheLimitAreClosed() throws Exception {
+    RangeRequest get = RangeRequest.newBuilder().setKey(copyFromUtf8("a")).build();
+    try (TestServer limited =
+            TestServer.conclave(
+                new MemoryKeyspace(), OPTIONS, null, (from, connections) -> connections <= 1);
+        ApiClient first = new ApiClient(limited.port())) {
+      first.call("KV/Range", get, RangeResponse.getDefaultInstance());
+      try (Socket second = new Socket(InetAddress.getLoopbackAddress(), limited.port())) {
+        // Less than the time in which a client must begin.
+        second.setSoTimeout(15_000);
+        assertThat(second.getInputStream().read()).isEqualTo(-1);
+      }
+      first.call("KV/Range", get, RangeResponse.getDefaultInstance());
+    }
   }
 
   /** The values of candidates stay in memory while they wait. */

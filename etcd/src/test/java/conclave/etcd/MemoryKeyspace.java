@@ -34,6 +34,9 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   /** If set, it receives the answers of renewals, and the test completes them. */
   volatile Queue<CompletableFuture<Long>> heldRenewals;
 
+  /** The same for linearizable reads. */
+  volatile Queue<CompletableFuture<Keyspace>> heldReads;
+
   private volatile Keyspace lagging;
 
   MemoryKeyspace() {
@@ -93,7 +96,14 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
 
   @Override
   public CompletionStage<Keyspace> latest() {
-    return ask(() -> keyspace);
+    Queue<CompletableFuture<Keyspace>> held = heldReads;
+    return held == null ? ask(() -> keyspace) : hold(held);
+  }
+
+  private static <T> CompletionStage<T> hold(Queue<CompletableFuture<T>> held) {
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    held.add(answer);
+    return answer;
   }
 
   @Override
@@ -105,9 +115,7 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   public CompletionStage<Long> keepAlive(long lease) {
     Queue<CompletableFuture<Long>> held = heldRenewals;
     if (held != null) {
-      CompletableFuture<Long> answer = new CompletableFuture<>();
-      held.add(answer);
-      return answer;
+      return hold(held);
     }
     return ask(
         () -> {

@@ -32,6 +32,12 @@ interface TestServer extends AutoCloseable {
   /** Conclave's port, with TLS unless {@code tls} is null. */
   static TestServer conclave(MemoryKeyspace keyspace, EtcdOptions options, SslContext tls)
       throws IOException {
+    return conclave(keyspace, options, tls, (client, connections) -> true);
+  }
+
+  static TestServer conclave(
+      MemoryKeyspace keyspace, EtcdOptions options, SslContext tls, EtcdServer.Admission admission)
+      throws IOException {
     MultiThreadIoEventLoopGroup eventLoops =
         new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
     EtcdServer server =
@@ -41,7 +47,8 @@ interface TestServer extends AutoCloseable {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             tls == null ? null : (allocator, client) -> tls.newHandler(allocator),
             eventLoops,
-            NioServerSocketChannel.class);
+            NioServerSocketChannel.class,
+            admission);
     return server(
         server.address().getPort(),
         () -> {

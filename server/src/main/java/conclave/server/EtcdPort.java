@@ -87,7 +87,8 @@ final class EtcdPort implements AutoCloseable {
               address,
               tls == null ? null : reportingFailures(tls),
               eventLoops,
-              epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+              epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
+              admission(status.environment().maxFileDescriptors()));
       EtcdPort port = new EtcdPort(eventLoops, server);
       members.bound(port.port());
       eventLoops.scheduleWithFixedDelay(
@@ -106,6 +107,26 @@ final class EtcdPort implements AutoCloseable {
       failure.initCause(e);
       throw failure;
     }
+  }
+
+  /**
+   * Leaves half of the file descriptors to the rest of the server, which stops if it can't open a
+   * log file.
+   *
+   * @param maxFileDescriptors negative if unknown
+   */
+  private static EtcdServer.Admission admission(long maxFileDescriptors) {
+    long max = maxFileDescriptors < 0 ? Long.MAX_VALUE : maxFileDescriptors / 2;
+    String reason =
+        "etcdClientPort has %d connections, half of the limit for open files (ulimit -n)"
+            .formatted(max);
+    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime);
+    return (client, connections) -> {
+      if (connections > max) {
+        refusals.refused(reason, client);
+      }
+      return connections <= max;
+    };
   }
 
   private static EtcdServer.TlsHandlers reportingFailures(ClientTls tls) {

@@ -66,7 +66,8 @@ public final class JvmEnvironment {
     return ofUnix(UnixOperatingSystemMXBean::getOpenFileDescriptorCount);
   }
 
-  long maxFileDescriptors() {
+  /** -1 if the system doesn't provide it. */
+  public long maxFileDescriptors() {
     return ofUnix(UnixOperatingSystemMXBean::getMaxFileDescriptorCount);
   }
 
