@@ -45,6 +45,8 @@ final class CompareCommand implements Callable<Integer> {
     IDLE,
     SOAK,
     NEIGHBOURS,
+    OVERLOAD,
+    SIZING,
     FAILOVER,
     QUORUM;
 
@@ -65,7 +67,8 @@ final class CompareCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "SCENARIO",
       description =
-          "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK and NEIGHBOURS)")
+          "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK, NEIGHBOURS,"
+              + " OVERLOAD and SIZING)")
   private List<Choice> only = List.of();
 
   @Option(
@@ -221,7 +224,7 @@ final class CompareCommand implements Callable<Integer> {
             ? EnsembleScenarios.ALL
             : EnumSet.complementOf(EnumSet.copyOf(EnsembleScenarios.ONLY_HERE));
     Set<Choice> chosen = EnumSet.copyOf(possible);
-    chosen.removeAll(EnumSet.of(Choice.SOAK, Choice.NEIGHBOURS));
+    chosen.removeAll(EnumSet.of(Choice.SOAK, Choice.NEIGHBOURS, Choice.OVERLOAD, Choice.SIZING));
     if (!only.isEmpty()) {
       chosen = EnumSet.copyOf(only);
     }
@@ -263,6 +266,8 @@ final class CompareCommand implements Callable<Integer> {
         case IDLE -> scenarios.put("idle", new IdleScenario());
         case SOAK -> scenarios.put("soak", new SoakScenario());
         case NEIGHBOURS -> scenarios.put("neighbours", new NeighbourScenario(Size.ONE));
+        case OVERLOAD -> scenarios.put("overload", new OverloadScenario());
+        case SIZING -> scenarios.put("sizing", new SizingScenario());
         case FAILOVER, QUORUM ->
             throw new IllegalArgumentException("requires an ensemble: " + choice);
       }

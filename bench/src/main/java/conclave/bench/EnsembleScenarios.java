@@ -49,7 +49,7 @@ final class EnsembleScenarios {
       case NEIGHBOURS -> new NeighbourScenario(Size.THREE);
       case FAILOVER -> new FailoverScenario();
       case QUORUM -> new QuorumLossScenario();
-      case MULTI, HEAP, RESTART, START, WATCH, IDLE, SOAK ->
+      case MULTI, HEAP, RESTART, START, WATCH, IDLE, SOAK, OVERLOAD, SIZING ->
           throw new IllegalArgumentException("not available for ensembles: " + choice);
     };
   }

@@ -31,23 +31,35 @@ final class NeighbourScenario implements OneByOne {
       try (UnderLoad server = bench.startFresh(size);
           ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())))) {
         long nanos = Bench.nanos(bench.settings().measured());
-        load.run(Bench.nanos(size.warmUp(bench.settings())));
-        long alone = load.run(nanos);
+        long beside;
         try (EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-          List<Future<Long>> running = load.start(nanos);
-          calm.pump(nanos);
-          long beside = ParallelLoads.await(running);
+          runTogether(load, calm, Bench.nanos(size.warmUp(bench.settings())));
+          calm.latency().reset();
+          beside = runTogether(load, calm, nanos);
           bench.record(noise.calm(), p99Ms(calm));
-          bench.note("%s: %,d operations alone, %,d beside the calm client", noise, alone, beside);
+          calm.pumpUntilAllWrite();
           expired += calm.expired();
-          if (noise.isSteady()) {
-            lowestShare = Math.min(lowestShare, 100.0 * beside / alone);
-          }
+        }
+        if (noise.isSteady()) {
+          long alone = load.run(nanos);
+          bench.note("%s: %,d operations alone, %,d beside the calm client", noise, alone, beside);
+          lowestShare = Math.min(lowestShare, 100.0 * beside / alone);
         }
       }
     }
     bench.record(Metric.CALM_EXPIRED, expired);
     bench.record(Metric.NOISE_KEPT, lowestShare);
+  }
+
+  /**
+   * Returns the noisy client's operations. The calm one writes until the last of them has ended.
+   */
+  private static long runTogether(ParallelLoads load, EagerClients calm, long nanos)
+      throws IOException {
+    List<Future<Long>> running = load.start(nanos);
+    calm.pump(nanos);
+    calm.pumpUntil(() -> running.stream().allMatch(Future::isDone));
+    return ParallelLoads.await(running);
   }
 
   private void measureAlone(Bench bench) throws IOException {

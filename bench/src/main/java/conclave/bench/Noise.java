@@ -63,7 +63,7 @@ enum Noise {
     }
   },
 
-  RECONNECTS(Metric.CALM_BESIDE_RECONNECTS, false) {
+  RECONNECTS(Metric.CALM_BESIDE_RECONNECTS, true) {
     @Override
     Load start(UnderLoad server, Settings settings) throws IOException {
       List<String> watched = znodes(server, "/watched", 1, WATCHES_PER_CLIENT).get(0);

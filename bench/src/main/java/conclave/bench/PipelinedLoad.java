@@ -34,6 +34,7 @@ final class PipelinedLoad implements AutoCloseable {
   }
 
   private static final long HIGHEST_LATENCY_NANOS = 60_000_000_000L;
+  private static final int MOST_OFFERED_AT_ONCE = 1024;
   private static final long PATIENCE_NANOS = 30_000_000_000L;
 
   private final UnderLoad server;
@@ -99,6 +100,39 @@ final class PipelinedLoad implements AutoCloseable {
     return stopwatch.stop(answered - before, latency.copy());
   }
 
+  /**
+   * Sends requests at this rate without waiting for replies. Those for a connection whose socket is
+   * full are dropped. Requests may still be in flight afterwards.
+   *
+   * @return the number of replies
+   */
+  long offer(double perSecond, long nanos) throws IOException {
+    long before = answered;
+    long beganNanos = System.nanoTime();
+    long offeredEach = 0;
+    for (long now = beganNanos; now - beganNanos < nanos; now = System.nanoTime()) {
+      long due = (long) (perSecond * (now - beganNanos) / 1e9) / connections.size() - offeredEach;
+      if (due >= DEPTH) {
+        offeredEach += due;
+        sendLimit = Long.MAX_VALUE;
+        for (Connection connection : connections) {
+          connection.offer((int) Math.min(due, MOST_OFFERED_AT_ONCE), now);
+        }
+      }
+      sendLimit = sent;
+      select(1);
+    }
+    return answered - before;
+  }
+
+  private void select(long timeoutMs) throws IOException {
+    try {
+      selector.select(this::onReady, timeoutMs);
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
   private void pump(long nanos, long answeredLimit) throws IOException {
     long end = System.nanoTime() + nanos;
     while (System.nanoTime() - end < 0 && answered < answeredLimit) {
@@ -114,11 +148,7 @@ final class PipelinedLoad implements AutoCloseable {
 
   private void selectOnce() throws IOException {
     long before = answered;
-    try {
-      selector.select(this::onReady, PATIENCE_NANOS / 1_000_000);
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
+    select(PATIENCE_NANOS / 1_000_000);
     if (answered == before && selector.selectNow() == 0) {
       checkProgress(before);
     }
@@ -186,6 +216,12 @@ final class PipelinedLoad implements AutoCloseable {
         sent++;
       }
       flush();
+    }
+
+    void offer(int count, long nowNanos) throws IOException {
+      if (out.position() == 0) {
+        sendMore(Math.min(count, shape.depth() - (nextXid - expectedXid)), nowNanos);
+      }
     }
 
     private void flush() throws IOException {

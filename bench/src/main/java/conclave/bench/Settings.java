@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param restarts restarts per round
  * @param notificationRounds changes of the watched znode
  * @param failovers killed leaders per round
+ * @param overload for how long a server is offered more than it can sustain
  * @param listedChildren children of the znode that a noisy client lists
  * @param crowd clients that reconnect, or whose sessions expire, at the same time
  * @param settle pause between a killed member's return and the next kill
@@ -27,6 +28,7 @@ record Settings(
     int idleSessions,
     Duration idle,
     Duration soak,
+    Duration overload,
     int listedChildren,
     int crowd,
     int failovers,
@@ -44,6 +46,7 @@ record Settings(
         10_000,
         Duration.ofSeconds(20),
         Duration.ofMinutes(5),
+        Duration.ofMinutes(20),
         100_000,
         5_000,
         10,
@@ -62,6 +65,7 @@ record Settings(
         2_000,
         Duration.ofSeconds(8),
         Duration.ofSeconds(30),
+        Duration.ofSeconds(40),
         10_000,
         500,
         2,

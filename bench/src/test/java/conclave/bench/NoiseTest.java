@@ -63,7 +63,8 @@ final class NoiseTest {
 
   private static Settings settings() {
     Duration unused = Duration.ZERO;
-    return new Settings(unused, unused, 0, 0, 0, 0, 0, 0, unused, unused, 100, 10, 0, unused);
+    return new Settings(
+        unused, unused, 0, 0, 0, 0, 0, 0, unused, unused, unused, 100, 10, 0, unused);
   }
 
   private static int sessions(TestServer server) throws IOException {
