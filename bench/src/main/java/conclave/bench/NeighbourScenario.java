@@ -31,9 +31,13 @@ final class NeighbourScenario implements OneByOne {
       try (UnderLoad server = bench.startFresh(size);
           ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())))) {
         long nanos = Bench.nanos(bench.settings().measured());
+        long warmUpNanos = Bench.nanos(size.warmUp(bench.settings()));
+        load.run(warmUpNanos * 3 / 4);
+        // Half before and half after, because the server's speed drifts.
+        long alone = noise.isSteady() ? load.run(nanos / 2) : 0;
         long beside;
         try (EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-          runTogether(load, calm, Bench.nanos(size.warmUp(bench.settings())));
+          runTogether(load, calm, warmUpNanos / 4);
           calm.latency().reset();
           beside = runTogether(load, calm, nanos);
           bench.record(noise.calm(), p99Ms(calm));
@@ -41,7 +45,7 @@ final class NeighbourScenario implements OneByOne {
           expired += calm.expired();
         }
         if (noise.isSteady()) {
-          long alone = load.run(nanos);
+          alone += load.run(nanos / 2);
           bench.note("%s: %,d operations alone, %,d beside the calm client", noise, alone, beside);
           lowestShare = Math.min(lowestShare, 100.0 * beside / alone);
         }
