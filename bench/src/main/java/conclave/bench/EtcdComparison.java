@@ -30,7 +30,7 @@ final class EtcdComparison {
   enum Operation {
     GET("get", Target.ratioAtMost(0.5), 10),
     PUT("put", Target.ratioAtMost(1), 13),
-    WATCH("watch event", Target.ratioAtMost(0.5), 3);
+    WATCH("watch event", Target.ratioAtMost(0.5), 6);
 
     private final String title;
     private final Target cpu;

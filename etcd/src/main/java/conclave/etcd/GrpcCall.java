@@ -27,6 +27,9 @@ final class GrpcCall<Q extends Message> extends Call<Q> {
   private static final int PREFIX_BYTES = 5;
   private static final int LEADER_CHECKS = 3;
 
+  /** Up to this size, encoding into an array and copying it is faster than encoding in place. */
+  private static final int SMALL_BYTES = 4_096;
+
   private final GrpcConnection connection;
   private final Http2Stream stream;
   private final RpcMethods methods;
@@ -247,6 +250,9 @@ final class GrpcCall<Q extends Message> extends Call<Q> {
   private ByteBuf frame(Message message, int bytes) {
     ByteBuf frame = connection.context().alloc().ioBuffer(PREFIX_BYTES + bytes);
     frame.writeByte(0).writeInt(bytes);
+    if (bytes <= SMALL_BYTES) {
+      return frame.writeBytes(message.toByteArray());
+    }
     try {
       CodedOutputStream out = CodedOutputStream.newInstance(frame.nioBuffer(PREFIX_BYTES, bytes));
       message.writeTo(out);

@@ -6,7 +6,9 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
@@ -19,6 +21,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -93,7 +96,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     Builder(RpcMethods methods, String commonName) {
       this.commonName = commonName;
       this.methods = methods;
-      server(true);
+      connection(withoutPriorities());
       frameListener(frames);
       // Watchers never end by themselves.
       gracefulShutdownTimeoutMillis(0);
@@ -103,6 +106,17 @@ final class GrpcConnection extends Http2ConnectionHandler {
               .maxConcurrentStreams(methods.options().maxStreams())
               .initialWindowSize(CALL_WINDOW_BYTES)
               .maxHeaderListSize(16_384));
+    }
+
+    /** gRPC has no priorities, and Netty's default pays for their tree with each write. */
+    private static Http2Connection withoutPriorities() {
+      Http2Connection connection = new DefaultHttp2Connection(true);
+      connection
+          .remote()
+          .flowController(
+              new DefaultHttp2RemoteFlowController(
+                  connection, new UniformStreamByteDistributor(connection)));
+      return connection;
     }
 
     @Override
