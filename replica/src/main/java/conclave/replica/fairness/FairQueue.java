@@ -21,6 +21,9 @@ public final class FairQueue<T, E> {
   /** Idle tenants that are remembered although they have used no more than the others. */
   private static final int MOST_IDLE = 64;
 
+  /** Limits for how long a tenant waits that has used much without a turn, in units of cost. */
+  private static final long MOST_AHEAD = 4 << 20;
+
   private static final class Account<E> implements Comparable<Account<E>> {
     private final ArrayDeque<E> elements = new ArrayDeque<>(2);
 
@@ -81,7 +84,13 @@ public final class FairQueue<T, E> {
     if (isQueued) {
       order.remove(account);
     }
-    account.used = Math.max(account.used, leastUsed) + cost;
+    long before = Math.max(account.used, leastUsed);
+    if (!isQueued && order.isEmpty()) {
+      // Earlier use has delayed no other tenant.
+      leastUsed = before;
+    }
+    account.used =
+        Math.max(before, Math.min(before + cost, leastUsed + Math.max(cost, MOST_AHEAD)));
     if (isQueued) {
       enqueue(account);
     } else if (accounts.size() > order.size() + MOST_IDLE) {

@@ -123,4 +123,46 @@ final class FairQueueTest {
     }
     return all;
   }
+
+  /** The elements of 1,000,000 that a flood gets before an element of the tenant "steady". */
+  private static int turnsBeforeSteady(FairQueue<String, String> queue) {
+    queue.add("steady", "steady");
+    int turns = 0;
+    for (; turns < 100; turns++) {
+      queue.add("flood", "flood");
+      if ("steady".equals(queue.poll())) {
+        break;
+      }
+      queue.charge("flood", 1_000_000);
+    }
+    return turns;
+  }
+
+  @Test
+  void useWhileNoTenantWaitedDoesNotCountLater() {
+    FairQueue<String, String> idle = new FairQueue<>();
+    for (int i = 0; i < 100_000; i++) {
+      idle.charge("steady", 10_000);
+    }
+    assertThat(turnsBeforeSteady(idle)).isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void useWithoutATurnDelaysATenantOnlyBriefly() {
+    FairQueue<String, String> busy = new FairQueue<>();
+    busy.add("flood", "flood");
+    for (int i = 0; i < 100_000; i++) {
+      busy.charge("steady", 10_000);
+    }
+    assertThat(turnsBeforeSteady(busy)).isBetween(1, 5);
+  }
+
+  @Test
+  void tenantsThatNeverWaitAreForgotten() {
+    FairQueue<Integer, String> idle = new FairQueue<>();
+    for (int i = 0; i < 20_000; i++) {
+      idle.charge(i / 2, 10_000);
+    }
+    assertThat(idle.knownTenants()).isLessThan(100);
+  }
 }
