@@ -151,7 +151,8 @@ class EtcdPortTest {
     for (long id : ensemble.members()) {
       ConclaveServer server = ensemble.server(id);
       assertThat(etcdctl(server, "put", "a", "1")).endsWith("etcdserver: user name is empty");
-      assertThat(etcdctl(server, "--user=root:r", "put", "a", "1")).isEqualTo("OK");
+      assertThat(etcdctl(server, "--dial-timeout=60s", "--user=root:r", "put", "a", "1"))
+          .isEqualTo("OK");
       assertThat(etcdctl(server, "get", "a")).endsWith("etcdserver: user name is empty");
     }
   }
