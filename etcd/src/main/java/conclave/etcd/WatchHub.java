@@ -28,7 +28,7 @@ final class WatchHub {
   private final KeyspaceService service;
   private final EventExecutor eventLoop;
   private final Map<ByteBuffer, Set<Watcher>> byKey = new HashMap<>();
-  private final Set<Watcher> byRange = new LinkedHashSet<>();
+  private final RangeWatchers byRange = new RangeWatchers();
 
   /** Keyspaces that arrived since the last delivery; guarded by itself. */
   private final ArrayDeque<Keyspace> inbox = new ArrayDeque<>();
@@ -149,7 +149,8 @@ final class WatchHub {
   }
 
   private void suspendAll(long nextRevision) {
-    List<Watcher> all = new ArrayList<>(byRange);
+    List<Watcher> all = new ArrayList<>();
+    byRange.forEach(all::add);
     byKey.values().forEach(all::addAll);
     all.forEach(watcher -> watcher.owner.suspend(watcher, nextRevision));
   }
@@ -158,11 +159,7 @@ final class WatchHub {
     for (Watcher watcher : byKey.getOrDefault(ByteBuffer.wrap(event.key()), Set.of())) {
       pass(event, watcher, receivers);
     }
-    for (Watcher watcher : byRange) {
-      if (watcher.range.contains(event.key())) {
-        pass(event, watcher, receivers);
-      }
-    }
+    byRange.forEachOf(event.key(), watcher -> pass(event, watcher, receivers));
   }
 
   private static void pass(WatchEvent event, Watcher watcher, List<Watcher> receivers) {
