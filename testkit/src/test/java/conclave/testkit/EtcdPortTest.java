@@ -10,11 +10,16 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +92,43 @@ class EtcdPortTest {
       assertThat(get(ensemble.server(others.get(0)), "a")).isEqualTo("1");
       assertThat(get(ensemble.server(others.get(0)), "b")).isEqualTo("2");
     }
+  }
+
+  /** Patroni demotes its primary at an error that it doesn't retry. */
+  @Test
+  void writeWaitsForAnElection() throws Exception {
+    try (TestEnsemble ensemble = TestEnsemble.start(3, "etcdClientPort=0")) {
+      long leader = ensemble.leader();
+      List<Long> others = ensemble.followers();
+      ConclaveServer survivor = ensemble.server(others.get(0));
+      assertThat(put(survivor).get()).contains("revision");
+      ensemble.stopMember(others.get(1));
+      ensemble.stopMember(leader);
+      long beganNanos;
+      do {
+        beganNanos = System.nanoTime();
+      } while (!put(survivor).get().contains("no leader"));
+      assertThat(System.nanoTime() - beganNanos).isGreaterThan(2_900_000_000L);
+
+      CompletableFuture<String> answer = put(survivor);
+      beganNanos = System.nanoTime();
+      ensemble.startMember(leader);
+      // On a slow machine, the election may come too late.
+      if (!answer.get().contains("revision")) {
+        assertThat(System.nanoTime() - beganNanos).isGreaterThan(2_900_000_000L);
+      }
+    }
+  }
+
+  private static CompletableFuture<String> put(ConclaveServer server) {
+    URI uri = URI.create("http://127.0.0.1:" + server.etcdClientPort() + "/v3/kv/put");
+    HttpRequest.BodyPublisher body = HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}");
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .build()
+        .sendAsync(
+            HttpRequest.newBuilder(uri).POST(body).build(), HttpResponse.BodyHandlers.ofString())
+        .thenApply(HttpResponse::body);
   }
 
   /** Clients take their endpoints from the list. */

@@ -227,6 +227,11 @@ public final class ReplicaLoop {
     flush();
   }
 
+  /** Runs a short task on the replica's event loop, between two batches. */
+  void runAfter(long delayMs, Runnable task) {
+    loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+  }
+
   /**
    * Takes a snapshot of the tree.
    *

@@ -16,6 +16,11 @@ import java.util.function.Supplier;
 
 /** Offers the replica's keyspace to the clients of the etcd API. */
 public final class ReplicatedKeyspace implements KeyspaceService {
+  /** For how long a request waits for a leader. Clients of etcd rely on that: few of them retry. */
+  private static final long ELECTION_MS = 3000;
+
+  private static final long RETRY_MS = 50;
+
   private final ReplicaLoop replica;
   private final SharedTree tree;
   private final long maxRequestBytes;
@@ -47,7 +52,7 @@ public final class ReplicatedKeyspace implements KeyspaceService {
 
   @Override
   public CompletionStage<Keyspace> latest() {
-    return call(KeyCall.Latest::new);
+    return callLeader(KeyCall.Latest::new, ELECTION_MS);
   }
 
   @Override
@@ -58,7 +63,8 @@ public final class ReplicatedKeyspace implements KeyspaceService {
       return CompletableFuture.failedStage(
           new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
     }
-    return call((CompletableFuture<Reply> answer) -> new KeyCall.Execute(request, answer))
+    return callLeader(
+            (CompletableFuture<Reply> answer) -> new KeyCall.Execute(request, answer), ELECTION_MS)
         .whenComplete((reply, failure) -> requestBytes.addAndGet(-bytes));
   }
 
@@ -70,6 +76,23 @@ public final class ReplicatedKeyspace implements KeyspaceService {
   @Override
   public CompletionStage<Long> remainingMs(long lease) {
     return call(answer -> new KeyCall.Remaining(lease, answer));
+  }
+
+  /** Repeats a call that wasn't executed because there is no leader. */
+  private <T> CompletionStage<T> callLeader(
+      Function<CompletableFuture<T>, KeyCall> call, long leftMs) {
+    return call(call)
+        .exceptionallyCompose(
+            failure -> {
+              if (leftMs <= 0
+                  || !(failure instanceof UnavailableException unavailable)
+                  || unavailable.reason() != UnavailableException.Reason.NO_LEADER) {
+                return CompletableFuture.failedStage(failure);
+              }
+              CompletableFuture<Boolean> pause = new CompletableFuture<>();
+              replica.runAfter(RETRY_MS, () -> pause.complete(true));
+              return pause.thenCompose(ended -> callLeader(call, leftMs - RETRY_MS));
+            });
   }
 
   private <T> CompletionStage<T> call(Function<CompletableFuture<T>, KeyCall> call) {
