@@ -474,7 +474,7 @@ class ShellTest {
           .allMatch(line -> line.length() <= 80)
           .last()
           .asString()
-          .matches("127\\.0\\.0\\.1 +\\d+ +\\d+ +\\d+ +1 +0 +0");
+          .matches("127\\.0\\.0\\.1 +\\d+ +\\d+ +\\d+ +1 +0 +0 +0");
     }
   }
 
