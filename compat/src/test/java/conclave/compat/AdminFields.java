@@ -96,7 +96,7 @@ final class AdminFields {
   private static boolean isLeftOut(String path) {
     return path.matches(
         ".*(_per_namespace|_learner_handler_.*|_\\d+_ack_latency)"
-            + "|(max_)?(unread|request)_bytes");
+            + "|(max_)?(unread|request|tree)_bytes");
   }
 
   /** Without items, their fields aren't visible. */
