@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -301,9 +302,18 @@ final class Ensemble implements AutoCloseable {
     return server(sid).home().resolve("data");
   }
 
-  /** A session of the superuser. */
+  /**
+   * A session of the superuser. Retries as a client does: on a slow machine, a member that has just
+   * served may exceed {@code syncLimit} and refuse connections until it has rejoined.
+   */
   Wire superUser(int sid) throws IOException {
-    Wire wire = Wire.session(server(sid));
+    Wire wire =
+        Awaitility.await("a session on server " + sid)
+            .atMost(LIMIT)
+            .pollInSameThread()
+            .pollDelay(Duration.ZERO)
+            .ignoreExceptionsInstanceOf(IOException.class)
+            .until(() -> Wire.session(server(sid)), Objects::nonNull);
     wire.ok(Requests.auth("digest", "super:secret"));
     return wire;
   }

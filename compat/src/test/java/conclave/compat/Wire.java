@@ -60,7 +60,12 @@ final class Wire implements AutoCloseable {
 
   static Wire session(ServerProcess server, Handshake handshake) throws IOException {
     Wire wire = open(server);
-    wire.shake(handshake);
+    try {
+      wire.shake(handshake);
+    } catch (IOException e) {
+      wire.close();
+      throw e;
+    }
     return wire;
   }
 
