@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * becomes a transaction, too.
  *
  * <p>Belongs to one thread. Inputs come in batches: {@link #begin}, any inputs, {@link #finish}.
- * Other threads may call {@link #newSessionId}, {@link #sessions}, {@link #role}, {@link
- * #leaderFigures} and {@link #hostedObservers}.
+ * Other threads may call {@link #newSessionId}, {@link #sessions}, {@link #sessionCount}, {@link
+ * #role}, {@link #leaderFigures} and {@link #hostedObservers}.
  */
 public final class Replica implements PeerListener {
   /** More sessions than a process creates. */
@@ -352,6 +352,11 @@ public final class Replica implements PeerListener {
   /** The sessions that this member monitors; any thread. */
   public Collection<SessionExpiry.Handle> sessions() {
     return context.sessions.handles();
+  }
+
+  /** The approximate number of {@link #sessions}; any thread. */
+  public int sessionCount() {
+    return context.sessions.size();
   }
 
   // --- an operator

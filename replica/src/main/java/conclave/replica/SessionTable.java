@@ -161,6 +161,11 @@ final class SessionTable {
     return entries.values().stream().map(entry -> entry.handle).filter(Objects::nonNull).toList();
   }
 
+  /** Includes sessions that have just ended; any thread. */
+  int size() {
+    return entries.size();
+  }
+
   /** Whether the session exists and isn't about to end. */
   boolean isAlive(long id) {
     Entry entry = entries.get(id);

@@ -23,6 +23,7 @@ import conclave.server.transport.IoLoops;
 import conclave.state.QuotaUse;
 import conclave.state.SessionExpiry;
 import conclave.state.StateMachine;
+import conclave.state.Subtrees;
 import conclave.state.WatchTable;
 import conclave.state.ZxidDigest;
 import java.io.IOException;
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the server's state for operators on request. */
 final class ServerStatus implements ServerView {
+  private static final int REPORTED_SUBTREES = 20;
+
   private final ServerConfig config;
 
   /** The changeable configuration; null if the members can't change. */
@@ -351,6 +354,11 @@ final class ServerStatus implements ServerView {
   @Override
   public Map<String, TenantUse> tenants() {
     return loops.tenants();
+  }
+
+  @Override
+  public List<Subtrees.Size> largestSubtrees() {
+    return tree.look(StateMachine::subtrees).largest(REPORTED_SUBTREES);
   }
 
   @Override

@@ -251,4 +251,43 @@ class TenantsTest {
       assertThat(create(client, "/small/leader", "x".repeat(500))).isZero();
     }
   }
+
+  @Test
+  void abandonedSessionsOfOneTenantDoNotKeepAnotherFromConnecting() throws Exception {
+    server.close();
+    server =
+        Servers.start(
+            dir,
+            "maxSessions=200",
+            "maxClientCnxns=0",
+            "minSessionTimeout=600000",
+            "maxSessionTimeout=600000");
+    for (int i = 0; i < 200; i++) {
+      greedy().close();
+    }
+    assertThatThrownBy(this::greedy).isInstanceOf(IOException.class);
+    try (WireClient calm = WireClient.to(server.clientPort()).withSession()) {
+      assertThat(set(calm, 0)).isZero();
+    }
+  }
+
+  @Test
+  void znodesAreShownBySubtree() throws Exception {
+    try (WireClient client = greedy()) {
+      for (int i = 0; i < 30; i++) {
+        create(client, "/app" + i, "x".repeat(100 * i));
+      }
+      create(client, "/app0/large", "x".repeat(BYTES));
+
+      assertThat(get(server.adminPort(), "/commands/tenants").replaceAll("\\s", ""))
+          .containsPattern(
+              "\"subtrees\":\\[\\{\"path\":\"/app0\",\"znodes\":2,\"bytes\":100\\d{3}},"
+                  + "\\{\"path\":\"/app29\"");
+      assertThat(get(server.metricsPort(), "/metrics").lines())
+          .filteredOn(line -> line.startsWith("subtree_znodes"))
+          .hasSize(20)
+          .contains(
+              "subtree_znodes{subtree=\"/app0\"} 2.0", "subtree_znodes{subtree=\"/app11\"} 1.0");
+    }
+  }
 }

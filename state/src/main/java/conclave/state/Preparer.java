@@ -12,6 +12,7 @@ import conclave.protocol.Txn;
 import conclave.protocol.TxnLength;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ final class Preparer {
   private final Sessions sessions;
   private final Quotas quotas;
   private final Notices notices;
+
+  /** What the multi that is being prepared deletes, less what it has added so far. */
+  private long freedBytes;
 
   Preparer(
       StateConfig config,
@@ -47,6 +51,7 @@ final class Preparer {
   /** The transaction for a request; a {@link Txn.Error} if it is refused. */
   Txn decide(Request request, Caller caller, long zxid, long timeMs) {
     overlay.begin();
+    freedBytes = request instanceof Request.Multi multi ? bytesDeletedBy(multi) : 0;
     if (request instanceof Request.Unreadable) {
       return refuse(ErrorCode.MARSHALLING_ERROR);
     }
@@ -598,6 +603,13 @@ final class Preparer {
 
   /** Requests in flight aren't counted; their bytes have a small limit of their own. */
   private boolean exceedsMemory(String path, long moreDataBytes, List<Acl> acl, Caller caller) {
+    if (moreDataBytes > 0 && freedBytes > 0) {
+      long replacingBytes = moreDataBytes + tree.acls.moreBytesFor(acl);
+      if (replacingBytes <= freedBytes) {
+        freedBytes -= replacingBytes;
+        return false;
+      }
+    }
     long limit = config.limits().maxTreeBytes();
     if (tree.memoryBytes() + moreDataBytes <= limit) {
       return false;
@@ -607,6 +619,21 @@ final class Preparer {
     return moreBytes > 0
         && MemoryLimit.refuses(limit, total, tree.applicationBytes(path, moreBytes))
         && exceeds(caller, "bytes of all znodes (maxTreeBytes)", total, limit);
+  }
+
+  /**
+   * Applications often clean up with a multi that also records its progress. 0 if there is room.
+   */
+  private long bytesDeletedBy(Request.Multi multi) {
+    if (tree.memoryBytes() + config.limits().maxTxnBytes() <= config.limits().maxTreeBytes()) {
+      return 0;
+    }
+    return multi.ops().stream()
+        .map(op -> op instanceof Request.Delete delete ? tree.find(delete.path()) : null)
+        .filter(Objects::nonNull)
+        .distinct()
+        .mapToLong(Znode::bytes)
+        .sum();
   }
 
   private boolean exceedsQuota(String path, long moreBytes, long moreCount) {

@@ -452,6 +452,10 @@ public final class StateMachine {
     return tree.memoryBytes();
   }
 
+  public Subtrees subtrees() {
+    return new Subtrees(tree.root());
+  }
+
   /** The number of distinct ACLs, without the open one. */
   public int aclCount() {
     return tree.acls.size();

@@ -214,6 +214,21 @@ class StateLimitsTest {
   }
 
   @Test
+  void fullTreeAcceptsAMultiThatDeletesMoreThanItCreates() {
+    Harness h = withTreeBytes(1_000_000);
+    h.create("/large");
+    fill(h, "/large/n");
+    Request delete = new Request.Delete("/large/n0", -1);
+    Request one = create("/large/one", 1000, Acl.OPEN, 0);
+    Request another = create("/large/another", 1000, Acl.OPEN, 0);
+
+    h.error(new Request.Multi(List.of(one, another, delete)));
+    assertThat(h.state.stat("/large/one")).isNull();
+    h.error(new Request.Multi(List.of(one, delete)));
+    assertThat(h.state.stat("/large/one")).isNotNull();
+  }
+
+  @Test
   void manyZnodesBelowTheRootDoNotUseTheReserve() {
     Harness h = withTreeBytes(1_000_000);
     h.create("/small");

@@ -20,8 +20,8 @@ record TenantLoad(
     long ephemerals) {
   static final TenantLoad NONE = new TenantLoad(0, 0, 0, 0, 0, 0, 0);
 
-  static Map<String, TenantLoad> byHttp(String host, int port) throws IOException {
-    if (!(AdminPage.get(host, port, "tenants").get("tenants") instanceof List<?> tenants)) {
+  static Map<String, TenantLoad> in(Map<?, ?> page) throws IOException {
+    if (!(page.get("tenants") instanceof List<?> tenants)) {
       throw new IOException("its AdminServer does not answer tenants");
     }
     Map<String, TenantLoad> all = new HashMap<>();

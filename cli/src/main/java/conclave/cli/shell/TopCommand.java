@@ -9,6 +9,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,8 @@ final class TopCommand implements ShellCommand {
 
   @Option(
       names = "-t",
-      description = "Also show the client addresses with the most load. Needs the AdminServers.")
+      description =
+          "Also show the busiest clients and the largest subtrees. Needs the AdminServers.")
   boolean tenants;
 
   @Option(
@@ -53,7 +55,11 @@ final class TopCommand implements ShellCommand {
 
   /** The response of a server. */
   private record Sample(
-      @Nullable ServerLoad load, Map<String, TenantLoad> tenants, String problem, long nanos) {}
+      @Nullable ServerLoad load,
+      Map<String, TenantLoad> tenants,
+      List<SubtreeSize> subtrees,
+      String problem,
+      long nanos) {}
 
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
@@ -81,10 +87,20 @@ final class TopCommand implements ShellCommand {
       print(shell, servers, before, now);
       if (tenants) {
         printTenants(shell, before, now);
+        SubtreeSize.print(shell, subtreesOfAny(now.values()));
       }
       shell.console().flush();
       before = now;
     }
+  }
+
+  /** All servers have the same tree. */
+  private static List<SubtreeSize> subtreesOfAny(Collection<Sample> samples) {
+    return samples.stream()
+        .map(Sample::subtrees)
+        .filter(subtrees -> !subtrees.isEmpty())
+        .findAny()
+        .orElse(List.of());
   }
 
   private static void pause(int seconds) throws Console.Stopped {
@@ -114,9 +130,11 @@ final class TopCommand implements ShellCommand {
           adminPort > 0
               ? ServerLoad.byHttp(server.getHostString(), adminPort)
               : ServerLoad.byWord(server);
-      Map<String, TenantLoad> itsTenants =
-          tenants ? TenantLoad.byHttp(server.getHostString(), adminPort) : Map.of();
-      return new Sample(load, itsTenants, "", System.nanoTime());
+      if (!tenants) {
+        return new Sample(load, Map.of(), List.of(), "", System.nanoTime());
+      }
+      Map<?, ?> page = AdminPage.get(server.getHostString(), adminPort, "tenants");
+      return new Sample(load, TenantLoad.in(page), SubtreeSize.in(page), "", System.nanoTime());
     } catch (UnknownHostException e) {
       problem = "no such host";
     } catch (SocketTimeoutException e) {
@@ -126,7 +144,7 @@ final class TopCommand implements ShellCommand {
     } catch (IOException e) {
       problem = String.valueOf(e.getMessage());
     }
-    return new Sample(null, Map.of(), problem, System.nanoTime());
+    return new Sample(null, Map.of(), List.of(), problem, System.nanoTime());
   }
 
   private static void print(

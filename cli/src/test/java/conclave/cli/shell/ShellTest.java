@@ -472,9 +472,10 @@ class ShellTest {
           .until(() -> shell.execute("top -t -i 1 -n 1 -a " + port) == ExitCode.DONE);
       assertThat(console.printed())
           .allMatch(line -> line.length() <= 80)
+          .anyMatch(line -> line.matches("127\\.0\\.0\\.1 +\\d+ +\\d+ +\\d+ +1 +0 +0 +0"))
           .last()
           .asString()
-          .matches("127\\.0\\.0\\.1 +\\d+ +\\d+ +\\d+ +1 +0 +0 +0");
+          .matches("/zookeeper +3 +\\d+");
     }
   }
 

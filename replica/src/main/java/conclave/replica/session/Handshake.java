@@ -80,6 +80,7 @@ final class Handshake {
             settings.minSessionTimeoutMs(),
             Math.min(request.timeoutMs(), settings.maxSessionTimeoutMs()));
     if (request.sessionId() == 0) {
+      loop.countNewSession(session);
       session.connecting(loop.newSessionId());
       session.requests().submit(0, new Request.CreateSession(timeoutMs), 0, loop.nowNanos());
     } else if (SessionPassword.matches(request.sessionId(), request.passwd())) {

@@ -258,6 +258,22 @@ public abstract class SessionLoop {
     }
   }
 
+  void countNewSession(ClientSession session) {
+    session.use().newSessions().add(sessionPeriod());
+  }
+
+  /**
+   * The sessions that a tenant has recently created on this event loop. They may still exist
+   * although their connections have ended.
+   */
+  protected final int recentSessionsOfTenant(ClientSession session) {
+    return session.use().newSessions().get(sessionPeriod());
+  }
+
+  private long sessionPeriod() {
+    return Math.floorDiv(nowNanos() / 1_000_000, Math.max(1, settings().maxSessionTimeoutMs()));
+  }
+
   /** Whether the request throttle lets no more requests pass. */
   boolean isFull() {
     return settings().throttle().isFull(inFlight);

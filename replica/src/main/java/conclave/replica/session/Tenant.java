@@ -22,6 +22,7 @@ final class Tenant {
   private final String name;
   private final AtomicLongArray figures = new AtomicLongArray(8);
   private final WatchCount watches = new WatchCount();
+  private final RecentCount newSessions = new RecentCount();
   private ClientQuota quota = ClientQuota.NONE;
 
   // Requests that the replica hasn't answered, and their bytes. Event loop only.
@@ -90,6 +91,11 @@ final class Tenant {
     }
     rates.sessions.use(1, quota.sessionsPerSecond(), nowNanos);
     return true;
+  }
+
+  /** By periods of {@code maxSessionTimeout}. Event loop only. */
+  RecentCount newSessions() {
+    return newSessions;
   }
 
   void addEphemerals(int change) {

@@ -4,6 +4,7 @@ import conclave.replica.session.TenantUse;
 import conclave.server.config.ServerConfig;
 import conclave.server.pipeline.Admission;
 import conclave.state.QuotaUse;
+import conclave.state.Subtrees;
 import conclave.state.ZxidDigest;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -169,6 +170,9 @@ public interface ServerView {
 
   /** What the clients of each tenant have used, by the tenant's name. */
   Map<String, TenantUse> tenants();
+
+  /** The children of the root that occupy the most memory, the largest first. */
+  List<Subtrees.Size> largestSubtrees();
 
   /** Starts resetting the statistics of all connections; event loops may finish it later. */
   void resetConnectionStats();

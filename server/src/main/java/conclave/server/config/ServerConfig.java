@@ -208,13 +208,15 @@ public record ServerConfig(
    * @param watchBytes all watches
    * @param clientRequestBytes unanswered requests of one connection
    * @param requestBytes all unanswered requests
+   * @param sessions the number of all sessions, connected or not
    */
   public record ClientMemory(
       int authInfoBytes,
       long clientWatchBytes,
       long watchBytes,
       long clientRequestBytes,
-      long requestBytes) {}
+      long requestBytes,
+      long sessions) {}
 
   /**
    * The token bucket for new sessions, with random early drops.

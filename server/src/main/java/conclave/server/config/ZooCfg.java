@@ -401,7 +401,8 @@ public final class ZooCfg {
         options.property("maxClientWatchBytes").whole(heapBytes / 8, 1, Long.MAX_VALUE),
         options.property("maxWatchBytes").whole(heapBytes / 4, 1, Long.MAX_VALUE),
         options.property("maxClientRequestBytes").whole(16 << 20, 1, Long.MAX_VALUE),
-        options.property("maxRequestBytes").whole(heapBytes / 16, 1, Long.MAX_VALUE));
+        options.property("maxRequestBytes").whole(heapBytes / 16, 1, Long.MAX_VALUE),
+        options.property("maxSessions").whole(heapBytes / 4096, 1, Long.MAX_VALUE));
   }
 
   /**

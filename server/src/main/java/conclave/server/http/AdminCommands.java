@@ -13,6 +13,7 @@ import conclave.server.admin.SummaryValues;
 import conclave.server.config.Secrets;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.EnsembleServer;
+import conclave.state.Subtrees;
 import conclave.state.ZxidDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -214,6 +215,15 @@ public final class AdminCommands {
             .sorted(byCost.reversed())
             .map(tenant -> tenant(tenant.getKey(), tenant.getValue()))
             .toList());
+    members.put("subtrees", view.largestSubtrees().stream().map(AdminCommands::subtree).toList());
+  }
+
+  private static Map<String, Object> subtree(Subtrees.Size size) {
+    Map<String, Object> members = new LinkedHashMap<>();
+    members.put("path", size.path());
+    members.put("znodes", size.znodes());
+    members.put("bytes", size.bytes());
+    return members;
   }
 
   private static Map<String, Object> tenant(String name, TenantUse use) {

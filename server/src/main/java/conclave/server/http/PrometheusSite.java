@@ -6,6 +6,8 @@ import conclave.server.admin.NamespaceMetric;
 import conclave.server.admin.RecentQuantiles;
 import conclave.server.admin.ServerView;
 import conclave.server.admin.SummaryValues;
+import conclave.state.Subtrees;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,7 @@ public final class PrometheusSite implements Site {
     quantiles.update();
     Monitor.visit(view, new Sink(text, quantiles));
     tenants.write(view.tenants(), text);
+    writeSubtrees(view.largestSubtrees(), text);
     if (servesNoObservers(view.member())) {
       // As in ZooKeeper, followers have this metric here, though not in mntr.
       text.family("synced_observers", "gauge").sample("synced_observers", 0);
@@ -51,6 +54,13 @@ public final class PrometheusSite implements Site {
       allocations.write(text);
     }
     return text.toString();
+  }
+
+  private static void writeSubtrees(List<Subtrees.Size> sizes, PrometheusText text) {
+    text.family("subtree_znodes", "gauge");
+    sizes.forEach(size -> text.sample("subtree_znodes", size.znodes(), "subtree", size.path()));
+    text.family("subtree_bytes", "gauge");
+    sizes.forEach(size -> text.sample("subtree_bytes", size.bytes(), "subtree", size.path()));
   }
 
   private static boolean servesNoObservers(ServerView.@Nullable MemberView member) {

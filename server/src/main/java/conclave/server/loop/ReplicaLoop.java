@@ -276,6 +276,11 @@ public final class ReplicaLoop {
     return replica.sessions();
   }
 
+  /** The approximate number of {@link #sessions}. */
+  public int sessionCount() {
+    return replica.sessionCount();
+  }
+
   /** This member's current role. */
   public RoleView role() {
     return replica.role();

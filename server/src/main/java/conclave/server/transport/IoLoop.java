@@ -333,7 +333,23 @@ final class IoLoop extends SessionLoop {
       return "too many sessions of client %s (quota: sessions=%s)"
           .formatted(session.tenant(), most);
     }
+    long limit = server().config().limits().clientMemory().sessions();
+    if (!renewed && exceedsSessions(session, limit)) {
+      return "too many sessions, and client %s has many of them (maxSessions=%s)"
+          .formatted(session.tenant(), limit);
+    }
     return server().admission().session(renewed, nowNanos / 1_000_000);
+  }
+
+  private boolean exceedsSessions(ClientSession session, long limit) {
+    // The tree lacks local sessions, and a learner's replica lacks those of other members.
+    long total = Math.max(look(StateMachine::sessionCount), server().replica().sessionCount());
+    if (total < limit) {
+      return false;
+    }
+    long recent = (long) recentSessionsOfTenant(session) * server().loops().all().size();
+    long ofTenant = Math.max(recent, usedByTenantOf(session).sessions());
+    return MemoryLimit.refuses(limit, total + 1, ofTenant + 1);
   }
 
   @Override

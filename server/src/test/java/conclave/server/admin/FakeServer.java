@@ -5,6 +5,7 @@ import conclave.server.config.ServerConfig;
 import conclave.server.pipeline.Admission;
 import conclave.server.pipeline.ConnectionCount;
 import conclave.state.QuotaUse;
+import conclave.state.Subtrees;
 import conclave.state.ZxidDigest;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -167,6 +168,11 @@ class FakeServer implements ServerView {
   @Override
   public long treeBytes() {
     return 7_000;
+  }
+
+  @Override
+  public List<Subtrees.Size> largestSubtrees() {
+    return List.of();
   }
 
   @Override

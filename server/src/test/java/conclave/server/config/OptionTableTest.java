@@ -304,6 +304,8 @@ class OptionTableTest {
         heapBytes / 8,
         "0",
         c -> c.limits().clientMemory().clientWatchBytes());
+    number(
+        PROPERTY, "maxSessions", heapBytes / 4096, "0", c -> c.limits().clientMemory().sessions());
     number(PROPERTY, "maxTreeBytes", heapBytes / 5 * 3, "0", c -> c.limits().growth().treeBytes());
     number(
         PROPERTY, "maxWatchBytes", heapBytes / 4, "0", c -> c.limits().clientMemory().watchBytes());
