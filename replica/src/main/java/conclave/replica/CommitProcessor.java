@@ -33,7 +33,7 @@ final class CommitProcessor {
   /** Submissions, transactions, and other tasks. */
   private final ArrayDeque<Object> queue = new ArrayDeque<>();
 
-  private final EventSink events = new Events();
+  private final Events events = new Events();
   private Function<LoggedTxn, @Nullable Submission> requests = txn -> null;
 
   CommitProcessor(ReplicaContext context) {
@@ -104,6 +104,7 @@ final class CommitProcessor {
 
   private void apply(LoggedTxn txn, @Nullable Submission submission) {
     Keyspace before = context.keyCalls.isOwn(txn) ? context.state().keys().keyspace() : null;
+    events.count = 0;
     Outcome outcome = context.state().apply(txn, events);
     if (before != null) {
       context.keyCalls.applied(txn, before);
@@ -122,15 +123,20 @@ final class CommitProcessor {
       context.writes.share();
     } else {
       submission.ordered(txn);
+      submission.fired(events.count);
       context.sessions.answer(submission, outcome, session);
     }
   }
 
   /** Passes watch events on. All watchers are clients. */
   private final class Events implements EventSink {
+    /** Of the current transaction. */
+    private int count;
+
     @Override
     public void event(WatchEvent event, Watcher watcher) {
       context.host.watchesFired(event, 1);
+      count++;
       Client client = (Client) watcher;
       client.deliver(new Delivery.Event(client, event));
     }
@@ -138,6 +144,7 @@ final class CommitProcessor {
     @Override
     public void events(WatchEvent event, List<Watcher> watchers) {
       context.host.watchesFired(event, watchers.size());
+      count += watchers.size();
       ((Client) watchers.get(0)).deliverToAll(event, watchers);
     }
   }

@@ -540,7 +540,7 @@ public final class Replica implements PeerListener {
 
   /** When {@link #tick} must be called, in monotonic milliseconds. */
   public long nextWakeMs() {
-    long next = role.nextWakeMs();
+    long next = Math.min(role.nextWakeMs(), context.writes.nextWakeMs());
     return election == null ? next : Math.min(next, election.nextWakeMs());
   }
 

@@ -28,6 +28,11 @@ public final class Submission implements Delivery {
   private @Nullable LoggedTxn txn;
   private long zxid;
   private long waitedMs;
+  private int events;
+
+  /** Set by the client's event loop, and only for a request with events. */
+  private volatile boolean isDelivered;
+
   private @Nullable Outcome outcome;
   private SessionExpiry.@Nullable Handle session;
   private boolean isRenewal;
@@ -109,6 +114,26 @@ public final class Submission implements Delivery {
   /** How long the request has waited for its turn, before it was ordered. */
   public long waitedMs() {
     return waitedMs;
+  }
+
+  void fired(int count) {
+    events = count;
+  }
+
+  /** The watch events that the request has caused on this server. */
+  public int events() {
+    return events;
+  }
+
+  /** The client's event loop has passed on everything before the answer. */
+  public void delivered() {
+    if (events > 0) {
+      isDelivered = true;
+    }
+  }
+
+  boolean isDelivered() {
+    return isDelivered;
   }
 
   /** Whether the request becomes a transaction. */

@@ -1,7 +1,9 @@
 package conclave.replica;
 
 import conclave.replica.fairness.FairQueue;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,12 @@ final class WriteQueue {
   /** For so many bytes of the limit, one small request may exceed it. */
   private static final int BYTES_PER_EXCEPTION = 64 * 1024;
 
+  /** A watch event's share of the work. */
+  private static final int BYTES_PER_EVENT = 16;
+
+  /** The events of one request count if they exceed the limit divided by this. */
+  private static final int EVENTS_DIVISOR = 256;
+
   /** A tenant is alone if no other one has written for so long. */
   private static final long ALONE_AFTER_MS = 1000;
 
@@ -28,6 +36,10 @@ final class WriteQueue {
   private final LongSupplier clockMs;
   private final FairQueue<Object, Runnable> waiting = new FairQueue<>();
   private final Set<Submission> beyondLimit = new HashSet<>();
+
+  /** Answered requests with many events, which stay in flight until these have been passed on. */
+  private final List<Submission> undelivered = new ArrayList<>();
+
   private long bytesInFlight;
   private @Nullable Object lastTenant;
   private long sharedUntilMs = Long.MIN_VALUE;
@@ -97,6 +109,27 @@ final class WriteQueue {
     if (!beyondLimit.isEmpty()) {
       beyondLimit.remove(submission);
     }
+    if (eventBytes(submission) > maxBytes / EVENTS_DIVISOR) {
+      bytesInFlight += eventBytes(submission);
+      undelivered.add(submission);
+    }
+  }
+
+  private static long eventBytes(Submission submission) {
+    return (long) BYTES_PER_EVENT * submission.events();
+  }
+
+  private void releaseDelivered() {
+    for (int i = undelivered.size() - 1; i >= 0; i--) {
+      if (undelivered.get(i).isDelivered()) {
+        bytesInFlight -= eventBytes(undelivered.remove(i));
+      }
+    }
+  }
+
+  /** When {@link #proceed} must be called, because event loops don't report their progress. */
+  long nextWakeMs() {
+    return undelivered.isEmpty() || waiting.isEmpty() ? Long.MAX_VALUE : clockMs.getAsLong() + 1;
   }
 
   private static int bytes(Submission submission) {
@@ -105,6 +138,7 @@ final class WriteQueue {
 
   /** Processes the inputs that have their turn. Returns whether there were any. */
   boolean proceed() {
+    releaseDelivered();
     boolean any = false;
     while (hasRoom()) {
       Runnable next = waiting.poll();

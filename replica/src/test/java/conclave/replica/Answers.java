@@ -22,4 +22,8 @@ public final class Answers {
   public static void lose(Submission submission) {
     submission.done(Submission.LOST, null);
   }
+
+  public static void fired(Submission submission, int events) {
+    submission.fired(events);
+  }
 }

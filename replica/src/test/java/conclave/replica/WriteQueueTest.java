@@ -62,6 +62,20 @@ final class WriteQueueTest {
   }
 
   @Test
+  void writeWithManyEventsStaysInFlightUntilTheyAreDelivered() {
+    Submission first = write(noisy, 1, 2 * MEGABYTE);
+    write(noisy, 2, MEGABYTE);
+    first.fired(1_000_000);
+    answer(0);
+    assertThat(queue.proceed()).isFalse();
+    assertThat(queue.nextWakeMs()).isEqualTo(nowMs + 1);
+
+    first.delivered();
+    assertThat(queue.proceed()).isTrue();
+    assertThat(queue.nextWakeMs()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
   void aFewSmallWritesDoNotWaitForLargeOnes() {
     for (int xid = 1; xid <= 10; xid++) {
       write(noisy, xid, MEGABYTE);

@@ -2,13 +2,16 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
+import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -288,6 +291,37 @@ class TenantsTest {
           .hasSize(20)
           .contains(
               "subtree_znodes{subtree=\"/app0\"} 2.0", "subtree_znodes{subtree=\"/app11\"} 1.0");
+    }
+  }
+
+  private double unreadBytes() throws Exception {
+    return get(server.metricsPort(), "/metrics")
+        .lines()
+        .filter(line -> line.startsWith("unread_bytes "))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+        .sum();
+  }
+
+  @Test
+  void unsentRepliesCountBeforeTheirConnectionIsPaused() throws Exception {
+    Socket socket = new Socket();
+    socket.setReceiveBufferSize(4096);
+    socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort()));
+    try (WireClient client = WireClient.on(socket).withSession()) {
+      set(client, 9 * BYTES);
+      client.send(
+          5,
+          OpCode.GET_DATA.code(),
+          writer -> {
+            writer.writeString("/");
+            writer.writeBool(false);
+          });
+      // Without epoll, the kernel takes the whole reply.
+      assumeTrue(Epoll.isAvailable());
+      Awaitility.await().until(() -> unreadBytes() > BYTES);
+
+      assertThat(client.next().error()).isZero();
+      Awaitility.await().until(() -> unreadBytes() == 0);
     }
   }
 }

@@ -83,6 +83,7 @@ final class SimulatedClients extends SessionLoop {
         outstanding < 1000 ? FEW_REQUEST_BYTES : Long.MAX_VALUE,
         outstanding < 1000 ? FEW_REQUEST_BYTES : Long.MAX_VALUE,
         outstanding < 1000 ? FEW_BYTES : Long.MAX_VALUE,
+        MAX_REPLY_BYTES,
         false,
         false,
         AuthSchemes.DEFAULT,

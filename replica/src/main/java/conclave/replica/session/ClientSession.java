@@ -221,6 +221,8 @@ public class ClientSession implements Client {
     } else if (op == OpCode.AUTH || op == OpCode.SASL) {
       link.authenticate(xid, read(op, in));
       link.released(bytes);
+      loop.charge(this, SessionLoop.CONNECTION_BYTES + (long) SessionLoop.REPLY_BYTES * ids.size());
+      requests.answeredAtOnce();
     } else {
       request(xid, read(op, in), bytes);
     }
@@ -257,6 +259,7 @@ public class ClientSession implements Client {
     } else if (request instanceof Request.Ping) {
       replyWithNewestZxid(Xid.PING, ErrorCode.OK);
       requests.release(bytes);
+      requests.answeredAtOnce();
     } else {
       tenancy.learnRoot(request);
       requests.add(xid, request, bytes);
@@ -294,6 +297,8 @@ public class ClientSession implements Client {
   /** The replica has answered a request. */
   void answered(Submission submission) {
     use().waited(submission.waitedMs() * 1_000_000);
+    submission.delivered();
+    use().fired(submission.events());
     requests.answered(submission.requestBytes());
     if (submission.request() instanceof Request.CreateSession) {
       handshake.answered(submission.isLost(), submission.session());
@@ -338,7 +343,7 @@ public class ClientSession implements Client {
     writer.putInt(0, writer.length() - Integer.BYTES);
     use().sent(writer.length(), loop.nowNanos());
     link.sendReply(writer.array(), writer.length());
-    loop.charge(this, writer.length());
+    loop.charge(this, Math.max(writer.length(), SessionLoop.REPLY_BYTES));
   }
 
   void reply(int xid, long zxid, ErrorCode error, Reply body) {
@@ -372,6 +377,7 @@ public class ClientSession implements Client {
   }
 
   void refuseReply(OpCode op, RecordTooLargeException cause) {
+    loop.charge(this, SessionLoop.MAX_REPLY_BYTES);
     link.refuse("a " + op + " whose reply can't be sent: " + cause.getMessage());
   }
 
@@ -391,9 +397,9 @@ public class ClientSession implements Client {
       return;
     }
     long applied = loop.lastAppliedZxid();
-    loop.drain();
+    boolean isCurrent = loop.catchUp();
     if (isServing()) {
-      newestZxid = requests.isSettled() ? Math.max(newestZxid, applied) : newestZxid;
+      newestZxid = isCurrent && requests.isSettled() ? Math.max(newestZxid, applied) : newestZxid;
       reply(xid, newestZxid, error, Reply.NOTHING);
     }
   }

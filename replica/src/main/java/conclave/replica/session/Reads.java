@@ -27,6 +27,11 @@ final class Reads {
   /** A longer reply takes so long that changes would overtake it again. */
   private static final int LARGEST_REPEATED_BYTES = 64 * 1024;
 
+  /** Building a znode's path takes as long as so many bytes of a reply. */
+  private static final int PATH_BYTES = 32;
+
+  private static final int FIRST_MULTI_READ_BYTES = 1024;
+
   private static final Runnable NOTHING = () -> {};
 
   private final SessionLoop loop;
@@ -35,25 +40,29 @@ final class Reads {
     this.loop = loop;
   }
 
-  void serve(ClientSession session, int xid, Request request, long receivedNanos) {
+  /** Returns false if the read must be repeated in a later turn, after a backlog of events. */
+  boolean serve(ClientSession session, int xid, Request request, long receivedNanos) {
     try {
-      if (!isPlain(request) || !serveOptimistically(session, xid, request)) {
-        serveExclusively(session, xid, request);
+      boolean isDone =
+          isPlain(request) && serveOptimistically(session, xid, request)
+              || serveExclusively(session, xid, request);
+      if (!isDone) {
+        return false;
       }
     } catch (RecordTooLargeException e) {
       // A multiRead can ask in one frame for more than all memory.
       session.refuseReply(request.op(), e);
-      return;
+      return true;
     }
     if (request instanceof Request.OfPath of) {
       session.link().read(of.path());
     }
     session.replied(false, request.op(), xid, loop.lastAppliedZxid(), receivedNanos);
+    return true;
   }
 
   private boolean serveOptimistically(ClientSession session, int xid, Request request) {
-    for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS; attempt++) {
-      loop.drain();
+    for (int attempt = 0; attempt < OPTIMISTIC_ATTEMPTS && loop.catchUp(); attempt++) {
       if (!session.isOpen()) {
         return true;
       }
@@ -71,13 +80,13 @@ final class Reads {
   }
 
   /** Reads while no change is applied, and so nothing delivered. */
-  private void serveExclusively(ClientSession session, int xid, Request request) {
+  private boolean serveExclusively(ClientSession session, int xid, Request request) {
     Optional<Runnable> rest;
     do {
       // Not inside of look: what is passed on may close sessions, which looks at the tree, too.
-      loop.drain();
-      if (!session.isOpen()) {
-        return;
+      boolean isCurrent = loop.catchUp();
+      if (!isCurrent || !session.isOpen()) {
+        return !session.isOpen();
       }
       rest =
           loop.look(
@@ -87,6 +96,7 @@ final class Reads {
                       : Optional.of(read(session, xid, request, state)));
     } while (rest.isEmpty());
     rest.get().run();
+    return true;
   }
 
   /** Returns the part of the work that needs no lock. */
@@ -99,6 +109,10 @@ final class Reads {
       ChildList children = state.children(get, session.reader());
       setWatch(session, request, children.error());
       return () -> reply(session, xid, zxid, children);
+    }
+    if (request instanceof Request.GetEphemerals) {
+      // The reply may be short, but all ephemerals are compared with the prefix.
+      loop.charge(session, (long) PATH_BYTES * state.ephemeralCount(session.sessionId()));
     }
     reply(session, xid, request, state);
     return NOTHING;
@@ -125,11 +139,18 @@ final class Reads {
     } else if (request instanceof Request.WhoAmI) {
       reply(session, xid, ErrorCode.OK, new Reply.OfClients(loop.whoAmI(session.ids())));
     } else {
-      JuteWriter writer = session.beginReply();
+      JuteWriter writer =
+          request instanceof Request.MultiRead ? beginMultiRead() : session.beginReply();
       ErrorCode error = loop.reply(xid, request, session.reader(), writer);
       setWatch(session, request, error);
       session.endReply(writer);
     }
+  }
+
+  private JuteWriter beginMultiRead() {
+    JuteWriter writer = new JuteWriter(FIRST_MULTI_READ_BYTES, loop.settings().multiReadBytes());
+    writer.writeInt(0);
+    return writer;
   }
 
   private static int pathsOf(Request.SetWatches set) {
@@ -165,6 +186,8 @@ final class Reads {
     return !(request instanceof Request.Watches
         || request instanceof Request.WhoAmI
         || request instanceof Request.GetChildren
+        || request instanceof Request.GetEphemerals
+        || request instanceof Request.MultiRead
         || setsWatches(request));
   }
 

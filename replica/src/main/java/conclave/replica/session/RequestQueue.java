@@ -27,6 +27,9 @@ final class RequestQueue {
   /** Requests that may wait before no more are read. */
   private static final int MOST_WAITING = 1024;
 
+  /** Pings and authentications of one second that never wait for a turn. */
+  private static final int MOST_AT_ONCE = 32;
+
   private final ClientSession session;
   private final SessionLoop loop;
   private final ClientLink link;
@@ -48,7 +51,18 @@ final class RequestQueue {
   /** The next read waits for the event loop's next turn. */
   private boolean waitsForTurn;
 
+  /** So does the next frame, whatever it contains. */
+  private boolean framesWaitForTurn;
+
   private long waitsSinceNanos;
+
+  /** Pings and authentications, by seconds. */
+  private final RecentCount atOnce = new RecentCount();
+
+  /** The next write waits for the earlier ones, because they cause many watch events. */
+  private boolean waitsForEvents;
+
+  private long eventsSinceNanos;
 
   /** The next request waits because the tenant exceeds its quota. */
   private boolean waitsForQuota;
@@ -74,6 +88,7 @@ final class RequestQueue {
         && (session.isLeaving()
             || waiting.size() < MOST_WAITING
                 && !isThrottled
+                && !framesWaitForTurn
                 && !hasTooManyBytes()
                 && !link.isBackedUp());
   }
@@ -118,6 +133,13 @@ final class RequestQueue {
     }
   }
 
+  /** A ping or an authentication has passed the queue. A flood of them takes turns, too. */
+  void answeredAtOnce() {
+    long second = loop.nowNanos() / 1_000_000_000;
+    atOnce.add(second);
+    framesWaitForTurn |= atOnce.get(second) > MOST_AT_ONCE && mustWaitForTurn();
+  }
+
   /** An unknown request ends the connection, when everything before it is answered. */
   void addUnknown(int xid) {
     ended = true;
@@ -129,13 +151,17 @@ final class RequestQueue {
    * the event loop's turn prevents it, the event loop continues here when it can.
    */
   private boolean admit(@Nullable Request request) {
-    if (mustWaitForQuota(request)) {
+    // A client that always has writes in flight would never get a new quota.
+    session.tenancy().update();
+    if (session.tenancy().isOutdated() || mustWaitForQuota(request)) {
       return false;
     }
     if (!isWrite(request)) {
       return isSettled() && !mustWaitForTurn();
     }
-    if (stopped || isThrottled || !isSettled() && exceedsEphemerals(request)) {
+    if (stopped
+        || isThrottled
+        || !isSettled() && (exceedsEphemerals(request) || mustWaitForEvents())) {
       return false;
     }
     boolean isFull = loop.isFull();
@@ -163,6 +189,15 @@ final class RequestQueue {
     return isOver;
   }
 
+  private boolean mustWaitForEvents() {
+    boolean areTooMany = session.use().expectedEvents() > loop.eventsPerTurn();
+    if (areTooMany && !waitsForEvents) {
+      waitsForEvents = true;
+      eventsSinceNanos = loop.nowNanos();
+    }
+    return areTooMany;
+  }
+
   private boolean mustWaitForTurn() {
     boolean isOver = loop.isTurnOver();
     if (isOver && !waitsForTurn) {
@@ -187,9 +222,11 @@ final class RequestQueue {
       release(bytes);
     } else if (isWrite(request)) {
       submit(xid, request, bytes, receivedNanos);
-    } else {
-      loop.reads().serve(session, xid, request, receivedNanos);
+    } else if (loop.reads().serve(session, xid, request, receivedNanos)) {
       release(bytes);
+    } else {
+      waiting.addFirst(new Waiting(xid, request, bytes, receivedNanos, false));
+      mustWaitForTurn();
     }
   }
 
@@ -264,6 +301,10 @@ final class RequestQueue {
     release(bytes);
     if (isSettled()) {
       session.tenancy().settled();
+      if (waitsForEvents) {
+        waitsForEvents = false;
+        session.use().waited(loop.nowNanos() - eventsSinceNanos);
+      }
       if (!waiting.isEmpty()) {
         loop.ready(session);
       }
@@ -276,6 +317,7 @@ final class RequestQueue {
   void proceed() {
     if (waitsForTurn) {
       waitsForTurn = false;
+      framesWaitForTurn = false;
       session.use().waited(loop.nowNanos() - waitsSinceNanos);
     }
     while (session.isServing() && !link.isBackedUp() && processFirst()) {

@@ -50,6 +50,12 @@ public abstract class SessionLoop {
   /** The same for opening or closing a connection. */
   static final int CONNECTION_BYTES = 16 * 1024;
 
+  /** The least for any reply. */
+  static final int REPLY_BYTES = 128;
+
+  /** The same for passing on one event, or one answer of the replica. */
+  private static final int DELIVERY_BYTES = 16;
+
   private final Reads reads = new Reads(this);
   private final Tenants tenants = new Tenants(name -> settings().rates().remove(name));
   private TenantRules rules = TenantRules.NONE;
@@ -58,6 +64,9 @@ public abstract class SessionLoop {
   private final FairQueue<Object, ClientSession> ready = new FairQueue<>();
 
   private long turnBytes;
+
+  /** Whether {@link #drain} has left deliveries for later. */
+  private boolean isBehind;
 
   /** Sessions that aren't read until fewer requests are in process. */
   private final ArrayDeque<ClientSession> throttled = new ArrayDeque<>();
@@ -129,9 +138,9 @@ public abstract class SessionLoop {
   // --- deliveries
 
   /**
-   * Passes on everything that the replica has delivered, then continues the sessions that waited
-   * for it, for one turn: see {@link #hasReady}. Their reads come last, because a read shows the
-   * newest state, and the events of that state may be anywhere among the deliveries.
+   * Passes on what the replica has delivered, then continues the sessions that waited for it, for
+   * one turn: see {@link #hasReady}. Their reads come last, because a read shows the newest state,
+   * and the events of that state may be anywhere among the deliveries.
    */
   public void processDeliveries() {
     drain();
@@ -154,12 +163,12 @@ public abstract class SessionLoop {
 
   /** Whether {@link #beginTurn} and {@link #processDeliveries} must follow. */
   public boolean hasReady() {
-    return !ready.isEmpty();
+    return isBehind || !ready.isEmpty();
   }
 
   /** Whether the reads that come next must wait, so that other clients are served in between. */
   boolean isTurnOver() {
-    return turnBytes >= settings().turnBytes();
+    return isBehind || turnBytes >= settings().turnBytes();
   }
 
   /**
@@ -174,10 +183,26 @@ public abstract class SessionLoop {
     }
   }
 
-  /** Passes on everything that the replica has delivered. */
-  public void drain() {
+  /** The events that one turn passes on. */
+  long eventsPerTurn() {
+    return settings().turnBytes() / DELIVERY_BYTES;
+  }
+
+  /** Like {@link #drain}, but leaves a backlog to {@link #processDeliveries}. */
+  boolean catchUp() {
+    return !isBehind && drain();
+  }
+
+  /**
+   * Passes on what the replica has delivered, and returns whether that was everything. Millions of
+   * events take several turns, so that heartbeats are answered in between.
+   */
+  public boolean drain() {
+    isBehind = false;
+    long count = 0;
     for (Delivery delivery = poll(); delivery != null; delivery = poll()) {
       ClientSession session = (ClientSession) delivery.client();
+      count += delivery instanceof Delivery.Events fired ? fired.watchers().size() : 1;
       if (delivery instanceof Submission submission) {
         countInFlight(session.use(), -1, -submission.requestBytes());
         answeredSinceThrottling++;
@@ -191,7 +216,12 @@ public abstract class SessionLoop {
       } else {
         session.link().close();
       }
+      if (count > eventsPerTurn() && hasDeliveries()) {
+        isBehind = true;
+        return false;
+      }
     }
+    return true;
   }
 
   /** The session can continue; {@link #processDeliveries} does that. */

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentMap;
  * @param clientRequestBytes requests of one client, in process or waiting
  * @param turnBytes replies of one turn of the event loop, before the other reads wait until the
  *     sockets have been looked at
+ * @param multiReadBytes the longest reply to a multiRead, which can repeat one znode many times
  * @param rates of all tenants with a limited rate, by name; all event loops share them
  * @param legacyErrorCodes whether clients get only error codes that ZooKeeper 3.4 has
  */
@@ -21,6 +22,7 @@ public record SessionSettings(
     long outstandingBytes,
     long clientRequestBytes,
     long turnBytes,
+    int multiReadBytes,
     boolean legacyErrorCodes,
     boolean skipAcl,
     AuthSchemes schemes,

@@ -122,10 +122,15 @@ final class Tenancy {
         : 0;
   }
 
-  /** Finds the tenant again if anything has changed. */
+  /** Whether {@link #update} has work to do when the replica has answered all requests. */
   @SuppressWarnings("ReferenceEquality") // the rules are replaced when they change
+  boolean isOutdated() {
+    return rules != loop.rules() && !hasEnded;
+  }
+
+  /** Finds the tenant again if anything has changed. */
   void update() {
-    if (rules == loop.rules() || hasEnded || !session.requests().isSettled()) {
+    if (!isOutdated() || !session.requests().isSettled()) {
       return;
     }
     rules = loop.rules();

@@ -29,6 +29,9 @@ final class Tenant {
   int inFlight;
   long requestBytes;
 
+  /** Follows an increase at once, and a decrease slowly. Event loop only. */
+  private int eventsPerWrite;
+
   /** Null if no rate is limited. */
   private @Nullable TenantRates rates;
 
@@ -96,6 +99,16 @@ final class Tenant {
   /** By periods of {@code maxSessionTimeout}. Event loop only. */
   RecentCount newSessions() {
     return newSessions;
+  }
+
+  /** A write was answered that has caused this number of watch events. */
+  void fired(int events) {
+    eventsPerWrite = Math.max(events, eventsPerWrite - (eventsPerWrite + 7) / 8);
+  }
+
+  /** The watch events that the requests in flight will probably cause. */
+  long expectedEvents() {
+    return (long) inFlight * eventsPerWrite;
   }
 
   void addEphemerals(int change) {

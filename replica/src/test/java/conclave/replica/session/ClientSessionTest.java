@@ -18,6 +18,7 @@ import conclave.state.ClientQuota;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchEvent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -482,5 +483,83 @@ class ClientSessionTest {
     assertThat(use("/a").watches()).isZero();
     session.disconnected();
     assertThat(use("ip:127.0.0.0/8").watches()).isZero();
+  }
+
+  @Test
+  void newQuotaReachesAClientThatAlwaysHasWritesInFlight() {
+    open();
+    session.request(1, WRITE, 0);
+    limit("default", new ClientQuota(10, -1, -1, -1));
+    for (int xid = 2; xid < 200; xid++) {
+      session.request(xid, WRITE, 0);
+    }
+    answer(5);
+    assertThat(server.submitted).hasSizeBetween(10, 12);
+  }
+
+  @Test
+  void floodOfPingsWaitsForTheNextTurnAndASinglePingDoesNot() {
+    RecordingLink calm = openFrom("127.0.0.2");
+    ClientSession calmSession = session;
+    openFrom("127.0.0.3");
+    int pings = 0;
+    for (; pings < 1000 && session.acceptsFrames(); pings++) {
+      session.request(-2, new Request.Ping(), 0);
+    }
+    assertThat(pings).isLessThan(50);
+
+    calmSession.request(-2, new Request.Ping(), 0);
+    assertThat(calm.news()).hasSize(1);
+    assertThat(calmSession.acceptsFrames()).isTrue();
+    nextTurn();
+    assertThat(session.acceptsFrames()).isTrue();
+  }
+
+  @Test
+  void backlogOfEventsDelaysReadsButNotPings() {
+    open();
+    server.betweenReadAndReply =
+        () -> {
+          for (int zxid = 2; zxid <= 1000; zxid++) {
+            session.deliver(event(zxid));
+          }
+          server.lastAppliedZxid = 1000;
+        };
+    session.request(1, READ, 0);
+    session.request(-2, new Request.Ping(), 0);
+    assertThat(link.sent).hasSizeLessThan(100).endsWith("-2@1");
+
+    while (server.hasReady()) {
+      nextTurn();
+    }
+    assertThat(link.sent).hasSize(1001).endsWith("event /a@1000", "1@1000");
+  }
+
+  @Test
+  void tenantWhoseWritesCauseManyEventsHasFewInFlight() {
+    open();
+    session.request(1, WRITE, 0);
+    Answers.fired(server.submitted.element(), 20);
+    answer(5);
+    for (int xid = 2; xid < 100; xid++) {
+      session.request(xid, WRITE, 0);
+    }
+    assertThat(server.submitted).hasSize(4);
+
+    while (!server.submitted.isEmpty()) {
+      answer(6);
+    }
+    assertThat(link.news()).hasSize(99);
+  }
+
+  @Test
+  void multiReadWithTooLongAReplyEndsItsConnection() {
+    open();
+    Request get = new Request.GetData("/", false);
+    session.request(1, new Request.MultiRead(Collections.nCopies(10, get)), 0);
+    assertThat(link.news()).containsExactly("1@1");
+    session.request(2, new Request.MultiRead(Collections.nCopies(1000, get)), 0);
+    assertThat(link.news()).isEmpty();
+    assertThat(link.closed).isTrue();
   }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** A server whose replica is the test: it answers what was submitted. */
 final class FakeServer extends SessionLoop {
   static final int TURN_BYTES = 1000;
+  static final int MULTI_READ_BYTES = 10_000;
 
   final ArrayDeque<Submission> submitted = new ArrayDeque<>();
   final List<ClientSession> detached = new ArrayList<>();
@@ -45,6 +46,7 @@ final class FakeServer extends SessionLoop {
         Long.MAX_VALUE,
         clientBytes,
         TURN_BYTES,
+        MULTI_READ_BYTES,
         false,
         false,
         AuthSchemes.DEFAULT,

@@ -21,6 +21,9 @@ final class ClientOutput {
   /** A larger batch leaves in parts. */
   private static final int LARGE_BYTES = 256 * 1024;
 
+  /** Bytes that are on their way count in such steps, because all event loops share the total. */
+  private static final int STEP_BYTES = 16 * 1024;
+
   private final IoLoop loop;
   private final ClientConnection connection;
   private final Channel channel;
@@ -29,6 +32,9 @@ final class ClientOutput {
 
   /** Whether the event loop will call {@link #flushInTurn}. */
   private boolean isFlushScheduled;
+
+  /** Whether {@link #countUnread} follows when the channel has sent its present bytes. */
+  private boolean isRecountScheduled;
 
   /** Closes the connection after the next flush. */
   private boolean closing;
@@ -66,8 +72,8 @@ final class ClientOutput {
     }
     if (buffer.readableBytes() >= LARGE_BYTES && channel.isWritable()) {
       flush();
-    } else if (unreadBytes > 0) {
-      // The channel isn't writable, so no flush would count it.
+    } else if (unreadBytes > 0 && !channel.isWritable()) {
+      // No flush would count it.
       count(length);
     }
   }
@@ -119,20 +125,40 @@ final class ClientOutput {
 
   /** Returns whether the client has taken any unsent bytes since the last call. */
   boolean noteProgress() {
-    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    long bytes = unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();
+    long bytes = pendingBytes();
     boolean progressed = bytes != lastPendingBytes;
     lastPendingBytes = bytes;
     return progressed;
   }
 
+  private long pendingBytes() {
+    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+    return unsent == null ? 0 : unsent.totalPendingWriteBytes() - unsent.currentProgress();
+  }
+
+  /** Also counts below the high water mark: many such connections could use up direct memory. */
   private void countUnread() {
     long unread = 0;
-    if (channel.isActive() && !channel.isWritable() && !isShutDown()) {
-      unread = channel.bytesBeforeWritable() + (buffer == null ? 0 : buffer.readableBytes());
+    if (channel.isActive() && !isShutDown()) {
+      unread =
+          channel.isWritable()
+              ? pendingBytes() / STEP_BYTES * STEP_BYTES
+              : channel.bytesBeforeWritable() + (buffer == null ? 0 : buffer.readableBytes());
     }
     if (unread != unreadBytes) {
       count(unread - unreadBytes);
+    }
+    if (unreadBytes > 0 && channel.isWritable() && !isRecountScheduled) {
+      isRecountScheduled = true;
+      channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> recount(sent.isSuccess()));
+    }
+  }
+
+  private void recount(boolean isSent) {
+    isRecountScheduled = false;
+    if (isSent) {
+      // Later, because the channel is writing.
+      channel.eventLoop().execute(this::countUnread);
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import conclave.replica.Serving;
 import conclave.replica.session.RequestThrottle;
+import conclave.replica.session.SessionLoop;
 import conclave.replica.session.SessionSettings;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.Counter;
@@ -63,6 +64,8 @@ public final class ClientPort implements AutoCloseable {
   /** A list of 100,000 children has about this size and takes 5 ms. */
   private static final int TURN_BYTES = 1024 * 1024;
 
+  private static final int LEAST_MULTI_READ_BYTES = 16 * 1024 * 1024;
+
   private final Parts parts;
   private final LargeRequests largeRequests;
   private final RefusalLog refusals;
@@ -104,6 +107,12 @@ public final class ClientPort implements AutoCloseable {
     }
   }
 
+  /** All event loops may encode such a reply at once, and its buffer doubles as it grows. */
+  private static int multiReadBytes(long unreadBytesOfLoop) {
+    long bytes = Math.max(LEAST_MULTI_READ_BYTES, unreadBytesOfLoop / 2);
+    return (int) Math.min(bytes, SessionLoop.MAX_REPLY_BYTES);
+  }
+
   /** The event loops share the limits for requests in process evenly. */
   private SessionSettings sessionSettings() {
     ServerConfig config = parts.config();
@@ -117,6 +126,7 @@ public final class ClientPort implements AutoCloseable {
         limits.clientMemory().requestBytes() / shares,
         limits.clientMemory().clientRequestBytes(),
         TURN_BYTES,
+        multiReadBytes(limits.maxUnreadBytes() / shares),
         config.features().legacyErrorCodes(),
         config.features().skipAcl(),
         parts.identities().schemes(),

@@ -223,7 +223,9 @@ final class IoLoop extends SessionLoop {
   /** This server has no leader: closes the connections of all sessions. */
   void closeSessions() {
     updateTime();
-    drain();
+    while (!drain()) {
+      flushOutput();
+    }
     for (ClientConnection connection : List.copyOf(connections)) {
       if (!connection.session().isNew()) {
         connection.close();
