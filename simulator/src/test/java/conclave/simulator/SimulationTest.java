@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SimulationTest {
   private static final long DURATION_MS = 120_000;
   private static final int NEW_SEEDS = 8;
+  private static final int SHORT_MINUTES = 5;
 
   /** Seeds that have broken a guarantee, with the duration of the simulation. */
   static Stream<Failed> failed() throws IOException {
@@ -44,9 +46,28 @@ class SimulationTest {
    */
   record Failed(long seed, long minutes, boolean plain) {}
 
+  static Stream<Failed> shortFailed() throws IOException {
+    return failed().filter(failed -> failed.minutes() <= SHORT_MINUTES);
+  }
+
+  static Stream<Failed> longFailed() throws IOException {
+    return failed().filter(failed -> failed.minutes() > SHORT_MINUTES);
+  }
+
   @ParameterizedTest
-  @MethodSource("failed")
+  @MethodSource("shortFailed")
   void seedsThatHaveFailedKeepAllGuarantees(Failed failed) {
+    repeat(failed);
+  }
+
+  @ParameterizedTest
+  @MethodSource("longFailed")
+  @Tag("slow")
+  void longSeedsThatHaveFailedKeepAllGuarantees(Failed failed) {
+    repeat(failed);
+  }
+
+  private static void repeat(Failed failed) {
     long durationMs = failed.minutes() * 60_000;
     assertGood(
         failed.seed(),
