@@ -12,9 +12,12 @@ import java.util.stream.IntStream;
  * Both have addresses of their own.
  */
 final class NeighbourScenario implements OneByOne {
-  /** The shortest session timeout that both servers grant. */
+  /**
+   * The shortest session timeout that both servers grant. More than 200 writes a second would take
+   * a noticeable share of a small machine from the noisy client.
+   */
   private static final Habits CALM =
-      new Habits("127.0.0.2", 2 * MemberConfig.TICK_MS, 10, 2 * MemberConfig.TICK_MS / 3);
+      new Habits("127.0.0.2", 2 * MemberConfig.TICK_MS, 40, 2 * MemberConfig.TICK_MS / 3);
 
   private final Size size;
 
