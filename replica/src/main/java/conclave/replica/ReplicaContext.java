@@ -64,7 +64,9 @@ final class ReplicaContext {
             ensemble == null ? 0 : ensemble.commitLogBytes());
     this.epochs = new Epochs(acceptedEpoch, currentEpoch, host);
     this.memberships = memberships(ensemble, host);
-    this.writes = new WriteQueue(config.maxBytesInFlight(), this::nowMs);
+    // In an ensemble, a small write also waits for the links and for the other members' writes.
+    long sharedBytes = config.maxBytesInFlight() / (ensemble == null ? 4 : 8);
+    this.writes = new WriteQueue(config.maxBytesInFlight(), sharedBytes, this::nowMs);
     this.backlog = new LogBacklog(config.maxBytesInFlight());
     this.sessions = new SessionTable(config, this::nowMs, this::isInTree, writes::answered);
     this.commits = new CommitProcessor(this);

@@ -17,9 +17,6 @@ final class WriteQueue {
   /** A request's share of the work, in addition to its length. */
   private static final int BYTES_PER_REQUEST = 256;
 
-  /** While several tenants write, the limit is divided by this. */
-  private static final int SHARED_DIVISOR = 8;
-
   /** For so many bytes of the limit, one small request may exceed it. */
   private static final int BYTES_PER_EXCEPTION = 64 * 1024;
 
@@ -33,6 +30,7 @@ final class WriteQueue {
   private static final long ALONE_AFTER_MS = 1000;
 
   private final long maxBytes;
+  private final long sharedBytes;
   private final LongSupplier clockMs;
   private final FairQueue<Object, Runnable> waiting = new FairQueue<>();
   private final Set<Submission> beyondLimit = new HashSet<>();
@@ -46,16 +44,18 @@ final class WriteQueue {
 
   /**
    * @param maxBytes in flight; exceeded by one request, and by a few small ones
+   * @param sharedBytes the same while several tenants write
    * @param clockMs monotonic milliseconds
    */
-  WriteQueue(long maxBytes, LongSupplier clockMs) {
+  WriteQueue(long maxBytes, long sharedBytes, LongSupplier clockMs) {
     this.maxBytes = maxBytes;
+    this.sharedBytes = sharedBytes;
     this.clockMs = clockMs;
   }
 
   private boolean hasRoom() {
     boolean isShared = clockMs.getAsLong() < sharedUntilMs;
-    return bytesInFlight < (isShared ? maxBytes / SHARED_DIVISOR : maxBytes);
+    return bytesInFlight < (isShared ? sharedBytes : maxBytes);
   }
 
   /**

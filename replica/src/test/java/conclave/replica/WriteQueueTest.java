@@ -12,7 +12,7 @@ final class WriteQueueTest {
   private static final int MEGABYTE = 1_000_000;
 
   private long nowMs;
-  private final WriteQueue queue = new WriteQueue(2 * MEGABYTE, () -> nowMs);
+  private final WriteQueue queue = new WriteQueue(2 * MEGABYTE, MEGABYTE / 4, () -> nowMs);
   private final RecordingClient noisy = new RecordingClient(1);
   private final RecordingClient calm = new RecordingClient(2);
   private final List<Submission> executed = new ArrayList<>();
