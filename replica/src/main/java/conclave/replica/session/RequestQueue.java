@@ -27,7 +27,7 @@ final class RequestQueue {
   /** Requests that may wait before no more are read. */
   private static final int MOST_WAITING = 1024;
 
-  /** Pings and authentications of one second that never wait for a turn. */
+  /** Pings and authentications within one to two seconds that never wait for a turn. */
   private static final int MOST_AT_ONCE = 32;
 
   private final ClientSession session;
@@ -51,7 +51,7 @@ final class RequestQueue {
   /** The next read waits for the event loop's next turn. */
   private boolean waitsForTurn;
 
-  /** So does the next frame, whatever it contains. */
+  /** No frame is read until the session's next turn, after a flood of pings or authentications. */
   private boolean framesWaitForTurn;
 
   private long waitsSinceNanos;
@@ -151,7 +151,7 @@ final class RequestQueue {
    * the event loop's turn prevents it, the event loop continues here when it can.
    */
   private boolean admit(@Nullable Request request) {
-    // A client that always has writes in flight would never get a new quota.
+    // Waits until no write is in flight, because only then can a new quota take effect.
     session.tenancy().update();
     if (session.tenancy().isOutdated() || mustWaitForQuota(request)) {
       return false;
