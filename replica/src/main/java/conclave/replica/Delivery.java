@@ -11,6 +11,9 @@ import java.util.List;
 public sealed interface Delivery
     permits Submission, Delivery.Event, Delivery.Events, Delivery.Close {
 
+  /** Passing on one event or answer takes as long as so many bytes of a request or reply. */
+  int WORK_BYTES = 16;
+
   Client client();
 
   /** A watch of the client has fired. */

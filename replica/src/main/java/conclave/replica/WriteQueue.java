@@ -20,9 +20,6 @@ final class WriteQueue {
   /** For so many bytes of the limit, one small request may exceed it. */
   private static final int BYTES_PER_EXCEPTION = 64 * 1024;
 
-  /** A watch event's share of the work. */
-  private static final int BYTES_PER_EVENT = 16;
-
   /** The events of one request count if they exceed the limit divided by this. */
   private static final int EVENTS_DIVISOR = 256;
 
@@ -116,7 +113,7 @@ final class WriteQueue {
   }
 
   private static long eventBytes(Submission submission) {
-    return (long) BYTES_PER_EVENT * submission.events();
+    return (long) Delivery.WORK_BYTES * submission.events();
   }
 
   private void releaseDelivered() {

@@ -37,10 +37,8 @@ final class RequestQueue {
 
   private long requestBytes;
 
-  /** Whether the client isn't read because the event loop has too many requests in process. */
-  private boolean isThrottled;
-
-  private long throttledSinceNanos;
+  /** The client isn't read because the event loop has too many requests in process. */
+  private final Wait forCapacity = new Wait();
 
   private long writesSubmitted;
   private long writesAnswered;
@@ -49,25 +47,19 @@ final class RequestQueue {
   private boolean held;
 
   /** The next read waits for the event loop's next turn. */
-  private boolean waitsForTurn;
+  private final Wait forTurn = new Wait();
 
   /** No frame is read until the session's next turn, after a flood of pings or authentications. */
   private boolean framesWaitForTurn;
-
-  private long waitsSinceNanos;
 
   /** Pings and authentications, by seconds. */
   private final RecentCount atOnce = new RecentCount();
 
   /** The next write waits for the earlier ones, because they cause many watch events. */
-  private boolean waitsForEvents;
-
-  private long eventsSinceNanos;
+  private final Wait forEvents = new Wait();
 
   /** The next request waits because the tenant exceeds its quota. */
-  private boolean waitsForQuota;
-
-  private long quotaSinceNanos;
+  private final Wait forQuota = new Wait();
 
   /** An unknown request is the last one. */
   private boolean ended;
@@ -87,7 +79,7 @@ final class RequestQueue {
         && !stopped
         && (session.isLeaving()
             || waiting.size() < MOST_WAITING
-                && !isThrottled
+                && !isThrottled()
                 && !framesWaitForTurn
                 && !hasTooManyBytes()
                 && !link.isBackedUp());
@@ -160,7 +152,7 @@ final class RequestQueue {
       return isSettled() && !mustWaitForTurn();
     }
     if (stopped
-        || isThrottled
+        || isThrottled()
         || !isSettled() && (exceedsEphemerals(request) || mustWaitForEvents())) {
       return false;
     }
@@ -181,9 +173,7 @@ final class RequestQueue {
     // The end of a session makes room for others.
     boolean isOver =
         !(request instanceof Request.CloseSession) && session.use().exceedsQuota(loop.nowNanos());
-    if (isOver && !waitsForQuota) {
-      waitsForQuota = true;
-      quotaSinceNanos = loop.nowNanos();
+    if (isOver && forQuota.begin(loop.nowNanos())) {
       loop.exceedsQuota(session);
     }
     return isOver;
@@ -191,18 +181,15 @@ final class RequestQueue {
 
   private boolean mustWaitForEvents() {
     boolean areTooMany = session.use().expectedEvents() > loop.eventsPerTurn();
-    if (areTooMany && !waitsForEvents) {
-      waitsForEvents = true;
-      eventsSinceNanos = loop.nowNanos();
+    if (areTooMany) {
+      forEvents.begin(loop.nowNanos());
     }
     return areTooMany;
   }
 
   private boolean mustWaitForTurn() {
     boolean isOver = loop.isTurnOver();
-    if (isOver && !waitsForTurn) {
-      waitsForTurn = true;
-      waitsSinceNanos = loop.nowNanos();
+    if (isOver && forTurn.begin(loop.nowNanos())) {
       loop.ready(session);
     }
     return isOver;
@@ -233,7 +220,7 @@ final class RequestQueue {
   // --- limits
 
   boolean isThrottled() {
-    return isThrottled;
+    return forCapacity.isActive();
   }
 
   /** Bytes of requests that wait or are being processed, without small ones. */
@@ -264,16 +251,13 @@ final class RequestQueue {
 
   /** Stops reading the client, until the event loop has caught up. */
   void throttle() {
-    if (!isThrottled) {
-      isThrottled = true;
-      throttledSinceNanos = loop.nowNanos();
+    if (forCapacity.begin(loop.nowNanos())) {
       loop.throttled(session);
     }
   }
 
   void unthrottle() {
-    isThrottled = false;
-    session.use().waited(loop.nowNanos() - throttledSinceNanos);
+    session.use().waited(forCapacity.end(loop.nowNanos()));
     // The server has read nothing of the client meanwhile, pings among it.
     session.touch();
   }
@@ -301,9 +285,8 @@ final class RequestQueue {
     release(bytes);
     if (isSettled()) {
       session.tenancy().settled();
-      if (waitsForEvents) {
-        waitsForEvents = false;
-        session.use().waited(loop.nowNanos() - eventsSinceNanos);
+      if (forEvents.isActive()) {
+        session.use().waited(forEvents.end(loop.nowNanos()));
       }
       if (!waiting.isEmpty()) {
         loop.ready(session);
@@ -315,10 +298,9 @@ final class RequestQueue {
 
   /** Continues with the requests that wait, then with those not read yet. */
   void proceed() {
-    if (waitsForTurn) {
-      waitsForTurn = false;
+    if (forTurn.isActive()) {
       framesWaitForTurn = false;
-      session.use().waited(loop.nowNanos() - waitsSinceNanos);
+      session.use().waited(forTurn.end(loop.nowNanos()));
     }
     while (session.isServing() && !link.isBackedUp() && processFirst()) {
       continue;
@@ -329,8 +311,7 @@ final class RequestQueue {
 
   /** The tenant is within its quota again; {@link #proceed} follows. */
   void withinQuota() {
-    waitsForQuota = false;
-    session.use().waitedForQuota(loop.nowNanos() - quotaSinceNanos);
+    session.use().waitedForQuota(forQuota.end(loop.nowNanos()));
   }
 
   /** The request throttle lets requests pass; {@link #proceed} follows. */
@@ -394,7 +375,7 @@ final class RequestQueue {
    * beyond the quota are dropped, because a client could otherwise bypass it by reconnecting.
    */
   void submitWrites() {
-    boolean drops = stopped || waitsForQuota;
+    boolean drops = stopped || forQuota.isActive();
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       Request request = next.request();
       drops |= next.throttled() && loop.settings().throttle().dropsWithConnection();

@@ -53,9 +53,6 @@ public abstract class SessionLoop {
   /** The least for any reply. */
   static final int REPLY_BYTES = 128;
 
-  /** The same for passing on one event, or one answer of the replica. */
-  private static final int DELIVERY_BYTES = 16;
-
   private final Reads reads = new Reads(this);
   private final Tenants tenants = new Tenants(name -> settings().rates().remove(name));
   private TenantRules rules = TenantRules.NONE;
@@ -185,7 +182,7 @@ public abstract class SessionLoop {
 
   /** The events that one turn passes on. */
   long eventsPerTurn() {
-    return settings().turnBytes() / DELIVERY_BYTES;
+    return settings().turnBytes() / Delivery.WORK_BYTES;
   }
 
   /** Like {@link #drain}, but leaves a backlog to {@link #processDeliveries}. */

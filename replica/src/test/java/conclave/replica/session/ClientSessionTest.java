@@ -9,12 +9,15 @@ import conclave.protocol.EventType;
 import conclave.protocol.Id;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.protocol.SessionPassword;
 import conclave.replica.Answers;
 import conclave.replica.Delivery;
 import conclave.replica.Submission;
+import conclave.state.Caller;
 import conclave.state.ClientQuota;
+import conclave.state.EventSink;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchEvent;
 import java.util.ArrayList;
@@ -513,6 +516,43 @@ class ClientSessionTest {
     assertThat(calmSession.acceptsFrames()).isTrue();
     nextTurn();
     assertThat(session.acceptsFrames()).isTrue();
+  }
+
+  @Test
+  void floodOfAuthenticationsWaitsForTheNextTurn() {
+    open();
+    JuteWriter frame = new JuteWriter();
+    frame.writeInt(-4);
+    frame.writeInt(OpCode.AUTH.code());
+    new Request.Auth(0, "digest", new byte[] {'a', ':', 'b'}).write(frame);
+    int frames = 0;
+    for (; frames < 1000 && session.acceptsFrames(); frames++) {
+      session.processFrame(new JuteReader(frame.toByteArray()), 0);
+    }
+    assertThat(frames).isBetween(32, 50);
+
+    nextTurn();
+    assertThat(session.acceptsFrames()).isTrue();
+  }
+
+  @Test
+  void getEphemeralsCountsAllEphemeralsTowardsTheTurn() {
+    open();
+    execute(new Request.CreateSession(10_000), 1);
+    for (int zxid = 2; zxid < 100; zxid++) {
+      execute(new Request.Create(OpCode.CREATE, "/e" + zxid, null, Acl.OPEN, 1, -1), zxid);
+    }
+    session.request(1, new Request.GetEphemerals("/none"), 0);
+    session.request(2, new Request.GetEphemerals("/none"), 0);
+    assertThat(link.news()).containsExactly("1@1");
+
+    nextTurn();
+    assertThat(link.news()).containsExactly("2@1");
+  }
+
+  private void execute(Request request, long zxid) {
+    Caller caller = new Caller(session.sessionId(), 0, session.ids());
+    server.state.apply(server.state.prepare(request, caller, zxid, 0), EventSink.NONE);
   }
 
   @Test

@@ -29,7 +29,7 @@ final class FakeServer extends SessionLoop {
   final List<ClientSession> detached = new ArrayList<>();
   final WatchTable watches = new WatchTable();
   private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
-  private final StateMachine state = new StateMachine(StateConfig.DEFAULT);
+  final StateMachine state = new StateMachine(StateConfig.DEFAULT);
   SessionSettings settings = settings(1000, Long.MAX_VALUE);
   Serving serving = Serving.ALL;
   long lastAppliedZxid = 1;

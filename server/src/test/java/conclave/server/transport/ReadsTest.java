@@ -29,7 +29,7 @@ class ReadsTest {
       Thread deliverer = new Thread(() -> deliverEvents(loop, connection, isDone));
       deliverer.start();
       try {
-        int answers = server.run(() -> ask(connection, channel));
+        int answers = server.run(() -> ask(loop, connection, channel));
         assertThat(answers).isEqualTo(QUESTIONS);
       } finally {
         isDone.set(true);
@@ -38,9 +38,10 @@ class ReadsTest {
     }
   }
 
-  private static int ask(ClientConnection connection, EmbeddedChannel channel) {
+  private static int ask(IoLoop loop, ClientConnection connection, EmbeddedChannel channel) {
     int answers = 0;
     for (int xid = 0; xid < QUESTIONS; xid++) {
+      loop.beginTurn();
       connection.session().request(xid, new Request.WhoAmI(), 0);
       connection.flush();
       ByteBuf reply = channel.readOutbound();
