@@ -35,12 +35,17 @@ final class NeighbourScenario implements OneByOne {
           ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())))) {
         long nanos = Bench.nanos(bench.settings().measured());
         long warmUpNanos = Bench.nanos(size.warmUp(bench.settings()));
-        load.run(warmUpNanos * 3 / 4);
+        // With a second client, or the server would compile its code again when that arrives.
+        try (EagerClients calm = EagerClients.open(addresses(server), CALM)) {
+          runTogether(load, calm, warmUpNanos * 7 / 8);
+          calm.pumpUntilAllWrite();
+          expired += calm.expired();
+        }
         // Half before and half after, because the server's speed drifts.
         long alone = noise.isSteady() ? load.run(nanos / 2) : 0;
         long beside;
         try (EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-          runTogether(load, calm, warmUpNanos / 4);
+          runTogether(load, calm, warmUpNanos / 8);
           calm.latency().reset();
           beside = runTogether(load, calm, nanos);
           bench.record(noise.calm(), p99Ms(calm));
