@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Barriers and double barriers. */
@@ -233,24 +232,33 @@ class BarrierTest extends RecipeTest {
   @Test
   void memberThatPausesWhileLeavingSparesTheNextRoundsReadyZnode() throws Exception {
     try (Cutter network = new Cutter(RecipeTest::port);
-        ConclaveClient behind = Cuts.client(network.connectString(), SESSION_MS)) {
+        Cutter fastNetwork = new Cutter(RecipeTest::port);
+        ConclaveClient behind = Cuts.client(network.connectString(), SESSION_MS);
+        ConclaveClient ahead = Cuts.client(fastNetwork.connectString(), SESSION_MS)) {
       DoubleBarrier slow = new DoubleBarrier(behind, path, 2);
-      DoubleBarrier fast = new DoubleBarrier(client(), path, 2);
+      DoubleBarrier fast = new DoubleBarrier(ahead, path, 2);
       DoubleBarrier next = new DoubleBarrier(client(), path, 2);
       soon(CompletableFuture.allOf(slow.enter(), fast.enter()));
       CompletableFuture<Void> left = fast.leave();
       awaitChildren(2);
-      AtomicBoolean paused = new AtomicBoolean();
+      CompletableFuture<Void> paused = new CompletableFuture<>();
+      // Otherwise the fast member could end the round before the slow one has seen it.
+      fastNetwork.beforeEach(
+          op -> {
+            if (op == OpCode.MULTI) {
+              paused.join();
+            }
+          });
       network.beforeEach(
           op -> {
             boolean deletes = op == OpCode.DELETE || op == OpCode.MULTI;
-            if (deletes && children().size() < 2 && !paused.getAndSet(true)) {
+            if (deletes && children().size() < 2 && paused.complete(null)) {
               left.join();
               CompletableFuture.allOf(fast.enter(), next.enter()).join();
             }
           });
       soon(slow.leave());
-      assertThat(paused).isTrue();
+      assertThat(paused).isDone();
       assertThat(children()).hasSize(3).contains("ready");
     }
   }
