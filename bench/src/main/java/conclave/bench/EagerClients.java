@@ -76,6 +76,16 @@ final class EagerClients implements AutoCloseable {
     return all;
   }
 
+  /** Leaves the server alone. The next {@link #pump} continues in new sessions. */
+  void abandonSessions() throws IOException {
+    for (Client client : clients) {
+      client.closeConnection();
+      Client next = new Client(client.index);
+      next.nextWrite = client.nextWrite;
+      clients.set(client.index, next);
+    }
+  }
+
   static String folder(int client) {
     return String.format(Locale.ROOT, "%s/c%d", TOP, client);
   }

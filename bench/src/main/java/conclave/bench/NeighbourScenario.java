@@ -32,26 +32,23 @@ final class NeighbourScenario implements OneByOne {
     double lowestShare = Double.POSITIVE_INFINITY;
     for (Noise noise : Noise.values()) {
       try (UnderLoad server = bench.startFresh(size);
-          ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())))) {
+          ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())));
+          EagerClients calm = EagerClients.open(addresses(server), CALM)) {
         long nanos = Bench.nanos(bench.settings().measured());
         long warmUpNanos = Bench.nanos(size.warmUp(bench.settings()));
-        // With a second client, or the server would compile its code again when that arrives.
-        try (EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-          runTogether(load, calm, warmUpNanos * 7 / 8);
-          calm.pumpUntilAllWrite();
-          expired += calm.expired();
-        }
+        // Together, or the server would compile its code again when the calm client arrives.
+        runTogether(load, calm, warmUpNanos * 7 / 8);
+        calm.pumpUntilAllWrite();
+        calm.abandonSessions();
         // Half before and half after, because the server's speed drifts.
         long alone = noise.isSteady() ? load.run(nanos / 2) : 0;
-        long beside;
-        try (EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-          runTogether(load, calm, warmUpNanos / 8);
-          calm.latency().reset();
-          beside = runTogether(load, calm, nanos);
-          bench.record(noise.calm(), p99Ms(calm));
-          calm.pumpUntilAllWrite();
-          expired += calm.expired();
-        }
+        runTogether(load, calm, warmUpNanos / 8);
+        calm.latency().reset();
+        long beside = runTogether(load, calm, nanos);
+        bench.record(noise.calm(), p99Ms(calm));
+        calm.pumpUntilAllWrite();
+        calm.abandonSessions();
+        expired += calm.expired();
         if (noise.isSteady()) {
           alone += load.run(nanos / 2);
           bench.note("%s: %,d operations alone, %,d beside the calm client", noise, alone, beside);
