@@ -76,7 +76,7 @@ final class EagerClients implements AutoCloseable {
     return all;
   }
 
-  /** Leaves the server alone. The next {@link #pump} continues in new sessions. */
+  /** Closes all connections. The next {@link #pump} continues in new sessions. */
   void abandonSessions() throws IOException {
     for (Client client : clients) {
       client.closeConnection();
