@@ -1,5 +1,6 @@
 package conclave.bench;
 
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +15,7 @@ import org.HdrHistogram.Histogram;
  * A constant number of concurrent short sessions: each connects, creates an ephemeral znode and
  * closes.
  */
-final class ChurnLoad implements AutoCloseable {
+final class ChurnLoad implements Closeable {
   static final String PARENT = "/churn";
   private static final int AT_ONCE = 32;
   private static final int TIMEOUT_MS = 30_000;
@@ -37,15 +38,21 @@ final class ChurnLoad implements AutoCloseable {
   }
 
   Window run(long warmUpNanos, long measuredNanos) throws IOException {
-    for (int i = 0; i < AT_ONCE; i++) {
+    runFor(warmUpNanos);
+    duration.reset();
+    Stopwatch stopwatch = Stopwatch.start(server);
+    long sessions = runFor(measuredNanos);
+    return stopwatch.stop(sessions, duration.copy());
+  }
+
+  /** Returns the number of sessions that have ended. The others continue in the next call. */
+  long runFor(long nanos) throws IOException {
+    long before = finished;
+    while (started - finished < AT_ONCE) {
       beginNext();
     }
-    pump(warmUpNanos);
-    duration.reset();
-    long before = finished;
-    Stopwatch stopwatch = Stopwatch.start(server);
-    pump(measuredNanos);
-    return stopwatch.stop(finished - before, duration.copy());
+    pump(nanos);
+    return finished - before;
   }
 
   private void pump(long nanos) throws IOException {

@@ -16,19 +16,32 @@ final class ChurnScenario implements OneByOne {
 
   @Override
   public void measure(Bench bench) throws IOException {
-    try (UnderLoad server = bench.startFresh(size)) {
-      try (BlockingSession session = BlockingSession.open(server.front())) {
-        session.create(ChurnLoad.PARENT, new byte[0]);
-      }
-      try (ChurnLoad load = new ChurnLoad(server, Bench.data())) {
-        Settings settings = bench.settings();
-        // Opening and closing sessions uses more code than a single kind of request, so its
-        // compilation takes longer.
-        long warmUpNanos = 3 * Bench.nanos(settings.warmUp());
-        Window window = load.run(warmUpNanos, Bench.nanos(settings.measured()));
-        bench.record(cpu, window.serverMicrosPerOperation());
-        bench.record(rate, window.perSecond());
-      }
+    try (UnderLoad server = bench.startFresh(size);
+        ChurnLoad load = open(server)) {
+      Settings settings = bench.settings();
+      // Opening and closing sessions uses more code than a single kind of request, so its
+      // compilation takes longer.
+      long warmUpNanos = 3 * Bench.nanos(settings.warmUp());
+      Window window = load.run(warmUpNanos, Bench.nanos(settings.measured()));
+      bench.record(cpu, window.serverMicrosPerOperation());
+      bench.record(rate, window.perSecond());
     }
+  }
+
+  @Override
+  public Scenario forBaseline() {
+    BaselineScenario.Workload workload =
+        (server, settings) -> {
+          ChurnLoad load = open(server);
+          return new BaselineScenario.Load(load::runFor, load);
+        };
+    return new BaselineScenario(size, workload, rate, cpu);
+  }
+
+  private static ChurnLoad open(UnderLoad server) throws IOException {
+    try (BlockingSession session = BlockingSession.open(server.front())) {
+      session.create(ChurnLoad.PARENT, new byte[0]);
+    }
+    return new ChurnLoad(server, Bench.data());
   }
 }

@@ -91,7 +91,7 @@ final class ClientLoad {
       throws Exception {
     return switch (implementation) {
       case APACHE -> new ApachePipelinedClient(servers);
-      case CONCLAVE -> new ConclavePipelinedClient(servers);
+      case CONCLAVE, BASELINE -> new ConclavePipelinedClient(servers);
     };
   }
 

@@ -14,11 +14,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code conclave bench compare}: compares Conclave with ZooKeeper or etcd. */
+/** {@code conclave bench compare}: compares Conclave with ZooKeeper, etcd or another build. */
 @Command(
     name = "compare",
     description = {
@@ -87,6 +88,14 @@ final class CompareCommand implements Callable<Integer> {
               + " Scenarios: GET, SET, WATCH")
   private boolean etcd;
 
+  @Option(
+      names = "--baseline",
+      paramLabel = "SCRIPT",
+      description =
+          "compare with the build of Conclave that has this bin/conclave. For GET, SET, CREATE,"
+              + " MULTI, WATCH and CHURN, both run at the same time and get the load in turns")
+  private @Nullable Path baseline;
+
   @Option(names = "--soak", description = "also hold 10,000 idle sessions for five minutes")
   private boolean soak;
 
@@ -107,7 +116,8 @@ final class CompareCommand implements Callable<Integer> {
     if (servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
       throw peers.wrong(servers + (etcd ? " is not available with --etcd" : " requires --etcd"));
     }
-    Comparison comparison = etcd ? withEtcd() : withZooKeeper();
+    Comparison comparison =
+        baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
     Path home = peers.freshHome();
     String name = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Results results = new Results(peers.json(), name);
@@ -134,9 +144,29 @@ final class CompareCommand implements Callable<Integer> {
 
   private Comparison withZooKeeper() {
     Map<String, Scenario> scenarios = scenarios();
+    Launcher launcher = new Launcher(peers.launchOptions(implementations(1)));
     return (home, results) -> {
-      boolean complete = runAll(scenarios, home, results, System.err);
+      boolean complete = runAll(scenarios, launcher, home, results, System.err);
       new Report(results).print(System.out);
+      return complete;
+    };
+  }
+
+  private Comparison withBaseline(Path script) {
+    if (etcd || servers != Servers.BOTH) {
+      throw peers.wrong("--baseline is not available with --etcd or --server");
+    }
+    if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
+      throw peers.wrong(
+          "no start script " + script + ": set --baseline to the bin/conclave of another build");
+    }
+    Map<String, Scenario> scenarios = scenarios();
+    scenarios.replaceAll((title, scenario) -> scenario.forBaseline());
+    List<String> command = List.of(script.toAbsolutePath().toString());
+    Launcher launcher = new Launcher(peers.launchOptions(implementations(1), command));
+    return (home, results) -> {
+      boolean complete = runAll(scenarios, launcher, home, results, System.err);
+      new BaselineReport(results).print(System.out);
       return complete;
     };
   }
@@ -186,16 +216,19 @@ final class CompareCommand implements Callable<Integer> {
 
   /** The servers alternate, so that a temporary disturbance affects both. */
   private boolean runAll(
-      Map<String, Scenario> scenarios, Path home, Results results, PrintStream progress)
+      Map<String, Scenario> scenarios,
+      Launcher launcher,
+      Path home,
+      Results results,
+      PrintStream progress)
       throws IOException, InterruptedException {
-    Launcher launcher = new Launcher(peers.launchOptions(implementations()));
     Settings settings = quick ? Settings.quick() : Settings.full();
     boolean complete = true;
     for (Map.Entry<String, Scenario> entry : scenarios.entrySet()) {
       progress.println(entry.getKey());
       for (int round = 1; round <= rounds; round++) {
         List<Bench> benches = new ArrayList<>();
-        for (Implementation implementation : implementations()) {
+        for (Implementation implementation : implementations(round)) {
           Path directory = Files.createTempDirectory(home, "run-");
           benches.add(
               new Bench(
@@ -287,7 +320,14 @@ final class CompareCommand implements Callable<Integer> {
             Metric.valueOf(name + "_P99")));
   }
 
-  private List<Implementation> implementations() {
+  /** The servers of a round, in the order in which they start. */
+  private List<Implementation> implementations(int round) {
+    if (baseline != null) {
+      // The server that starts first is up to 3 % faster.
+      return round % 2 == 1
+          ? List.of(Implementation.BASELINE, Implementation.CONCLAVE)
+          : List.of(Implementation.CONCLAVE, Implementation.BASELINE);
+    }
     return switch (servers) {
       case BOTH -> List.of(Implementation.APACHE, Implementation.CONCLAVE);
       case APACHE -> List.of(Implementation.APACHE);

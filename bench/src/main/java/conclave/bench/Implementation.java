@@ -3,7 +3,10 @@ package conclave.bench;
 /** The servers to compare. */
 enum Implementation {
   APACHE("Apache"),
-  CONCLAVE("Conclave");
+  CONCLAVE("Conclave"),
+
+  /** Another build of Conclave. */
+  BASELINE("Baseline");
 
   private final String title;
 

@@ -11,6 +11,7 @@ import java.util.List;
  * @param configLines additional lines of {@code zoo.cfg} for both
  * @param apacheLib the directory with the jars of ZooKeeper's server
  * @param conclaveCommand the command whose arguments are {@code server zoo.cfg}
+ * @param baselineCommand the same for another build of Conclave
  */
 record LaunchOptions(
     Path javaHome,
@@ -19,4 +20,5 @@ record LaunchOptions(
     Path apacheLib,
     List<String> apacheJvmFlags,
     List<String> conclaveCommand,
+    List<String> baselineCommand,
     List<String> conclaveJvmFlags) {}

@@ -81,7 +81,8 @@ final class Launcher {
     ProcessBuilder builder =
         switch (implementation) {
           case APACHE -> apache(directory, config);
-          case CONCLAVE -> conclave(config);
+          case CONCLAVE -> conclave(options.conclaveCommand(), config);
+          case BASELINE -> conclave(options.baselineCommand(), config);
         };
     builder.directory(directory.toFile());
     builder.redirectErrorStream(true);
@@ -128,8 +129,8 @@ final class Launcher {
     }
   }
 
-  private ProcessBuilder conclave(Path config) {
-    List<String> command = new ArrayList<>(options.conclaveCommand());
+  private ProcessBuilder conclave(List<String> start, Path config) {
+    List<String> command = new ArrayList<>(start);
     command.add("server");
     command.add(config.toString());
     ProcessBuilder builder = new ProcessBuilder(command);

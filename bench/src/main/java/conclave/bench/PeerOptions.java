@@ -83,6 +83,11 @@ final class PeerOptions {
 
   /** The options for starting servers; checks only the jars or scripts that are needed. */
   LaunchOptions launchOptions(List<Implementation> wanted) {
+    return launchOptions(wanted, List.of());
+  }
+
+  /** The same, with the command that starts another build of Conclave. */
+  LaunchOptions launchOptions(List<Implementation> wanted, List<String> baselineCommand) {
     return new LaunchOptions(
         javaHome.toAbsolutePath(),
         heap,
@@ -90,6 +95,7 @@ final class PeerOptions {
         wanted.contains(Implementation.APACHE) ? findApacheLib() : Path.of("unused"),
         apacheJvmFlags,
         wanted.contains(Implementation.CONCLAVE) ? conclaveCommand() : List.of(),
+        baselineCommand,
         conclaveJvmFlags);
   }
 

@@ -1,5 +1,6 @@
 package conclave.bench;
 
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,7 +20,7 @@ import org.HdrHistogram.Histogram;
  * thread. It must need much less CPU than the server. So frames are copied from pre-encoded arrays,
  * replies are parsed in place, and the clock is read once for each batch.
  */
-final class PipelinedLoad implements AutoCloseable {
+final class PipelinedLoad implements Closeable {
   static final int CONNECTIONS = 32;
   static final int DEPTH = 32;
 

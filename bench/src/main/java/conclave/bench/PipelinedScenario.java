@@ -50,6 +50,24 @@ final class PipelinedScenario implements OneByOne {
     }
   }
 
+  @Override
+  public Scenario forBaseline() {
+    return new BaselineScenario(size, this::open, figures.rate(), figures.cpu());
+  }
+
+  private BaselineScenario.Load open(UnderLoad server, Settings settings) throws IOException {
+    PipelinedLoad load = PipelinedLoad.open(server, prepare(server));
+    if (operation != Operation.CREATE) {
+      return new BaselineScenario.Load(
+          nanos -> load.run(0, nanos, Long.MAX_VALUE / 2).operations(), load);
+    }
+    // The trees of both builds grow alike, and the measurement adds as many znodes as elsewhere.
+    long measuredNanos = Bench.nanos(settings.measured());
+    return new BaselineScenario.Load(
+        nanos -> load.runExactly(settings.createLimit() * nanos / measuredNanos).operations(),
+        load);
+  }
+
   private Requests prepare(UnderLoad server) throws IOException {
     return switch (operation) {
       case GET -> Requests.gets(createZnodes(server));

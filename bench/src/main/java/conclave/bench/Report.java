@@ -33,7 +33,7 @@ final class Report {
     }
   }
 
-  private static String show(Metric metric, OptionalDouble value) {
+  static String show(Metric metric, OptionalDouble value) {
     return value.isPresent() ? metric.unit().show(value.getAsDouble()) : "-";
   }
 

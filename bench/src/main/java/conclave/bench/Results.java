@@ -87,6 +87,27 @@ final class Results {
             .mapToDouble(Sample::value));
   }
 
+  /** Conclave's median divided by the baseline's, for each round that has measured both. */
+  DoubleStream ratiosToBaseline(Metric metric) {
+    return samples.stream()
+        .mapToInt(Sample::round)
+        .distinct()
+        .mapToDouble(
+            round ->
+                medianOfRound(Implementation.CONCLAVE, metric, round)
+                    / medianOfRound(Implementation.BASELINE, metric, round))
+        .filter(Double::isFinite);
+  }
+
+  private double medianOfRound(Implementation implementation, Metric metric, int round) {
+    return median(
+            samples.stream()
+                .filter(s -> s.implementation() == implementation && s.metric() == metric)
+                .filter(s -> s.round() == round)
+                .mapToDouble(Sample::value))
+        .orElse(Double.NaN);
+  }
+
   static OptionalDouble median(DoubleStream values) {
     double[] sorted = values.sorted().toArray();
     if (sorted.length == 0) {

@@ -11,4 +11,9 @@ interface Scenario {
    * @return whether all were measured
    */
   boolean measure(List<Bench> round) throws InterruptedException;
+
+  /** The form of this scenario that shows small differences between two builds of Conclave. */
+  default Scenario forBaseline() {
+    return this;
+  }
 }

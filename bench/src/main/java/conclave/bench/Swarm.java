@@ -24,7 +24,7 @@ final class Swarm implements AutoCloseable {
   private static final long LOOK_NANOS = 500_000;
   private static final int PINGS_PER_TIMEOUT = 3;
 
-  private final ServerProcess server;
+  private final UnderLoad server;
   private final int timeoutMs;
   private final Selector selector;
   private final List<Member> members = new ArrayList<>();
@@ -35,18 +35,18 @@ final class Swarm implements AutoCloseable {
   private long replies;
   private ByteBuffer answer = ByteBuffer.allocate(0);
 
-  private Swarm(ServerProcess server, int timeoutMs) throws IOException {
+  private Swarm(UnderLoad server, int timeoutMs) throws IOException {
     this.server = server;
     this.timeoutMs = timeoutMs;
     this.selector = Selector.open();
   }
 
   /** Opens sessions and waits until the server has confirmed them all. */
-  static Swarm open(ServerProcess server, int size, int timeoutMs) throws IOException {
+  static Swarm open(UnderLoad server, int size, int timeoutMs) throws IOException {
     Swarm swarm = new Swarm(server, timeoutMs);
     SourceAddresses sources = new SourceAddresses();
     while (swarm.members.size() < size) {
-      swarm.members.add(swarm.new Member(sources.connect(server.address())));
+      swarm.members.add(swarm.new Member(sources.connect(server.front())));
       int target = swarm.members.size() - CONNECTING_AT_ONCE;
       swarm.pumpUntil(() -> swarm.established + swarm.lost > target);
     }

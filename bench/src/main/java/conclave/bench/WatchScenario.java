@@ -26,25 +26,21 @@ final class WatchScenario implements OneByOne {
     long warmUpNanos = 3 * Bench.nanos(bench.settings().warmUp());
     try (ServerProcess server = bench.startFresh();
         BlockingSession writer = BlockingSession.open(server.address())) {
-      writer.create(PATH, Bench.data());
-      writer.create(UNWATCHED, Bench.data());
-      for (int i = 0; i < WARM_UP_WRITES; i++) {
-        writer.setData(UNWATCHED, Bench.data());
-      }
-      try (Swarm watchers = open(bench, server)) {
+      prepare(writer);
+      try (Swarm watchers = open(server, bench.settings())) {
         watchers.callAll(Frames.addPersistentWatch(1, PATH));
-        warmUp(writer, watchers, warmUpNanos, false);
+        notifyFor(writer, watchers, warmUpNanos, false);
         Stopwatch stopwatch = Stopwatch.start(server);
         notifyAll(writer, watchers, rounds, false);
         Window window = stopwatch.stop((long) rounds * watchers.size(), new Histogram(3));
         bench.record(Metric.WATCH_CPU, window.serverMicrosPerOperation());
         bench.record(Metric.WATCH_OPS, window.perSecond());
       }
-      try (Swarm watchers = open(bench, server)) {
+      try (Swarm watchers = open(server, bench.settings())) {
         byte[] read = Frames.getData(1, PATH, true);
         watchers.callAll(read);
         watchers.answerEventsWith(read);
-        warmUp(writer, watchers, warmUpNanos, true);
+        notifyFor(writer, watchers, warmUpNanos, true);
         Stopwatch stopwatch = Stopwatch.start(server);
         notifyAll(writer, watchers, rounds, true);
         Window window = stopwatch.stop((long) rounds * watchers.size(), new Histogram(3));
@@ -53,16 +49,49 @@ final class WatchScenario implements OneByOne {
     }
   }
 
-  private static Swarm open(Bench bench, ServerProcess server) throws IOException {
-    return Swarm.open(server, bench.settings().watchers(), BlockingSession.TIMEOUT_MS);
+  /** With persistent watches. */
+  @Override
+  public Scenario forBaseline() {
+    return new BaselineScenario(
+        Size.ONE, WatchScenario::openLoad, Metric.WATCH_OPS, Metric.WATCH_CPU);
   }
 
-  private static void warmUp(
+  private static BaselineScenario.Load openLoad(UnderLoad server, Settings settings)
+      throws IOException {
+    BlockingSession writer = BlockingSession.open(server.front());
+    prepare(writer);
+    Swarm watchers = open(server, settings);
+    watchers.callAll(Frames.addPersistentWatch(1, PATH));
+    return new BaselineScenario.Load(
+        nanos -> notifyFor(writer, watchers, nanos, false),
+        () -> {
+          try (writer) {
+            watchers.close();
+          }
+        });
+  }
+
+  private static void prepare(BlockingSession writer) throws IOException {
+    writer.create(PATH, Bench.data());
+    writer.create(UNWATCHED, Bench.data());
+    for (int i = 0; i < WARM_UP_WRITES; i++) {
+      writer.setData(UNWATCHED, Bench.data());
+    }
+  }
+
+  private static Swarm open(UnderLoad server, Settings settings) throws IOException {
+    return Swarm.open(server, settings.watchers(), BlockingSession.TIMEOUT_MS);
+  }
+
+  /** Returns the number of events. */
+  private static long notifyFor(
       BlockingSession writer, Swarm watchers, long nanos, boolean awaitReplies) throws IOException {
+    long before = watchers.events();
     long end = System.nanoTime() + nanos;
     while (System.nanoTime() - end < 0) {
       notifyAll(writer, watchers, 1, awaitReplies);
     }
+    return watchers.events() - before;
   }
 
   private static void notifyAll(

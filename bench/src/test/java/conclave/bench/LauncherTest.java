@@ -98,6 +98,7 @@ final class LauncherTest {
             noJars,
             List.of(),
             List.of(script.toString()),
+            List.of(),
             List.of("-Dx=y")));
   }
 

@@ -18,6 +18,9 @@ final class MainTest {
         .isEqualTo(2);
     assertThat(Main.execute("compare", "--etcd", "--only", "heap")).isEqualTo(2);
     assertThat(Main.execute("compare", "--server", "etcd")).isEqualTo(2);
+    assertThat(Main.execute("compare", "--baseline", "/nowhere")).isEqualTo(2);
+    assertThat(Main.execute("compare", "--baseline", "../bin")).isEqualTo(2);
+    assertThat(Main.execute("compare", "--baseline", "../bin/conclave", "--etcd")).isEqualTo(2);
     assertThat(Main.execute("client", "--in-flight", "0")).isEqualTo(2);
     assertThat(Main.execute("client", "--client", "apache", "--apache-lib", "/nowhere"))
         .isEqualTo(2);

@@ -77,6 +77,25 @@ final class ResultsTest {
     assertThat(table()).contains("MISSED");
   }
 
+  @Test
+  void theChangeFromABaselineIsTheMedianOfTheRoundsThatMeasuredBoth() {
+    double[][] rounds = {{10, 11}, {20, 19}, {40, 41}};
+    for (int i = 0; i < rounds.length; i++) {
+      add(Implementation.BASELINE, i + 1, rounds[i][0]);
+      add(Implementation.CONCLAVE, i + 1, rounds[i][1]);
+    }
+    add(Implementation.CONCLAVE, 4, 400);
+    results.add(new Sample(Implementation.BASELINE, Metric.FAILOVER_LOST, 1, 0));
+    results.add(new Sample(Implementation.CONCLAVE, Metric.FAILOVER_LOST, 1, 0));
+
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    new BaselineReport(results).print(new PrintStream(bytes, true, StandardCharsets.UTF_8));
+
+    assertThat(bytes.toString(StandardCharsets.UTF_8))
+        .contains("+2.5 %  -5.0 % to +10.0 %", "lost writes")
+        .doesNotContain("NaN");
+  }
+
   private void add(Implementation implementation, int round, double... values) {
     for (double value : values) {
       results.add(new Sample(implementation, Metric.GET_CPU, round, value));

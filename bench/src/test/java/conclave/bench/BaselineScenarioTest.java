@@ -1,0 +1,116 @@
+package conclave.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.bench.PipelinedScenario.Figures;
+import conclave.bench.PipelinedScenario.Operation;
+import conclave.server.ConclaveServer;
+import conclave.server.config.ZooCfg;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+@Tag("slow")
+@Timeout(300)
+final class BaselineScenarioTest {
+  private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
+  private static final List<String> SERVER =
+      List.of(
+          JAVA_HOME.resolve("bin/java").toString(),
+          "-cp",
+          System.getProperty("java.class.path"),
+          ServerMain.class.getName());
+
+  private final ByteArrayOutputStream progress = new ByteArrayOutputStream();
+
+  @TempDir private Path directory;
+
+  static Stream<Arguments> scenarios() {
+    Figures figures = new Figures(Metric.SET_OPS, Metric.SET_CPU, Metric.SET_P50, Metric.SET_P99);
+    return Stream.of(
+        Arguments.of(new PipelinedScenario(Size.ONE, Operation.SET, figures), Metric.SET_OPS),
+        Arguments.of(new PipelinedScenario(Size.ONE, Operation.CREATE, figures), Metric.SET_OPS),
+        Arguments.of(new WatchScenario(), Metric.WATCH_OPS),
+        Arguments.of(churn(), Metric.CHURN_OPS));
+  }
+
+  private static Scenario churn() {
+    return new ChurnScenario(Size.ONE, Metric.CHURN_CPU, Metric.CHURN_OPS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("scenarios")
+  void bothBuildsAreMeasured(Scenario scenario, Metric rate) throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+
+    boolean isComplete = scenario.forBaseline().measure(round(SERVER, results));
+
+    assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
+    assertThat(results.ratiosToBaseline(rate)).singleElement().matches(ratio -> ratio > 0);
+    assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
+  void aBaselineThatDoesNotStartIsReported() throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+
+    boolean isComplete = churn().forBaseline().measure(round(List.of("false"), results));
+
+    assertThat(isComplete).isFalse();
+    assertThat(progress.toString(StandardCharsets.UTF_8)).contains("Baseline  FAILED");
+    assertThat(results.median(Implementation.CONCLAVE, Metric.CHURN_OPS)).isPresent();
+  }
+
+  private List<Bench> round(List<String> baseline, Results results) throws IOException {
+    Launcher launcher =
+        new Launcher(
+            new LaunchOptions(
+                JAVA_HOME,
+                "1g",
+                List.of("forceSync=no"),
+                directory,
+                List.of(),
+                SERVER,
+                baseline,
+                List.of()));
+    Duration none = Duration.ZERO;
+    Settings settings =
+        new Settings(
+            none, Duration.ofSeconds(1), 2_000, 0, 0, 10, 0, 0, none, none, none, 0, 0, 0, none);
+    PrintStream out = new PrintStream(progress, true, StandardCharsets.UTF_8);
+    List<Bench> round = new ArrayList<>();
+    for (Implementation build : List.of(Implementation.BASELINE, Implementation.CONCLAVE)) {
+      Path own = Files.createTempDirectory(directory, "run-");
+      round.add(new Bench(build, 1, launcher, own, false, settings, results, out));
+    }
+    return round;
+  }
+
+  /** Replaces {@code bin/conclave}, whose jars are built after the tests. */
+  static final class ServerMain {
+    private ServerMain() {}
+
+    public static void main(String[] arguments) throws Exception {
+      ConclaveServer.start(
+          ZooCfg.load(Path.of(arguments[1]), Map.of()),
+          (exitCode, what, cause) -> System.exit(exitCode));
+      new CountDownLatch(1).await();
+    }
+  }
+}
