@@ -111,11 +111,6 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     Recovered recovered = found.recovered();
     EpochFiles.Epochs epochs = found.epochs();
     boolean complete = found.standing() == conclave.storage.Member.Standing.WHOLE;
-    ensemble
-        .invariants()
-        .restarted(member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete);
-    member.state().isComplete = complete;
-    recovered.state().attach(watches);
     log(
         () ->
             "finds "
@@ -127,6 +122,11 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
                 + (complete ? "" : " incomplete")
                 + " "
                 + recovered.warnings());
+    ensemble
+        .invariants()
+        .restarted(member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete);
+    member.state().isComplete = complete;
+    recovered.state().attach(watches);
     replica =
         new Replica(
             ServerSettings.replica(member, ensemble.options(), found),

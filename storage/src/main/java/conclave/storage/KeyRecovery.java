@@ -62,8 +62,10 @@ final class KeyRecovery {
     // The log may go back to the first change.
     long first = Objects.requireNonNull(znode).czxid();
     if (logs.isEmpty() || logs.get(0) > first) {
-      throw new DamagedException(
-          directory,
+      throw DamagedException.missing(
+          directory.resolve(FileNames.KEYS_PREFIX + "ZXID"),
+          -1,
+          first - 1,
           "no complete key file found for the keys of the etcd API, and the log begins after their"
               + " first change, "
               + Zxid.hex(first)

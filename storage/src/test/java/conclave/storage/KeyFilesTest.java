@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +140,24 @@ class KeyFilesTest {
       assertThat(recovered.lastZxid()).isEqualTo(20);
       unlogged.check(recovered);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 7})
+  void renamedLogsAreFoundIfOnlyTheKeysNeedThem(int count) {
+    keyFiles(files).forEach(zxid -> files.remove(keyFile(zxid)));
+    List<Path> logs =
+        files.keySet().stream()
+            .filter(path -> zxidOfLog(path) >= 0)
+            .sorted(Comparator.comparingLong(KeyFilesTest::zxidOfLog))
+            .limit(count)
+            .toList();
+    logs.forEach(log -> files.put(Path.of(log + ".bak"), files.remove(log)));
+    assertThat(recovered(files).warnings()).anyMatch(text -> text.startsWith("Renamed"));
+  }
+
+  private static long zxidOfLog(Path path) {
+    return FileNames.zxidOfLog(path.getFileName().toString());
   }
 
   @Test
