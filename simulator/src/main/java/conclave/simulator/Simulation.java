@@ -373,8 +373,10 @@ public final class Simulation {
     if (operator != null) {
       operator.vanish();
     }
-    // Each new leader gives every session its whole timeout, and epochs may be short.
-    int leaders = options.zxidsPerEpoch < Zxid.LAST_COUNTER ? 3 : 1;
+    // Each new leader gives every session its whole timeout, and epochs may be short: the ends of
+    // the sessions can use up several.
+    long epochs = invariants.log().model().sessions().size() / options.zxidsPerEpoch;
+    long leaders = options.zxidsPerEpoch < Zxid.LAST_COUNTER ? 3 + epochs : 1;
     await(
         "silent sessions expire",
         leaders * MAX_SESSION_TIMEOUT_MS + 10L * options.tickTimeMs,
