@@ -62,6 +62,7 @@ final class KeyRecovery {
     // The log may go back to the first change.
     long first = Objects.requireNonNull(znode).czxid();
     if (logs.isEmpty() || logs.get(0) > first) {
+      // Not the directory's path: Salvage would take that for a log that ends before its mark.
       throw DamagedException.missing(
           directory.resolve(FileNames.KEYS_PREFIX + "ZXID"),
           -1,
