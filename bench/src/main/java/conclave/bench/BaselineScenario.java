@@ -2,7 +2,6 @@ package conclave.bench;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -11,7 +10,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Both run at the same time and get the load in turns. A virtual machine's speed changes within
  * a minute by up to 30 %, which would hide the difference between builds that ran one after the
- * other.
+ * other. During the measurement, a build is paused between its turns, so that its snapshots and
+ * compilations don't slow the other one.
  */
 final class BaselineScenario implements Scenario {
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -36,34 +36,39 @@ final class BaselineScenario implements Scenario {
   /** One build's servers with their load. */
   private static final class Side implements Closeable {
     private final Bench bench;
-    private final UnderLoad server;
+    private final Servers server;
     private final Load load;
     private long operations;
     private long nanos;
     private long startCpuMicros;
 
-    Side(Bench bench, UnderLoad server, Load load) {
+    Side(Bench bench, Servers server, Load load) {
       this.bench = bench;
       this.server = server;
       this.load = load;
     }
 
-    void takeTurn() throws IOException {
-      long beganNanos = System.nanoTime();
-      operations += load.turn().runFor(TURN_NANOS);
-      nanos += System.nanoTime() - beganNanos;
+    void warmUp() throws IOException {
+      load.turn().runFor(TURN_NANOS);
     }
 
-    void beginMeasurement() throws IOException {
-      operations = 0;
-      nanos = 0;
+    void beginMeasurement() throws IOException, InterruptedException {
+      server.pause();
       startCpuMicros = server.cpuMicros();
     }
 
-    /** The CPU time includes the pauses, in which snapshots and compilations continue. */
-    void record(Metric rate, Metric cpu) throws IOException {
+    void takeTurn() throws IOException, InterruptedException {
+      server.resume();
+      long beganNanos = System.nanoTime();
+      operations += load.turn().runFor(TURN_NANOS);
+      nanos += System.nanoTime() - beganNanos;
+      server.pause();
+    }
+
+    void endMeasurement(Metric rate, Metric cpu) throws IOException, InterruptedException {
       bench.record(cpu, (double) (server.cpuMicros() - startCpuMicros) / operations);
       bench.record(rate, operations * 1e9 / nanos);
+      server.resume();
     }
 
     @Override
@@ -72,10 +77,6 @@ final class BaselineScenario implements Scenario {
         load.clients().close();
       }
     }
-  }
-
-  private interface Step {
-    void run(Side side) throws IOException;
   }
 
   private final Size size;
@@ -92,51 +93,17 @@ final class BaselineScenario implements Scenario {
 
   @Override
   public boolean measure(List<Bench> round) throws InterruptedException {
-    List<Side> sides = new ArrayList<>();
-    try {
-      for (Bench bench : round) {
-        bench.attempt(() -> sides.add(open(bench)));
-      }
-      Settings settings = round.get(0).settings();
-      // The longest warm-up of the other scenarios.
-      takeTurns(sides, 3 * Bench.nanos(settings.warmUp()));
-      onEach(sides, Side::beginMeasurement);
-      takeTurns(sides, Bench.nanos(settings.measured()));
-      onEach(sides, side -> side.record(rate, cpu));
-      return sides.size() == round.size();
-    } finally {
-      for (Side side : sides) {
-        side.bench.attempt(side::close);
-      }
-      for (Bench bench : round) {
-        bench.tidy();
-      }
-    }
-  }
-
-  private Side open(Bench bench) throws IOException {
-    UnderLoad server = bench.startFresh(size);
-    try {
-      return new Side(bench, server, workload.open(server, bench.settings()));
-    } catch (IOException | RuntimeException e) {
-      server.close();
-      throw e;
-    }
-  }
-
-  private static void takeTurns(List<Side> sides, long nanosEach) throws InterruptedException {
-    for (long turn = 0; turn < nanosEach / TURN_NANOS; turn++) {
-      onEach(sides, Side::takeTurn);
-    }
-  }
-
-  /** Drops a build after a failure. */
-  private static void onEach(List<Side> sides, Step step) throws InterruptedException {
-    for (Side side : List.copyOf(sides)) {
-      if (!side.bench.attempt(() -> step.run(side))) {
-        sides.remove(side);
-        side.bench.attempt(side::close);
-      }
-    }
+    Settings settings = round.get(0).settings();
+    return Sides.measure(
+        round,
+        size,
+        (bench, servers) -> new Side(bench, servers, workload.open(servers, settings)),
+        sides -> {
+          // The longest warm-up of the other scenarios.
+          sides.takeTurns(3 * Bench.nanos(settings.warmUp()) / TURN_NANOS, Side::warmUp);
+          sides.onEach(Side::beginMeasurement);
+          sides.takeTurns(Bench.nanos(settings.measured()) / TURN_NANOS, Side::takeTurn);
+          sides.onEach(side -> side.endMeasurement(rate, cpu));
+        });
   }
 }

@@ -97,7 +97,7 @@ final class Bench {
   /**
    * Starts a single server or an ensemble on empty directories, and waits until it serves clients.
    */
-  UnderLoad startFresh(Size size) throws IOException {
+  Servers startFresh(Size size) throws IOException {
     return switch (size) {
       case ONE -> startFresh();
       case THREE -> startEnsemble(3);

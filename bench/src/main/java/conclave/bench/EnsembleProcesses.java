@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /** The members of an ensemble as separate processes, with ids from 1. */
-final class EnsembleProcesses implements UnderLoad {
+final class EnsembleProcesses implements Servers {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final String LEADER = "leader";
@@ -133,6 +133,20 @@ final class EnsembleProcesses implements UnderLoad {
       micros += member.cpuMicros();
     }
     return micros;
+  }
+
+  @Override
+  public void pause() throws IOException, InterruptedException {
+    for (ServerProcess member : members) {
+      member.pause();
+    }
+  }
+
+  @Override
+  public void resume() throws IOException, InterruptedException {
+    for (ServerProcess member : members) {
+      member.resume();
+    }
   }
 
   /** Kills the processes, because their data is no longer needed and some may be paused. */

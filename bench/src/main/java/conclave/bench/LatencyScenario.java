@@ -1,11 +1,10 @@
 package conclave.bench;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -41,7 +40,8 @@ final class LatencyScenario implements Scenario {
       UnderLoad server,
       BlockingSession session,
       List<String> paths,
-      Histogram histogram) {
+      Histogram histogram)
+      implements Closeable {
 
     void takeTurn(Call call) throws IOException {
       long began = System.nanoTime();
@@ -61,7 +61,8 @@ final class LatencyScenario implements Scenario {
       bench.record(tail, histogram.getValueAtPercentile(99) / 1e3);
     }
 
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
       try (server) {
         session.close();
       }
@@ -78,46 +79,31 @@ final class LatencyScenario implements Scenario {
 
   @Override
   public boolean measure(List<Bench> round) throws InterruptedException {
-    List<Side> sides = new ArrayList<>();
-    try {
-      for (Bench bench : round) {
-        bench.attempt(() -> sides.add(warmUp(bench)));
-      }
-      byte[] data = Bench.data();
-      measure(sides, BlockingSession::getData, figures.getMedian(), figures.getTail());
-      measure(
-          sides,
-          (session, path) -> session.setData(path, data),
-          figures.setMedian(),
-          figures.setTail());
-      return sides.size() == round.size();
-    } finally {
-      for (Side side : sides) {
-        side.bench().attempt(side::close);
-      }
-      for (Bench bench : round) {
-        bench.tidy();
-      }
-    }
+    Settings settings = round.get(0).settings();
+    byte[] data = Bench.data();
+    Call set = (session, path) -> session.setData(path, data);
+    return Sides.measure(
+        round,
+        size,
+        this::warmUp,
+        sides -> {
+          measure(
+              sides, settings, BlockingSession::getData, figures.getMedian(), figures.getTail());
+          measure(sides, settings, set, figures.setMedian(), figures.setTail());
+        });
   }
 
-  private Side warmUp(Bench bench) throws IOException {
-    UnderLoad server = bench.startFresh(size);
-    try {
-      List<List<String>> paths = PipelinedScenario.createZnodes(server);
-      Duration half = size.warmUp(bench.settings()).dividedBy(2);
-      warmUp(server, Requests.gets(paths), half);
-      warmUp(server, Requests.sets(paths, Bench.data()), half);
-      return new Side(
-          bench,
-          server,
-          BlockingSession.open(server.front()),
-          paths.get(0),
-          new Histogram(HIGHEST_NANOS, 3));
-    } catch (IOException | RuntimeException e) {
-      server.close();
-      throw e;
-    }
+  private Side warmUp(Bench bench, UnderLoad server) throws IOException {
+    List<List<String>> paths = PipelinedScenario.createZnodes(server);
+    Duration half = size.warmUp(bench.settings()).dividedBy(2);
+    warmUp(server, Requests.gets(paths), half);
+    warmUp(server, Requests.sets(paths, Bench.data()), half);
+    return new Side(
+        bench,
+        server,
+        BlockingSession.open(server.front()),
+        paths.get(0),
+        new Histogram(HIGHEST_NANOS, 3));
   }
 
   private static void warmUp(UnderLoad server, Requests requests, Duration time)
@@ -127,28 +113,17 @@ final class LatencyScenario implements Scenario {
     }
   }
 
-  private static void measure(List<Side> sides, Call call, Metric median, Metric tail)
+  private static void measure(
+      Sides<Side> sides, Settings settings, Call call, Metric median, Metric tail)
       throws InterruptedException {
-    takeTurns(sides, call, Settings::warmUp);
-    sides.forEach(side -> side.histogram().reset());
-    takeTurns(sides, call, Settings::measured);
-    sides.forEach(side -> side.record(median, tail));
+    sides.takeTurns(turnsIn(settings.warmUp()), side -> side.takeTurn(call));
+    sides.onEach(side -> side.histogram().reset());
+    sides.takeTurns(turnsIn(settings.measured()), side -> side.takeTurn(call));
+    sides.onEach(side -> side.record(median, tail));
   }
 
-  /** Measures the implementations in turns, and drops one after a failure. */
-  private static void takeTurns(List<Side> sides, Call call, Function<Settings, Duration> time)
-      throws InterruptedException {
-    if (sides.isEmpty()) {
-      return;
-    }
-    long turns = time.apply(sides.get(0).bench().settings()).toNanos() / 2 / TURN_NANOS;
-    for (long turn = 0; turn < turns; turn++) {
-      for (Side side : List.copyOf(sides)) {
-        if (!side.bench().attempt(() -> side.takeTurn(call))) {
-          sides.remove(side);
-          side.bench().attempt(side::close);
-        }
-      }
-    }
+  /** Gets and sets have half of the time each. */
+  private static long turnsIn(Duration time) {
+    return time.toNanos() / 2 / TURN_NANOS;
   }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** A running server of either implementation. */
-final class ServerProcess implements UnderLoad {
+final class ServerProcess implements Servers {
   private static final long STOP_SECONDS = 60;
   private static final int LOG_TAIL_LINES = 30;
   private static final String MODE = "Mode: ";
@@ -109,12 +109,13 @@ final class ServerProcess implements UnderLoad {
     }
   }
 
-  /** Pauses the process like {@code kill -STOP}. */
-  void pause() throws IOException, InterruptedException {
+  @Override
+  public void pause() throws IOException, InterruptedException {
     signal("STOP");
   }
 
-  void resume() throws IOException, InterruptedException {
+  @Override
+  public void resume() throws IOException, InterruptedException {
     signal("CONT");
   }
 
