@@ -46,6 +46,10 @@ public final class FourLetterWords {
    * @param firstBytes the first four bytes as a big-endian number
    */
   public static @Nullable String wordOf(int firstBytes) {
+    if (firstBytes >>> 24 == 0) {
+      // The length of a frame, as on most connections.
+      return null;
+    }
     byte[] bytes = {
       (byte) (firstBytes >> 24),
       (byte) (firstBytes >> 16),

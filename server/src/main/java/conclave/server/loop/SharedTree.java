@@ -139,6 +139,11 @@ public final class SharedTree {
     return state.keys().keyspace();
   }
 
+  /** The approximate number of sessions in the tree. Any thread, without the lock. */
+  public int sessionCount() {
+    return state.sessionCount();
+  }
+
   /** The quotas of clients. Any thread, without the lock. */
   public Map<String, ClientQuota> clientQuotas() {
     return state.clientQuotas();

@@ -193,8 +193,10 @@ public final class ClientPort implements AutoCloseable {
             .loops()
             .newBootstrap(channel -> accept(channel, count, tls, plainToo))
             .option(ChannelOption.SO_BACKLOG, backlog > 0 ? backlog : NetUtil.SOMAXCONN)
-            .childOption(ChannelOption.SO_KEEPALIVE, config.limits().clientTcpKeepAlive())
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+    if (config.limits().clientTcpKeepAlive()) {
+      bootstrap.childOption(ChannelOption.SO_KEEPALIVE, true);
+    }
     if (Epoll.isAvailable()) {
       bootstrap.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, MOST_UNSENT_BYTES);
     }

@@ -345,7 +345,7 @@ final class IoLoop extends SessionLoop {
 
   private boolean exceedsSessions(ClientSession session, long limit) {
     // The tree lacks local sessions, and a learner's replica lacks those of other members.
-    long total = Math.max(look(StateMachine::sessionCount), server().replica().sessionCount());
+    long total = Math.max(server().tree().sessionCount(), server().replica().sessionCount());
     if (total < limit) {
       return false;
     }

@@ -165,14 +165,13 @@ public final class IoLoops implements Clients, AutoCloseable {
     return newBootstrap(group, accepted);
   }
 
-  /** For a port whose connections other event loops serve. */
+  /** For a port whose connections other event loops serve. Netty sets TCP_NODELAY on them. */
   public static ServerBootstrap newBootstrap(EventLoopGroup group, Consumer<Channel> accepted) {
     return new ServerBootstrap()
         .group(group)
         .channel(
             Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
         .option(ChannelOption.SO_REUSEADDR, true)
-        .childOption(ChannelOption.TCP_NODELAY, true)
         .childHandler(
             new ChannelInitializer<>() {
               @Override
