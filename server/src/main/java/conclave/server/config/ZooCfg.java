@@ -1,7 +1,6 @@
 package conclave.server.config;
 
 import conclave.server.config.ServerConfig.AdminServer;
-import conclave.server.config.ServerConfig.ClientAuth;
 import conclave.server.config.ServerConfig.ClientMemory;
 import conclave.server.config.ServerConfig.Compression;
 import conclave.server.config.ServerConfig.ConnectionThrottle;
@@ -11,23 +10,16 @@ import conclave.server.config.ServerConfig.Ensemble;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.Features;
 import conclave.server.config.ServerConfig.Growth;
-import conclave.server.config.ServerConfig.Kerberos;
 import conclave.server.config.ServerConfig.Limits;
 import conclave.server.config.ServerConfig.Listener;
 import conclave.server.config.ServerConfig.Metrics;
 import conclave.server.config.ServerConfig.MetricsProvider;
 import conclave.server.config.ServerConfig.Ports;
 import conclave.server.config.ServerConfig.Purge;
-import conclave.server.config.ServerConfig.QuorumSecurity;
-import conclave.server.config.ServerConfig.QuorumSockets;
-import conclave.server.config.ServerConfig.QuorumTiming;
 import conclave.server.config.ServerConfig.RequestThrottle;
-import conclave.server.config.ServerConfig.Security;
 import conclave.server.config.ServerConfig.SessionWeights;
 import conclave.server.config.ServerConfig.Snapshots;
 import conclave.server.config.ServerConfig.Storage;
-import conclave.server.config.ServerConfig.Store;
-import conclave.server.config.ServerConfig.StoreType;
 import conclave.server.config.ServerConfig.Timing;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.state.StateLimits;
@@ -37,27 +29,22 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@code zoo.cfg} into a {@link ServerConfig}, or reports all problems. */
 public final class ZooCfg {
+
+  /** The server id without a usable file {@code myid}. */
+  static final int NO_SERVER_ID = -1;
 
   private static final int NOT_GIVEN = -1;
   private static final int MIN_SNAP_RETAIN_COUNT = 3;
@@ -169,9 +156,9 @@ public final class ZooCfg {
     acceptFactoryNames();
     Directories directories = directories();
     Features features = features();
-    Tls clientTls = tls("ssl.", false);
+    Tls clientTls = new TlsSettings(options).forClients();
     AdminServer adminServer = adminServer();
-    Ensemble ensemble = ensemble(directories);
+    Ensemble ensemble = new EnsembleSettings(file, options).read(directories);
     Ports ports = ports(ensemble, directories.serverId());
     warnings.addAll(PublicAuthorities.warnings(ports, clientTls, ensemble, adminServer));
     return new ServerConfig(
@@ -187,7 +174,7 @@ public final class ZooCfg {
         purge(),
         features,
         containers(),
-        security(ports, clientTls),
+        new SecuritySettings(options).read(ports, clientTls),
         clientTls,
         words(features),
         adminServer,
@@ -206,7 +193,7 @@ public final class ZooCfg {
         options.problem(
             "dataDir is missing: set the directory for snapshots, and for logs unless dataLogDir is set");
       }
-      return new Directories(Path.of(""), Path.of(""), false, false, NOT_GIVEN);
+      return new Directories(Path.of(""), Path.of(""), false, false, NO_SERVER_ID);
     }
     Setting logSetting = options.inFile("dataLogDir");
     Path logDir = logSetting.path();
@@ -253,7 +240,7 @@ public final class ZooCfg {
   private long myId(Path dataDir) {
     Path myId = dataDir.resolve("myid");
     if (!Files.isRegularFile(myId)) {
-      return NOT_GIVEN;
+      return NO_SERVER_ID;
     }
     try {
       List<String> lines = Files.readAllLines(myId, StandardCharsets.ISO_8859_1);
@@ -265,7 +252,7 @@ public final class ZooCfg {
     } catch (IOException e) {
       problems.add(myId + ": the file cannot be read: " + e);
     }
-    return NOT_GIVEN;
+    return NO_SERVER_ID;
   }
 
   private Ports ports(Ensemble ensemble, long serverId) {
@@ -547,209 +534,6 @@ public final class ZooCfg {
             .whole(0, 0, Long.MAX_VALUE));
   }
 
-  private Security security(Ports ports, Tls clientTls) {
-    boolean saslRequired = options.property("sessionRequireClientSASLAuth").flag(false);
-    SortedSet<String> schemes = authSchemes(ports, clientTls);
-    String algorithm = options.property("DigestAuthenticationProvider.digestAlg").text("SHA1");
-    checkDigestAlgorithm(algorithm);
-    Set<String> saslSuperUsers = new LinkedHashSet<>();
-    options
-        .propertiesStarting("superUser")
-        .forEach((rest, user) -> saslSuperUsers.add(user.text("")));
-    Setting section = options.property("sasl.serverconfig");
-    return new Security(
-        schemes,
-        algorithm,
-        options.property("DigestAuthenticationProvider.superDigest").textOrNull(),
-        options.property("X509AuthenticationProvider.superUser").textOrNull(),
-        section.text("Server"),
-        section.isGiven() || options.onCommandLine("java.security.auth.login.config").isGiven(),
-        Collections.unmodifiableSet(saslSuperUsers),
-        options.property("SASLAuthenticationProvider.superPassword").secret(),
-        options.property("letAnySaslUserDoX").textOrNull(),
-        options.property("allowSaslFailedClients").lenient().flag(false),
-        saslRequired,
-        enforcedSchemes(saslRequired, schemes),
-        Set.copyOf(options.property("ensembleAuthName").list()),
-        new Kerberos(
-            options.property("kerberos.removeHostFromPrincipal").lenient().flag(false),
-            options.property("kerberos.removeRealmFromPrincipal").lenient().flag(false),
-            authToLocal(options.property("security.auth_to_local"))));
-  }
-
-  private static AuthToLocal authToLocal(Setting rules) {
-    if (!rules.isGiven()) {
-      return AuthToLocal.DEFAULT;
-    }
-    try {
-      return AuthToLocal.parse(rules.text(""));
-    } catch (IllegalArgumentException e) {
-      rules.refuse(
-          "use rules of the form RULE:[n:string](regexp)s/pattern/replacement/g, or DEFAULT (%s)"
-              .formatted(e.getMessage()));
-      return AuthToLocal.DEFAULT;
-    }
-  }
-
-  private void checkDigestAlgorithm(String algorithm) {
-    try {
-      MessageDigest.getInstance(algorithm);
-    } catch (NoSuchAlgorithmException e) {
-      options
-          .property("DigestAuthenticationProvider.digestAlg")
-          .refuse("use a digest algorithm of this JVM, such as SHA1 or SHA-256");
-    }
-  }
-
-  private SortedSet<String> authSchemes(Ports ports, Tls clientTls) {
-    SortedSet<String> schemes = new TreeSet<>();
-    schemes.add("ip");
-    if (options.property("DigestAuthenticationProvider.enabled").lenient().flag(true)) {
-      schemes.add("digest");
-    }
-    SortedMap<String, Setting> providers = options.propertiesStarting("authProvider.");
-    providers.forEach(
-        (name, className) -> {
-          String scheme =
-              className.className(
-                  "",
-                  ApacheClasses.AUTH_PROVIDERS,
-                  "clients can't authenticate by its scheme, and ACL entries with it match no client");
-          if (!scheme.isEmpty()) {
-            schemes.add(scheme);
-          }
-        });
-    // As in ZooKeeper, a TLS port without a configured provider uses x509.
-    boolean tlsIsUsed = ports.secureClient() != null || clientTls.portUnification();
-    Setting ofTls = providers.get(clientTls.authProvider());
-    if (tlsIsUsed && ofTls != null && !ApacheClasses.AUTH_PROVIDERS.containsKey(ofTls.text(""))) {
-      ofTls.refuse(
-          "this class checks the clients of the TLS port, and this server doesn't support it; remove it"
-              + " to accept every client whose certificate is trusted");
-    } else if (tlsIsUsed && ofTls == null) {
-      if (clientTls.authProvider().equals("x509")) {
-        schemes.add("x509");
-      } else {
-        options
-            .property("ssl.authProvider")
-            .refuse("use a scheme with an authProvider.<scheme>, or remove it to use x509");
-      }
-    }
-    return Collections.unmodifiableSortedSet(schemes);
-  }
-
-  private SortedSet<String> enforcedSchemes(boolean saslRequired, Set<String> known) {
-    boolean enforced = options.property("enforce.auth.enabled").flag(false);
-    Setting setting = options.property("enforce.auth.schemes");
-    SortedSet<String> schemes = new TreeSet<>();
-    if (saslRequired) {
-      schemes.add("sasl");
-    } else if (enforced) {
-      schemes.addAll(setting.list());
-      if (schemes.isEmpty()) {
-        options
-            .property("enforce.auth.enabled")
-            .refuse("it requires at least one scheme in enforce.auth.schemes");
-      }
-    }
-    Setting wanted = saslRequired ? options.property("sessionRequireClientSASLAuth") : setting;
-    for (String scheme : schemes) {
-      if (!known.contains(scheme)) {
-        wanted.refuse(
-            "scheme %s isn't enabled; enabled are %s, and authProvider.* adds others"
-                .formatted(scheme, known));
-      }
-    }
-    return Collections.unmodifiableSortedSet(schemes);
-  }
-
-  private Tls tls(String prefix, boolean quorum) {
-    Setting fips = options.property("fips-mode");
-    Setting supplier = options.property(prefix + "context.supplier.class");
-    boolean isUsed =
-        quorum
-            ? isOn(options.inFile("sslQuorum")) || isOn(options.inFile("portUnification"))
-            : options.inFile("secureClientPort").isGiven()
-                || isOn(options.property("client.portUnification"));
-    if (supplier.textOrNull() != null && !isUsed) {
-      supplier.warn("has no effect: no port uses TLS");
-    } else if (supplier.textOrNull() != null) {
-      supplier.refuse(
-          "this server can't load the class; remove it and use the other " + prefix + "* settings");
-    }
-    Setting protocol = options.property(prefix + "protocol");
-    Setting protocols = options.property(prefix + "enabledProtocols");
-    Setting cipherSuites = options.property(prefix + "ciphersuites");
-    // TLS isn't a version here: it stands for all versions that the JVM enables.
-    if (!protocol.text("").equals("TLS")) {
-      List<String> one = Stream.ofNullable(protocol.textOrNull()).toList();
-      checkTls(protocol, one, SSLParameters::getProtocols);
-    }
-    checkTls(protocols, protocols.list(), SSLParameters::getProtocols);
-    checkTls(cipherSuites, cipherSuites.list(), SSLParameters::getCipherSuites);
-    boolean verify = options.property(prefix + "hostnameVerification").flag(true);
-    return new Tls(
-        store(prefix + "keyStore."),
-        store(prefix + "trustStore."),
-        protocol.textOrNull(),
-        protocols.list(),
-        cipherSuites.list(),
-        verify,
-        options.property(prefix + "clientHostnameVerification").flag(quorum) && verify,
-        options.property(prefix + "allowReverseDnsLookup").lenient().flag(quorum),
-        options.property(prefix + "crl").flag(false),
-        options.property(prefix + "ocsp").flag(false),
-        options.property(prefix + "clientAuth").constant(ClientAuth.NEED, "use none, want or need"),
-        quorum ? "x509" : options.property("ssl.authProvider").text("x509"),
-        quorum
-            ? options.inFile("portUnification").flag(false)
-            : options.property("client.portUnification").lenient().flag(false),
-        quorum
-            ? options.inFile("sslQuorumReloadCertFiles").flag(false)
-            : options.property("client.certReload").lenient().flag(false),
-        fips.flag(true),
-        options.property(prefix + "handshakeDetectionTimeoutMillis").integer(5000, 1));
-  }
-
-  private static boolean isOn(Setting flag) {
-    return flag.text("").equalsIgnoreCase("true");
-  }
-
-  /** Refuses names that this JVM's TLS doesn't support. */
-  private static void checkTls(
-      Setting setting, List<String> names, Function<SSLParameters, String[]> kind) {
-    if (names.isEmpty()) {
-      return;
-    }
-    try {
-      List<String> known = List.of(kind.apply(SSLContext.getDefault().getSupportedSSLParameters()));
-      if (!known.containsAll(names)) {
-        setting.refuse("this JVM supports " + String.join(", ", known));
-      }
-    } catch (NoSuchAlgorithmException e) {
-      setting.refuse("this JVM doesn't support TLS (" + e.getMessage() + ")");
-    }
-  }
-
-  private Store store(String prefix) {
-    Setting location = options.property(prefix + "location");
-    return new Store(
-        location.path(),
-        options.property(prefix + "password").secret(),
-        options.property(prefix + "passwordPath").path(),
-        storeType(options.property(prefix + "type")),
-        location.where());
-  }
-
-  private static @Nullable StoreType storeType(Setting setting) {
-    if (setting.textOrNull() == null) {
-      return null;
-    }
-    return setting.constant(
-        StoreType.JKS,
-        "use JKS, PEM, PKCS12 or BCFKS, or remove it if the file's name ends in .jks, .pem, .p12 or .bcfks");
-  }
-
   private SortedSet<String> words(Features features) {
     Setting setting = options.property("4lw.commands.whitelist");
     SortedSet<String> enabled = new TreeSet<>();
@@ -818,211 +602,6 @@ public final class ZooCfg {
     options
         .property("audit.impl.class")
         .className("", ApacheClasses.AUDIT_LOGGERS, "audit events are written to the log");
-  }
-
-  private Ensemble ensemble(Directories directories) {
-    options.inFile("electionAlg").choice("3", Map.of("3", "3"), "use 3 (fast leader election)");
-    boolean multiAddress = options.property("multiAddress.enabled").flag(false);
-    Path dynamicFile = options.inFile("dynamicConfigFile").path();
-    EnsembleLines lines = EnsembleLines.read(options, multiAddress);
-    if (dynamicFile != null) {
-      if (!lines.servers.isEmpty() || !lines.groups.isEmpty() || !lines.weights.isEmpty()) {
-        options.problem(
-            "with dynamicConfigFile, all server, group and weight lines belong in " + dynamicFile);
-      }
-      lines = dynamicLines(dynamicFile, multiAddress);
-    }
-    boolean peerTypeObserver =
-        options
-            .inFile("peerType")
-            .choice(
-                false,
-                Map.of("observer", true, "participant", false),
-                "use participant or observer");
-    EnsembleServer self = lines.servers.get(directories.serverId());
-    Ensemble ensemble =
-        new Ensemble(
-            Collections.unmodifiableSortedMap(lines.servers),
-            Collections.unmodifiableSortedMap(lines.groups),
-            Collections.unmodifiableSortedMap(lines.weights),
-            dynamicFile,
-            options.inFile("standaloneEnabled").flag(true),
-            options.inFile("reconfigEnabled").flag(false),
-            self == null ? peerTypeObserver : self.observer(),
-            options.property("leaderServes").yesNo(true),
-            syncEnabled(),
-            quorumTiming(),
-            quorumSockets(multiAddress),
-            quorumSecurity(),
-            options.inFile("oraclePath").path());
-    checkEnsemble(ensemble, directories);
-    checkOracle(ensemble);
-    return ensemble;
-  }
-
-  private boolean syncEnabled() {
-    boolean inFile = options.inFile("syncEnabled").flag(true);
-    // As in ZooKeeper, the longer name takes precedence.
-    return options.property("observer.syncEnabled").flag(inFile);
-  }
-
-  private EnsembleLines dynamicLines(Path dynamicFile, boolean multiAddress) {
-    String name = String.valueOf(dynamicFile.getFileName());
-    String text;
-    try {
-      text = Files.readString(dynamicFile, StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      options.inFile("dynamicConfigFile").refuse("use a readable file (" + e + ")");
-      return new EnsembleLines();
-    }
-    Options dynamic = new Options(PropertiesText.parse(name, text), Map.of());
-    if (dynamic.inFile("version").isGiven()) {
-      dynamic.inFile("version").refuse("remove it; the file's name contains the version");
-    }
-    EnsembleLines lines = EnsembleLines.read(dynamic, multiAddress);
-    problems.addAll(dynamic.problems());
-    warnings.addAll(dynamic.warnings());
-    for (PropertiesText.Entry entry : dynamic.unknown()) {
-      problems.add(
-          "%s:%s: %s is not allowed here: only server, group and weight lines are"
-              .formatted(name, entry.line(), entry.key()));
-    }
-    return lines;
-  }
-
-  private void checkEnsemble(Ensemble ensemble, Directories directories) {
-    long voters = ensemble.voters();
-    if (voters == 0 && (!ensemble.standaloneEnabled() || !ensemble.servers().isEmpty())) {
-      options.problem(
-          "no server.N line has a participant, but "
-              + (ensemble.standaloneEnabled() ? "there are observers" : "standaloneEnabled=false"));
-    } else if (voters == 1 && ensemble.standaloneEnabled() && ensemble.servers().size() > 1) {
-      options.problem(
-          "observers require an ensemble, but with one participant and standaloneEnabled=true this server is standalone");
-    } else if (ensemble.isDistributed()) {
-      checkDistributed(ensemble, directories);
-    }
-  }
-
-  private void checkOracle(Ensemble ensemble) {
-    if (ensemble.oraclePath() != null
-        && ensemble.isDistributed()
-        && (ensemble.voters() != 2 || !ensemble.groups().isEmpty())) {
-      options
-          .inFile("oraclePath")
-          .warn("has no effect: it applies only to ensembles of two voters without groups");
-    }
-  }
-
-  private void checkDistributed(Ensemble ensemble, Directories directories) {
-    if (ensemble.timing().initLimitTicks() == 0) {
-      options.problem("initLimit is missing: an ensemble requires it (in ticks, for example 10)");
-    }
-    if (ensemble.timing().syncLimitTicks() == 0) {
-      options.problem("syncLimit is missing: an ensemble requires it (in ticks, for example 5)");
-    }
-    long serverId = directories.serverId();
-    Path dataDir = directories.dataDir();
-    if (serverId == NOT_GIVEN) {
-      // Without dataDir, or with an unusable file, that is the problem.
-      if (!dataDir.toString().isEmpty() && !Files.exists(dataDir.resolve("myid"))) {
-        options.problem(
-            "the file myid is missing in dataDir=%s: it must contain this server's id, the N of its server.N line"
-                .formatted(dataDir));
-      }
-    } else if (!ensemble.servers().containsKey(serverId)
-        && !isInNextConfiguration(ensemble, serverId)) {
-      options.problem(
-          "myid in dataDir=%s is %d, but the server.N lines have the ids %s; correct myid or add server.%d"
-              .formatted(dataDir, serverId, ensemble.servers().keySet(), serverId));
-    }
-  }
-
-  /**
-   * Whether a reconfiguration is adding this server, which may restart before its own file contains
-   * it.
-   */
-  private boolean isInNextConfiguration(Ensemble ensemble, long serverId) {
-    if (file == null || !ensemble.reconfigEnabled()) {
-      return false;
-    }
-    Path next = file.resolveSibling(file.getFileName() + ".dynamic.next");
-    try {
-      return Files.exists(next)
-          && PropertiesText.parse("", Files.readString(next, StandardCharsets.ISO_8859_1))
-              .entries()
-              .stream()
-              .anyMatch(entry -> entry.key().equals("server." + serverId));
-    } catch (IOException e) {
-      problems.add(next + ": the file cannot be read: " + e);
-      return true;
-    }
-  }
-
-  private QuorumTiming quorumTiming() {
-    int initLimit = options.inFile("initLimit").integer(0, 0);
-    int connect = options.inFile("connectToLearnerMasterLimit").integer(0, 0);
-    int minIntervalMs =
-        options.property("fastleader.minNotificationInterval").lenient().integer(200, 1);
-    Setting maxInterval = options.property("fastleader.maxNotificationInterval").lenient();
-    int maxIntervalMs = maxInterval.integer(60_000, 1);
-    if (maxIntervalMs < minIntervalMs) {
-      Options.either(maxInterval, options.property("fastleader.minNotificationInterval"))
-          .warn("makes the maximum interval shorter than the minimum; both are " + minIntervalMs);
-    }
-    return new QuorumTiming(
-        initLimit,
-        options.inFile("syncLimit").integer(0, 0),
-        connect == 0 ? initLimit : connect,
-        options.property("leader.maxTimeToWaitForEpoch").lenient().integer(-1, -1),
-        minIntervalMs,
-        Math.max(minIntervalMs, maxIntervalMs),
-        options.property("observer.reconnectDelayMs").lenient().integer(0, 0),
-        options.property("observer.election.DelayMs").lenient().integer(200, 0),
-        options.property("leaderConnectDelayDuringRetryMs").lenient().integer(100, 0));
-  }
-
-  private QuorumSockets quorumSockets(boolean multiAddress) {
-    Setting snapshots = options.property("leader.maxConcurrentSnapSyncs").lenient();
-    snapshots.integer(10, 1);
-    if (snapshots.isGiven()) {
-      snapshots.warn("has no effect: a leader sends one snapshot at a time");
-    }
-    return new QuorumSockets(
-        options.property("cnxTimeout").integer(5000, 1),
-        options.property("quorumCnxnTimeoutMs").lenient().integer(-1, -1),
-        options.property("electionPortBindRetry").lenient().integer(3, 0),
-        options.inFile("quorumListenOnAllIPs").flag(false),
-        multiAddress,
-        options.property("multiAddress.reachabilityCheckEnabled").flag(true),
-        options.property("multiAddress.reachabilityCheckTimeoutMs").decimal().integer(1000, 1),
-        options.property("tcpKeepAlive").lenient().flag(false),
-        options.property("leader.maxConcurrentDiffSyncs").lenient().integer(100, 1),
-        options.property("observerMaster.sizeLimit").lenient().integer(32 * 1024 * 1024, 1),
-        options.property("forceSnapshotSync").lenient().flag(false));
-  }
-
-  private QuorumSecurity quorumSecurity() {
-    boolean enabled = options.inFile("quorum.auth.enableSasl").flag(false);
-    Setting server = options.inFile("quorum.auth.serverRequireSasl");
-    Setting learner = options.inFile("quorum.auth.learnerRequireSasl");
-    boolean serverRequires = server.flag(false);
-    boolean learnerRequires = learner.flag(false);
-    if (!enabled && (serverRequires || learnerRequires)) {
-      (serverRequires ? server : learner).refuse("it requires quorum.auth.enableSasl=true");
-    } else if (serverRequires && !learnerRequires) {
-      server.refuse("it requires quorum.auth.learnerRequireSasl=true");
-    }
-    return new QuorumSecurity(
-        options.inFile("sslQuorum").flag(false),
-        tls("ssl.quorum.", true),
-        enabled,
-        serverRequires,
-        learnerRequires,
-        options.inFile("quorum.auth.learner.saslLoginContext").text("QuorumLearner"),
-        options.inFile("quorum.auth.server.saslLoginContext").text("QuorumServer"),
-        options.inFile("quorum.auth.kerberos.servicePrincipal").text("zkquorum/localhost"),
-        options.property("kerberos.canonicalizeHostNames").lenient().flag(false));
   }
 
   private SortedMap<String, String> extraProperties() {
