@@ -4,6 +4,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.replica.Submission;
+import conclave.replica.session.Waits.Reason;
 import conclave.state.Caller;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -34,11 +35,9 @@ final class RequestQueue {
   private final SessionLoop loop;
   private final ClientLink link;
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(0);
+  private final Waits waits = new Waits();
 
   private long requestBytes;
-
-  /** The client isn't read because the event loop has too many requests in process. */
-  private final Wait forCapacity = new Wait();
 
   private long writesSubmitted;
   private long writesAnswered;
@@ -46,20 +45,11 @@ final class RequestQueue {
   /** The next write waits for the request throttle. */
   private boolean held;
 
-  /** The next read waits for the event loop's next turn. */
-  private final Wait forTurn = new Wait();
-
   /** No frame is read until the session's next turn, after a flood of pings or authentications. */
   private boolean framesWaitForTurn;
 
   /** Pings and authentications, by seconds. */
   private final RecentCount atOnce = new RecentCount();
-
-  /** The next write waits for the earlier ones, because they cause many watch events. */
-  private final Wait forEvents = new Wait();
-
-  /** The next request waits because the tenant exceeds its quota. */
-  private final Wait forQuota = new Wait();
 
   /** An unknown request is the last one. */
   private boolean ended;
@@ -173,7 +163,7 @@ final class RequestQueue {
     // The end of a session makes room for others.
     boolean isOver =
         !(request instanceof Request.CloseSession) && session.use().exceedsQuota(loop.nowNanos());
-    if (isOver && forQuota.begin(loop.nowNanos())) {
+    if (isOver && waits.begin(Reason.QUOTA, loop.nowNanos())) {
       loop.exceedsQuota(session);
     }
     return isOver;
@@ -182,14 +172,14 @@ final class RequestQueue {
   private boolean mustWaitForEvents() {
     boolean areTooMany = session.use().expectedEvents() > loop.eventsPerTurn();
     if (areTooMany) {
-      forEvents.begin(loop.nowNanos());
+      waits.begin(Reason.EVENTS, loop.nowNanos());
     }
     return areTooMany;
   }
 
   private boolean mustWaitForTurn() {
     boolean isOver = loop.isTurnOver();
-    if (isOver && forTurn.begin(loop.nowNanos())) {
+    if (isOver && waits.begin(Reason.TURN, loop.nowNanos())) {
       loop.ready(session);
     }
     return isOver;
@@ -220,7 +210,7 @@ final class RequestQueue {
   // --- limits
 
   boolean isThrottled() {
-    return forCapacity.isActive();
+    return waits.isActive(Reason.CAPACITY);
   }
 
   /** Bytes of requests that wait or are being processed, without small ones. */
@@ -251,13 +241,13 @@ final class RequestQueue {
 
   /** Stops reading the client, until the event loop has caught up. */
   void throttle() {
-    if (forCapacity.begin(loop.nowNanos())) {
+    if (waits.begin(Reason.CAPACITY, loop.nowNanos())) {
       loop.throttled(session);
     }
   }
 
   void unthrottle() {
-    session.use().waited(forCapacity.end(loop.nowNanos()));
+    session.use().waited(waits.end(Reason.CAPACITY, loop.nowNanos()));
     // The server has read nothing of the client meanwhile, pings among it.
     session.touch();
   }
@@ -285,8 +275,8 @@ final class RequestQueue {
     release(bytes);
     if (isSettled()) {
       session.tenancy().settled();
-      if (forEvents.isActive()) {
-        session.use().waited(forEvents.end(loop.nowNanos()));
+      if (waits.isActive(Reason.EVENTS)) {
+        session.use().waited(waits.end(Reason.EVENTS, loop.nowNanos()));
       }
       if (!waiting.isEmpty()) {
         loop.ready(session);
@@ -298,9 +288,9 @@ final class RequestQueue {
 
   /** Continues with the requests that wait, then with those not read yet. */
   void proceed() {
-    if (forTurn.isActive()) {
+    if (waits.isActive(Reason.TURN)) {
       framesWaitForTurn = false;
-      session.use().waited(forTurn.end(loop.nowNanos()));
+      session.use().waited(waits.end(Reason.TURN, loop.nowNanos()));
     }
     while (session.isServing() && !link.isBackedUp() && processFirst()) {
       continue;
@@ -311,7 +301,7 @@ final class RequestQueue {
 
   /** The tenant is within its quota again; {@link #proceed} follows. */
   void withinQuota() {
-    session.use().waitedForQuota(forQuota.end(loop.nowNanos()));
+    session.use().waitedForQuota(waits.end(Reason.QUOTA, loop.nowNanos()));
   }
 
   /** The request throttle lets requests pass; {@link #proceed} follows. */
@@ -375,7 +365,7 @@ final class RequestQueue {
    * beyond the quota are dropped, because a client could otherwise bypass it by reconnecting.
    */
   void submitWrites() {
-    boolean drops = stopped || forQuota.isActive();
+    boolean drops = stopped || waits.isActive(Reason.QUOTA);
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       Request request = next.request();
       drops |= next.throttled() && loop.settings().throttle().dropsWithConnection();
