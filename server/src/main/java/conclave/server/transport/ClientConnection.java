@@ -88,11 +88,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     this.loop = loop;
     this.channel = channel;
     this.output = new ClientOutput(loop, this, channel);
-    this.address = address.getHostAddress();
     this.acceptedNanos = server.clock().nanos();
     this.acceptedWallMs = server.clock().wallMs();
     Identities identities = server.identities();
     List<Id> ids = identities.ofAddress(address);
+    this.address = ids.get(0).id();
     this.session = new ClientSession(loop, this, ids, identities.mayAct(ids));
     this.authentication = new Authentication(server, loop.recorder(), this, session);
   }
