@@ -183,22 +183,23 @@ final class EnsembleExchangeTest extends ThreeOfFive {
     ensemble.server(sid).awaitServing();
   }
 
+  /** Waits for both at once, because a resumed server may serve for a moment before it exits. */
   private static void awaitAll(Ensemble ensemble) {
-    for (int sid : ALL) {
-      ServerProcess server = ensemble.server(sid);
-      Ensemble.await(
-          "server " + sid + " serves",
-          () -> {
-            if (!server.alive()) {
-              // ZooKeeper's servers may exit while they are resynchronised, and rely on a
-              // supervisor.
-              assertThat(server.target().isApache()).as("%s has ended", server).isTrue();
-              server.relaunch();
-            }
-            return ensemble.serves(sid);
-          });
+    Ensemble.await(
+        "all servers serve, with 2 synced followers",
+        () -> {
+          ALL.forEach(sid -> relaunchIfEnded(ensemble.server(sid)));
+          return ALL.stream().allMatch(ensemble::serves)
+              && ensemble.figure(ensemble.leader(), "zk_synced_followers").orElse(-1) == 2;
+        });
+  }
+
+  /** ZooKeeper's servers may exit when they lose their leader, and rely on a supervisor. */
+  private static void relaunchIfEnded(ServerProcess server) {
+    if (!server.alive()) {
+      assertThat(server.target().isApache()).as("%s has ended", server).isTrue();
+      server.relaunch();
     }
-    ensemble.awaitFollowers(2);
   }
 
   private void write(Ensemble ensemble, List<Integer> servers, int count) throws IOException {
