@@ -183,7 +183,7 @@ final class EnsembleExchangeTest extends ThreeOfFive {
     ensemble.server(sid).awaitServing();
   }
 
-  /** Waits for both at once, because a resumed server may serve for a moment before it exits. */
+  /** Restarts servers until the end, because a resumed one may serve briefly and then exit. */
   private static void awaitAll(Ensemble ensemble) {
     Ensemble.await(
         "all servers serve, with 2 synced followers",
