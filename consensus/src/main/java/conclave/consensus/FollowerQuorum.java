@@ -7,14 +7,7 @@ import java.util.function.Predicate;
  * Whether enough voters follow a leader. Of two voters, an {@link Oracle} may replace the one that
  * is lost.
  */
-final class FollowerQuorum {
-  private final Learners learners;
-  private final Oracle oracle;
-
-  FollowerQuorum(Learners learners, Oracle oracle) {
-    this.learners = learners;
-    this.oracle = oracle;
-  }
+record FollowerQuorum(Learners learners, Oracle oracle) {
 
   /** Whether this server and the followers that meet the condition are a quorum. */
   boolean isQuorum(Predicate<LearnerLink> condition) {

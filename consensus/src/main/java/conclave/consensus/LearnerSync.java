@@ -10,25 +10,14 @@ import java.util.function.ObjLongConsumer;
 /**
  * Synchronises a learner: makes its history equal to the committed history of this server. The
  * steps are DIFF, TRUNC or SNAP with transactions, then NEWLEADER, then UPTODATE.
+ *
+ * @param sendUncommitted sends a follower the uncommitted proposals after a zxid
  */
-final class LearnerSync {
-  private final Learners learners;
-  private final History history;
-  private final DiskLog disk;
-
-  /** Sends a follower the uncommitted proposals after a zxid. */
-  private final ObjLongConsumer<LearnerLink> sendUncommitted;
-
-  LearnerSync(
-      Learners learners,
-      History history,
-      DiskLog disk,
-      ObjLongConsumer<LearnerLink> sendUncommitted) {
-    this.learners = learners;
-    this.history = history;
-    this.disk = disk;
-    this.sendUncommitted = sendUncommitted;
-  }
+record LearnerSync(
+    Learners learners,
+    History history,
+    DiskLog disk,
+    ObjLongConsumer<LearnerLink> sendUncommitted) {
 
   /**
    * Synchronises the learners that wait for it.
