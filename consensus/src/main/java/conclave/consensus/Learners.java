@@ -8,11 +8,10 @@ import conclave.protocol.MalformedRecordException;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +31,10 @@ final class Learners {
   private final Consumer<LearnerLink> onDisconnect;
 
   /**
-   * The learner that sent the last request comes first, because a client waits for it. The array is
-   * replaced, not changed, so that connections can be closed during an iteration.
+   * The learner that sent the last request comes first, because a client waits for it. The list is
+   * copied on write, so that connections can be closed during an iteration.
    */
-  private LearnerLink[] all = {};
+  private final List<LearnerLink> all = new CopyOnWriteArrayList<>();
 
   private LearnerLink[] voters = {};
 
@@ -61,7 +60,7 @@ final class Learners {
     return memberships.electorate();
   }
 
-  LearnerLink[] all() {
+  List<LearnerLink> all() {
     return all;
   }
 
@@ -89,7 +88,7 @@ final class Learners {
   }
 
   List<Long> links() {
-    return Arrays.stream(all).map(learner -> learner.link).toList();
+    return all.stream().map(learner -> learner.link).toList();
   }
 
   /** Whether every voter is connected, and no learner lacks the feature. */
@@ -108,7 +107,7 @@ final class Learners {
   }
 
   List<LearnerView> views() {
-    return Arrays.stream(all)
+    return all.stream()
         .filter(learner -> learner.isAtLeast(Stage.INTRODUCED))
         .map(LearnerLink::view)
         .toList();
@@ -120,13 +119,7 @@ final class Learners {
     if (find(link) != null) {
       throw new IllegalStateException("link=" + link + " is there twice");
     }
-    change(links -> links.add(new LearnerLink(link, nowMs)));
-  }
-
-  private void change(Consumer<List<LearnerLink>> change) {
-    List<LearnerLink> links = new ArrayList<>(Arrays.asList(all));
-    change.accept(links);
-    all = links.toArray(new LearnerLink[0]);
+    all.add(new LearnerLink(link, nowMs));
   }
 
   /** Ignores packets of closed connections, and closes a connection that breaks the protocol. */
@@ -151,12 +144,9 @@ final class Learners {
   void forward(LearnerLink learner, QuorumPacket packet) {
     if (packet.is(QuorumPacketType.PING)) {
       learner.pingsAnswered++;
-    } else if (all[0] != learner) {
-      change(
-          links -> {
-            links.remove(learner);
-            links.add(0, learner);
-          });
+    } else if (all.get(0) != learner) {
+      all.remove(learner);
+      all.add(0, learner);
     }
     port.fromLearner(learner.link, learner.sid, packet);
   }
@@ -167,7 +157,7 @@ final class Learners {
   }
 
   void disconnected(LearnerLink learner) {
-    change(links -> links.remove(learner));
+    all.remove(learner);
     updateVoters();
     if (learner.isAtLeast(Stage.INTRODUCED)) {
       port.learnerDisconnected(learner.link, learner.sid, learner.stage() == Stage.READY);
@@ -237,7 +227,7 @@ final class Learners {
               && learner.isAtLeast(Stage.INTRODUCED)
               && electorate.isVoter(learner.sid);
     }
-    voters = Arrays.stream(all).filter(learner -> learner.voter).toArray(LearnerLink[]::new);
+    voters = all.stream().filter(learner -> learner.voter).toArray(LearnerLink[]::new);
   }
 
   /**
