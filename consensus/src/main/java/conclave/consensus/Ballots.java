@@ -74,8 +74,4 @@ final class Ballots {
     Ballot said = byVoter.get(voter);
     return said != null && ballot.agreesWith(said);
   }
-
-  boolean isQuorumFor(Ballot ballot, Quorum quorum) {
-    return quorum.isQuorum(voter -> agrees(voter, ballot));
-  }
 }

@@ -479,9 +479,10 @@ public final class Election {
 
   /** Finishes, or begins the final wait for a better vote, if a quorum agrees with this server. */
   private void finishIfQuorum(long nowMs) {
-    if (!votes.isQuorumFor(proposal(), membership().quorum())) {
+    Ballot proposal = proposal();
+    if (!membership().quorum().isQuorum(voter -> votes.agrees(voter, proposal))) {
       finalizeAtMs = NEVER;
-    } else if (noVoteIsMissing()) {
+    } else if (noVoteIsMissing(proposal)) {
       finish(vote, round);
     } else if (finalizeAtMs == NEVER) {
       finalizeAtMs = nowMs + settings.finalizeWaitMs();
@@ -492,8 +493,7 @@ public final class Election {
    * Whether all other voters agree or are disconnected. A server that was never connected may still
    * bring a better vote. If the proposed leader is disconnected, waiting is useful, too.
    */
-  private boolean noVoteIsMissing() {
-    Ballot proposal = proposal();
+  private boolean noVoteIsMissing(Ballot proposal) {
     for (long voter : membership().voters()) {
       boolean isLost = isDisconnected(voter);
       if (voter != self && (isLost ? voter == vote.leader() : !votes.agrees(voter, proposal))) {

@@ -156,7 +156,7 @@ final class LearnerLink {
   }
 
   LearnerView view() {
-    return new LearnerView(link, sid, observer, voter, isSynced(), ackedZxid, heardMs);
+    return new LearnerView(link, sid, observer, voter, isSynced(), ackedZxid);
   }
 
   @Override

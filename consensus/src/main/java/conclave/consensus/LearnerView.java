@@ -7,13 +7,6 @@ package conclave.consensus;
  * @param voter whether it counts for quorums
  * @param synced whether it has acknowledged NEWLEADER
  * @param ackedZxid the last acknowledged transaction, or 0
- * @param heardMs the time of its last packet
  */
 public record LearnerView(
-    long link,
-    long sid,
-    boolean observer,
-    boolean voter,
-    boolean synced,
-    long ackedZxid,
-    long heardMs) {}
+    long link, long sid, boolean observer, boolean voter, boolean synced, long ackedZxid) {}
