@@ -134,7 +134,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
   }
 
   private void greeting(ByteBuf in) {
-    String wrongPort = WrongPort.atElectionPort(in, port.settings().sid());
+    String wrongPort = WrongPort.atElectionPort(in, port.context().settings().sid());
     if (wrongPort != null) {
       stage = Stage.OVER;
       port.refused(this, wrongPort);
@@ -186,7 +186,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
     ElectionGreeting greeting = greeted;
     if (stage != Stage.PROOF
         || greeting == null
-        || port.settings().security().serverRequiresSasl()) {
+        || port.context().settings().security().serverRequiresSasl()) {
       return false;
     }
     port.greeted(this, greeting);

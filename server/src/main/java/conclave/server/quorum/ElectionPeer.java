@@ -102,7 +102,7 @@ final class ElectionPeer {
     this.sid = sid;
     this.addresses = addresses;
     this.nonMember = nonMember;
-    this.opensConnection = sid >= 0 && sid < port.settings().sid();
+    this.opensConnection = sid >= 0 && sid < context.settings().sid();
     this.lines = new LogRate(context.nanoClock(), LINES_AT_ONCE);
     this.nextContactNanos = context.nanos();
     this.pauses = new BackOff(FIRST_PAUSE_MS, LONGEST_PAUSE_MS, context.random());
@@ -237,7 +237,7 @@ final class ElectionPeer {
         .prove(
             channel,
             addresses.get(0).host(),
-            port.settings().greetingTimeoutMs(),
+            context.settings().greetingTimeoutMs(),
             failure -> {
               proving = null;
               proven(channel, failure);

@@ -34,7 +34,6 @@ final class ElectionPort {
 
   private static final int LONGEST_ANSWER_MS = 1000;
 
-  private QuorumSettings settings;
   private final PortContext context;
   private final Connector connector;
   private final Map<Long, ElectionPeer> members = new HashMap<>();
@@ -43,8 +42,8 @@ final class ElectionPort {
   private byte[] greeting;
   private long nextAnonymous = -1;
 
-  ElectionPort(QuorumSettings settings, PortContext context) {
-    this.settings = settings;
+  ElectionPort(PortContext context) {
+    QuorumSettings settings = context.settings();
     this.context = context;
     this.connector = new Connector(context);
     this.greeting = encodeGreeting(settings);
@@ -74,16 +73,16 @@ final class ElectionPort {
   }
 
   private void wantIfUseful(ElectionPeer peer) {
-    var server = settings.members().get(peer.sid());
+    var server = context.settings().members().get(peer.sid());
     // Two observers needn't exchange notifications.
-    if (server != null && !(settings.isObserver() && server.observer())) {
+    if (server != null && !(context.settings().isObserver() && server.observer())) {
       peer.want();
     }
   }
 
   /** Updates the members. A connected server that becomes a member starts over as one. */
-  void members(QuorumSettings changed) {
-    settings = changed;
+  void membersChanged() {
+    QuorumSettings changed = context.settings();
     if (changed.members().containsKey(changed.sid())) {
       greeting = encodeGreeting(changed);
     }
@@ -131,7 +130,8 @@ final class ElectionPort {
     context.secure(channel);
     channel.pipeline().addLast(connection);
     Channel displaced =
-        unidentified.add(channel, settings.greetingTimeoutMs(), () -> timeOut(connection));
+        unidentified.add(
+            channel, context.settings().greetingTimeoutMs(), () -> timeOut(connection));
     if (displaced != null) {
       String why = "too many connections that have not identified themselves";
       context.refusals().refused(why, displaced.remoteAddress());
@@ -142,7 +142,8 @@ final class ElectionPort {
   private void timeOut(ElectionConnection connection) {
     if (!connection.acceptUnauthenticated()) {
       refused(
-          connection, "it did not identify itself within " + settings.greetingTimeoutMs() + " ms");
+          connection,
+          "it did not identify itself within " + context.settings().greetingTimeoutMs() + " ms");
       connection.close();
     }
   }
@@ -166,7 +167,7 @@ final class ElectionPort {
       member.claimed(connection, claimedAddresses(connection, said));
     } else if (claimed == ElectionGreeting.ANONYMOUS) {
       addNonMember(nextAnonymous--, List.of()).claimed(connection, List.of());
-    } else if (claimed >= 0 && claimed != settings.sid()) {
+    } else if (claimed >= 0 && claimed != context.settings().sid()) {
       known(claimed, connection, said).claimed(connection, List.of());
     } else {
       refused(connection, refusalReason(claimed));
@@ -175,7 +176,7 @@ final class ElectionPort {
   }
 
   private String refusalReason(long claimed) {
-    return claimed == settings.sid()
+    return claimed == context.settings().sid()
         ? "it claims to be server %s, which is this one: two servers have the same myid"
             .formatted(claimed)
         : "it claims to be server " + claimed + ", which isn't a valid id";
@@ -227,13 +228,9 @@ final class ElectionPort {
     return context;
   }
 
-  QuorumSettings settings() {
-    return settings;
-  }
-
   /** How long a server may take to answer on its election connection. */
   int answerMs() {
-    return Math.min(LONGEST_ANSWER_MS, settings.sockets().cnxTimeoutMs());
+    return Math.min(LONGEST_ANSWER_MS, context.settings().sockets().cnxTimeoutMs());
   }
 
   /**
@@ -241,7 +238,8 @@ final class ElectionPort {
    * supported.
    */
   void endWhenVanished(ElectionConnection connection) {
-    PortContext.closeWhenUnresponsive(connection.channel(), settings.sockets().cnxTimeoutMs());
+    PortContext.closeWhenUnresponsive(
+        connection.channel(), context.settings().sockets().cnxTimeoutMs());
   }
 
   ByteBuf greeting() {
@@ -249,7 +247,7 @@ final class ElectionPort {
   }
 
   Connector.Attempt connect(List<HostPort> addresses, Connector.Outcome outcome) {
-    return connector.connect(addresses, settings.sockets().cnxTimeoutMs(), outcome);
+    return connector.connect(addresses, context.settings().sockets().cnxTimeoutMs(), outcome);
   }
 
   void heard(ElectionPeer from, Notification notification) {

@@ -78,7 +78,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     this.id = id;
     this.ours = ours;
     this.introduced = ours;
-    this.decoder = new QuorumPacketDecoder(port.settings().maxPacketBytes());
+    this.decoder = new QuorumPacketDecoder(context.settings().maxPacketBytes());
     this.progressNanos = context.nanos();
   }
 
@@ -122,7 +122,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     heardNanos = context.nanos();
     try {
       if (!introduced && sid == NOBODY && bytesBeforeFirst == 0) {
-        String wrongPort = WrongPort.atQuorumPort(in, port.settings().sid());
+        String wrongPort = WrongPort.atQuorumPort(in, context.settings().sid());
         if (wrongPort != null) {
           refuse(wrongPort);
         }
@@ -320,8 +320,9 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     if (output.isSendingSnapshot() && isProgressDue()) {
       context.report(listener -> listener.learnerProgress(id));
     }
-    if (output.queuedBytes() > port.settings().maxQueuedBytes()) {
-      refuse("it is too slow: more than " + port.settings().maxQueuedBytes() + " bytes are unsent");
+    if (output.queuedBytes() > context.settings().maxQueuedBytes()) {
+      refuse(
+          "it is too slow: more than " + context.settings().maxQueuedBytes() + " bytes are unsent");
     } else if (more) {
       // Other sockets have their turn first; tasks without a delay would run before them.
       to.eventLoop().schedule(this::pump, 0, TimeUnit.NANOSECONDS);

@@ -25,17 +25,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * What the election port and the quorum port have in common: sockets on the replica's event loop,
  * security, and the way to the replica.
  *
+ * @param currentSettings returns the settings with the current members
  * @param reports passes events to the replica, which processes them after all ready sockets have
  *     been read
  */
 record PortContext(
     EventLoop loop,
-    boolean keepAlive,
+    Supplier<QuorumSettings> currentSettings,
     HostResolver hosts,
     Security security,
     RefusalLog refusals,
@@ -45,6 +47,10 @@ record PortContext(
 
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
+
+  QuorumSettings settings() {
+    return currentSettings.get();
+  }
 
   long nanos() {
     return nanoClock.getAsLong();
@@ -90,7 +96,7 @@ record PortContext(
         .disableResolver()
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
         .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.SO_KEEPALIVE, keepAlive)
+        .option(ChannelOption.SO_KEEPALIVE, settings().sockets().tcpKeepAlive())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
         // Netty requires a handler; the caller adds its own when the channel is connected.
         .handler(new ChannelInboundHandlerAdapter());
@@ -99,7 +105,7 @@ record PortContext(
   ServerBootstrap acceptor(Consumer<Channel> accepted) {
     return IoLoops.newBootstrap(loop, accepted)
         .option(ChannelOption.SO_BACKLOG, 1024)
-        .childOption(ChannelOption.SO_KEEPALIVE, keepAlive)
+        .childOption(ChannelOption.SO_KEEPALIVE, settings().sockets().tcpKeepAlive())
         .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
   }
 

@@ -92,17 +92,16 @@ public final class QuorumNetwork implements Peers {
     this.context =
         new PortContext(
             loop,
-            settings.sockets().tcpKeepAlive(),
+            () -> this.settings,
             new HostResolver(),
             new Security(settings.security(), settings.hosts()),
             new RefusalLog(LOG, parts.nanos()),
             parts.nanos(),
             parts.random(),
             event -> reports.accept(event));
-    this.election = new ElectionPort(settings, context);
+    this.election = new ElectionPort(context);
     this.quorum =
-        new QuorumPort(
-            settings, context, parts.snapshotDecoders(), election::isAtConfiguredAddress);
+        new QuorumPort(context, parts.snapshotDecoders(), election::isAtConfiguredAddress);
     int tries = settings.sockets().electionPortBindRetry();
     String origin = settings.ownLine();
     listeners(
@@ -315,14 +314,13 @@ public final class QuorumNetwork implements Peers {
   }
 
   /**
-   * The members have changed: new ones are connected to, removed ones are disconnected. If this
-   * server has other addresses now, it listens there.
+   * The members have changed: new ones are connected to, removed ones are disconnected. Quorum
+   * connections remain. If this server has other addresses now, it listens there.
    */
   void members(SortedMap<Long, EnsembleServer> members) {
     settings = settings.withMembers(members);
     context.security().hosts(settings.hosts());
-    election.members(settings);
-    quorum.members(settings);
+    election.membersChanged();
     listenWhereConfigured();
   }
 

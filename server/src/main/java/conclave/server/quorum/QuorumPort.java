@@ -40,7 +40,6 @@ final class QuorumPort {
   /** For connecting to a leader: a new one may not be listening yet. */
   private static final int MOST_ATTEMPTS = 9;
 
-  private QuorumSettings settings;
   private final PortContext context;
   private final Supplier<SnapshotStreamDecoder> snapshotDecoders;
   private final MemberAddresses addressesOfMembers;
@@ -72,11 +71,9 @@ final class QuorumPort {
   private final Set<PeerLink> others = new HashSet<>();
 
   QuorumPort(
-      QuorumSettings settings,
       PortContext context,
       Supplier<SnapshotStreamDecoder> snapshotDecoders,
       MemberAddresses addressesOfMembers) {
-    this.settings = settings;
     this.context = context;
     this.snapshotDecoders = snapshotDecoders;
     this.addressesOfMembers = addressesOfMembers;
@@ -89,16 +86,11 @@ final class QuorumPort {
     boolean isAtConfiguredAddress(long sid, @Nullable SocketAddress from);
   }
 
-  /** Updates the members; existing connections remain. */
-  void members(QuorumSettings changed) {
-    settings = changed;
-  }
-
   // --- connections from learners
 
   void accepted(Channel channel) {
     PeerLink link = new PeerLink(this, nextLink++, false);
-    int timeoutMs = settings.greetingTimeoutMs();
+    int timeoutMs = context.settings().greetingTimeoutMs();
     Channel displaced =
         unidentified.add(
             channel,
@@ -112,7 +104,9 @@ final class QuorumPort {
     if (acceptance != null) {
       channel
           .pipeline()
-          .addLast(new SaslServerHandler(acceptance, settings.sid(), why -> refuse(channel, why)));
+          .addLast(
+              new SaslServerHandler(
+                  acceptance, context.settings().sid(), why -> refuse(channel, why)));
     }
     link.opened(channel);
   }
@@ -142,7 +136,7 @@ final class QuorumPort {
       traffic.put(link.id(), link.traffic());
     }
     PeerLink current = members.get(link.sid());
-    if (!settings.members().containsKey(link.sid())) {
+    if (!context.settings().members().containsKey(link.sid())) {
       if (others.size() >= MAX_NON_MEMBERS) {
         link.refuse("there are " + others.size() + "  learners outside the configuration already");
       } else {
@@ -184,7 +178,7 @@ final class QuorumPort {
       before.refuse(isConnected(link.sid()));
     }
     long now = context.nanos();
-    context.after(settings.heardWithinMs(), () -> decide(link, now));
+    context.after(context.settings().heardWithinMs(), () -> decide(link, now));
   }
 
   private void decide(PeerLink rival, long sinceNanos) {
@@ -230,12 +224,12 @@ final class QuorumPort {
 
   void connect(long id, long sid) {
     String failure = "server " + sid + ": cannot connect to its quorum port";
-    reach(id, failure, settings.quorumAddresses(sid), MOST_ATTEMPTS);
+    reach(id, failure, context.settings().quorumAddresses(sid), MOST_ATTEMPTS);
   }
 
   void connectToObserverMaster(long id, long sid) {
     String failure = "server " + sid + ": cannot connect to its port for observers";
-    reach(id, failure, settings.observerMasterAddresses(sid), 1);
+    reach(id, failure, context.settings().observerMasterAddresses(sid), 1);
   }
 
   private void reach(long id, String failure, List<HostPort> addresses, int mostAttempts) {
@@ -251,9 +245,9 @@ final class QuorumPort {
     private final List<HostPort> addresses;
     private final int mostAttempts;
     private final BackOff pauses =
-        new BackOff(FIRST_PAUSE_MS, settings.connectRetryMs(), context.random());
+        new BackOff(FIRST_PAUSE_MS, context.settings().connectRetryMs(), context.random());
     private final long deadlineNanos =
-        context.nanos() + TimeUnit.MILLISECONDS.toNanos(settings.connectLimitMs());
+        context.nanos() + TimeUnit.MILLISECONDS.toNanos(context.settings().connectLimitMs());
     private int attempts;
 
     Connecting(PeerLink link, String failure, List<HostPort> addresses, int mostAttempts) {
@@ -269,7 +263,8 @@ final class QuorumPort {
       }
       attempts++;
       long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - context.nanos());
-      int timeoutMs = (int) Math.max(1, Math.min(leftMs, settings.sockets().cnxTimeoutMs()));
+      int timeoutMs =
+          (int) Math.max(1, Math.min(leftMs, context.settings().sockets().cnxTimeoutMs()));
       link.opening(connector.connect(addresses, timeoutMs, this));
     }
 
@@ -280,7 +275,7 @@ final class QuorumPort {
           .prove(
               channel,
               addresses.get(0).host(),
-              settings.greetingTimeoutMs(),
+              context.settings().greetingTimeoutMs(),
               refusal -> proven(channel, refusal));
     }
 
@@ -397,10 +392,6 @@ final class QuorumPort {
 
   PortContext context() {
     return context;
-  }
-
-  QuorumSettings settings() {
-    return settings;
   }
 
   SnapshotStreamDecoder newSnapshotDecoder() {
