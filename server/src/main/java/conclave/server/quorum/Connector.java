@@ -5,7 +5,6 @@ import conclave.server.auth.QuorumTls;
 import conclave.server.transport.SocketErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -20,9 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Connects to a server with one or more configured addresses, each of which may resolve to several
  * IP addresses. Tries them in order, and starts the next attempt early if there is no response.
- * Uses the first connection that succeeds. On the event loop only.
+ * Uses the first connection that succeeds. One object is one attempt to reach the server. On the
+ * event loop only.
  */
-record Connector(PortContext context) {
+final class Connector {
   /** How long to wait for an address before trying the next one in parallel. */
   private static final long HEAD_START_MS = 50;
 
@@ -36,142 +36,135 @@ record Connector(PortContext context) {
     void failed(String why);
   }
 
+  private final PortContext context;
+  private final int timeoutMs;
+  private final Outcome outcome;
+  private final ArrayDeque<InetSocketAddress> untried = new ArrayDeque<>();
+  private final List<Channel> trying = new ArrayList<>();
+  private final List<Future<?>> timers = new ArrayList<>();
+  private int lookups;
+  private boolean done;
+  private String lastFailure = "no address";
+
+  Connector(PortContext context, int timeoutMs, Outcome outcome) {
+    this.context = context;
+    this.timeoutMs = timeoutMs;
+    this.outcome = outcome;
+  }
+
   /** The addresses of one server, for the log. */
   static String show(List<HostPort> addresses) {
     return addresses.stream().map(HostPort::toString).collect(Collectors.joining(" or "));
   }
 
-  Attempt connect(List<HostPort> targets, int timeoutMs, Outcome outcome) {
-    Attempt attempt = new Attempt(timeoutMs, outcome);
-    attempt.begin(targets);
-    return attempt;
+  /** Starts the attempt, and returns this object. */
+  Connector connect(List<HostPort> targets) {
+    timers.add(context.after(timeoutMs, () -> fail("no answer within " + timeoutMs + " ms")));
+    lookups = targets.size();
+    for (HostPort target : targets) {
+      context.hosts().find(target.host(), context.loop(), addresses -> found(target, addresses));
+    }
+    if (targets.isEmpty()) {
+      context.loop().execute(() -> fail(lastFailure));
+    }
+    return this;
   }
 
-  /** One attempt to reach a server. */
-  final class Attempt {
-    private final EventLoop loop = context.loop();
-    private final int timeoutMs;
-    private final Outcome outcome;
-    private final ArrayDeque<InetSocketAddress> untried = new ArrayDeque<>();
-    private final List<Channel> trying = new ArrayList<>();
-    private final List<Future<?>> timers = new ArrayList<>();
-    private int lookups;
-    private boolean done;
-    private @Nullable String lastFailure;
-
-    Attempt(int timeoutMs, Outcome outcome) {
-      this.timeoutMs = timeoutMs;
-      this.outcome = outcome;
+  private void found(HostPort target, List<InetAddress> addresses) {
+    lookups--;
+    if (addresses.isEmpty()) {
+      lastFailure = "unknown host " + target.host();
     }
-
-    private void begin(List<HostPort> targets) {
-      timers.add(context.after(timeoutMs, () -> fail("no answer within " + timeoutMs + " ms")));
-      lookups = targets.size();
-      for (HostPort target : targets) {
-        context.hosts().find(target.host(), loop, addresses -> found(target, addresses));
-      }
-      if (targets.isEmpty()) {
-        loop.execute(() -> fail("no address"));
-      }
+    for (InetAddress address : addresses) {
+      untried.add(new InetSocketAddress(address, target.port()));
     }
+    tryNext();
+  }
 
-    private void found(HostPort target, List<InetAddress> addresses) {
-      lookups--;
-      if (addresses.isEmpty()) {
-        lastFailure = "unknown host " + target.host();
-      }
-      for (InetAddress address : addresses) {
-        untried.add(new InetSocketAddress(address, target.port()));
-      }
-      tryNext();
+  private void tryNext() {
+    if (done) {
+      return;
     }
-
-    private void tryNext() {
-      if (done) {
-        return;
+    InetSocketAddress address = untried.poll();
+    if (address == null) {
+      if (trying.isEmpty() && lookups == 0) {
+        fail(lastFailure);
       }
-      InetSocketAddress address = untried.poll();
-      if (address == null) {
-        if (trying.isEmpty() && lookups == 0) {
-          fail(lastFailure == null ? "no address" : lastFailure);
-        }
-        return;
-      }
-      ChannelFuture connecting = context.connector(timeoutMs).connect(address);
-      trying.add(connecting.channel());
-      connecting.addListener(result -> tried(connecting, address));
-      if (!untried.isEmpty()) {
-        timers.add(context.after(HEAD_START_MS, this::tryNext));
-      }
+      return;
     }
+    ChannelFuture connecting = context.connector(timeoutMs).connect(address);
+    trying.add(connecting.channel());
+    connecting.addListener(result -> tried(connecting, address));
+    if (!untried.isEmpty()) {
+      timers.add(context.after(HEAD_START_MS, this::tryNext));
+    }
+  }
 
-    private void tried(ChannelFuture connecting, InetSocketAddress address) {
-      Channel channel = connecting.channel();
-      if (!connecting.isSuccess()) {
-        refused(channel, connecting.cause());
-      } else if (done) {
-        channel.close();
+  private void tried(ChannelFuture connecting, InetSocketAddress address) {
+    Channel channel = connecting.channel();
+    if (!connecting.isSuccess()) {
+      refused(channel, connecting.cause());
+    } else if (done) {
+      channel.close();
+    } else {
+      var secured = context.security().connected(channel, address);
+      if (secured == null) {
+        taken(channel);
       } else {
-        io.netty.util.concurrent.Future<Channel> secured =
-            context.security().connected(channel, address);
-        if (secured == null) {
-          taken(channel);
-        } else {
-          secured.addListener(
-              result -> {
-                if (secured.isSuccess() && !done) {
-                  taken(channel);
-                } else {
-                  channel.close();
-                  refused(channel, secured.cause());
-                }
-              });
-        }
+        secured.addListener(
+            result -> {
+              if (secured.isSuccess() && !done) {
+                taken(channel);
+              } else {
+                channel.close();
+                refused(channel, secured.cause());
+              }
+            });
       }
     }
+  }
 
-    private void taken(Channel channel) {
-      trying.remove(channel);
+  private void taken(Channel channel) {
+    trying.remove(channel);
+    end();
+    outcome.connected(channel);
+  }
+
+  private void refused(Channel channel, @Nullable Throwable cause) {
+    trying.remove(channel);
+    lastFailure = cause == null ? "cancelled" : reason(cause);
+    tryNext();
+  }
+
+  private static String reason(Throwable cause) {
+    if (cause instanceof SSLException failure) {
+      return QuorumTls.reason(failure);
+    }
+    // This exception means that the handshake failed; a failed connection attempt causes another
+    // one.
+    return cause instanceof ClosedChannelException
+        ? "TLS: the other server closed the connection during the handshake. Check that sslQuorum"
+            + " is the same on both servers"
+        : SocketErrors.reason(cause);
+  }
+
+  private void fail(String why) {
+    if (!done) {
       end();
-      outcome.connected(channel);
+      outcome.failed(why);
     }
+  }
 
-    private void refused(Channel channel, @Nullable Throwable cause) {
-      trying.remove(channel);
-      lastFailure = cause == null ? "cancelled" : reason(cause);
-      tryNext();
+  /** Cancels the attempt; {@link Outcome} isn't called any more. */
+  void cancel() {
+    if (!done) {
+      end();
     }
+  }
 
-    private static String reason(Throwable cause) {
-      if (cause instanceof SSLException failure) {
-        return QuorumTls.reason(failure);
-      }
-      // This exception means that the handshake failed; a failed connection attempt causes another
-      // one.
-      return cause instanceof ClosedChannelException
-          ? "TLS: the other server closed the connection during the handshake. Check that sslQuorum"
-              + " is the same on both servers"
-          : SocketErrors.reason(cause);
-    }
-
-    private void fail(String why) {
-      if (!done) {
-        end();
-        outcome.failed(why);
-      }
-    }
-
-    /** Cancels the attempt; {@link Outcome} isn't called any more. */
-    void cancel() {
-      if (!done) {
-        end();
-      }
-    }
-
-    private void end() {
-      done = true;
-      timers.forEach(timer -> timer.cancel(false));
-      List.copyOf(trying).forEach(Channel::close);
-    }
+  private void end() {
+    done = true;
+    timers.forEach(timer -> timer.cancel(false));
+    List.copyOf(trying).forEach(Channel::close);
   }
 }

@@ -76,7 +76,7 @@ final class ElectionPeer {
   /** Another connection that claims to be this peer while it is connected. */
   private @Nullable ElectionConnection challenger;
 
-  private Connector.@Nullable Attempt attempt;
+  private @Nullable Connector attempt;
 
   /** An outgoing connection on which this server is authenticating. */
   private @Nullable Channel proving;
@@ -198,29 +198,29 @@ final class ElectionPeer {
    * configuration is updated here, so the addresses of its own greeting are tried next.
    */
   private void connect(List<HostPort> at, boolean otherThanConfigured) {
-    attempt =
-        port.connect(
-            at,
-            new Connector.Outcome() {
-              @Override
-              public void connected(Channel channel) {
-                attempt = null;
-                elsewhere = otherThanConfigured;
-                reached(channel);
-              }
+    Connector.Outcome outcome =
+        new Connector.Outcome() {
+          @Override
+          public void connected(Channel channel) {
+            attempt = null;
+            elsewhere = otherThanConfigured;
+            reached(channel);
+          }
 
-              @Override
-              public void failed(String why) {
-                attempt = null;
-                List<HostPort> said = greetingAddresses;
-                greetingAddresses = List.of();
-                if (said.isEmpty() || said.equals(at)) {
-                  unreachable("cannot connect to " + Connector.show(at) + ": " + why);
-                } else {
-                  connect(said, true);
-                }
-              }
-            });
+          @Override
+          public void failed(String why) {
+            attempt = null;
+            List<HostPort> said = greetingAddresses;
+            greetingAddresses = List.of();
+            if (said.isEmpty() || said.equals(at)) {
+              unreachable("cannot connect to " + Connector.show(at) + ": " + why);
+            } else {
+              connect(said, true);
+            }
+          }
+        };
+    int timeoutMs = context.settings().sockets().cnxTimeoutMs();
+    attempt = new Connector(context, timeoutMs, outcome).connect(at);
   }
 
   private void reached(Channel channel) {

@@ -35,7 +35,6 @@ final class ElectionPort {
   private static final int LONGEST_ANSWER_MS = 1000;
 
   private final PortContext context;
-  private final Connector connector;
   private final Map<Long, ElectionPeer> members = new HashMap<>();
   private final LinkedHashMap<Long, ElectionPeer> nonMembers = new LinkedHashMap<>();
   private final UnidentifiedConnections unidentified = new UnidentifiedConnections();
@@ -45,7 +44,6 @@ final class ElectionPort {
   ElectionPort(PortContext context) {
     QuorumSettings settings = context.settings();
     this.context = context;
-    this.connector = new Connector(context);
     this.greeting = encodeGreeting(settings);
     for (long member : settings.members().keySet()) {
       if (member != settings.sid()) {
@@ -244,10 +242,6 @@ final class ElectionPort {
 
   ByteBuf greeting() {
     return Unpooled.wrappedBuffer(greeting);
-  }
-
-  Connector.Attempt connect(List<HostPort> addresses, Connector.Outcome outcome) {
-    return connector.connect(addresses, context.settings().sockets().cnxTimeoutMs(), outcome);
   }
 
   void heard(ElectionPeer from, Notification notification) {

@@ -44,7 +44,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   private final boolean ours;
   private final QuorumPacketDecoder decoder;
   private @Nullable Channel channel;
-  private Connector.@Nullable Attempt attempt;
+  private @Nullable Connector attempt;
   private boolean closed;
   private String why = "the other server closed the connection";
 
@@ -91,7 +91,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   }
 
   /** Records the pending connection attempt. */
-  void opening(Connector.Attempt by) {
+  void opening(Connector by) {
     attempt = by;
   }
 

@@ -43,7 +43,6 @@ final class QuorumPort {
   private final PortContext context;
   private final Supplier<SnapshotStreamDecoder> snapshotDecoders;
   private final MemberAddresses addressesOfMembers;
-  private final Connector connector;
   private final LongObjectHashMap<PeerLink> links = new LongObjectHashMap<>();
   private final Map<Long, PeerLink> members = new HashMap<>();
 
@@ -77,7 +76,6 @@ final class QuorumPort {
     this.context = context;
     this.snapshotDecoders = snapshotDecoders;
     this.addressesOfMembers = addressesOfMembers;
-    this.connector = new Connector(context);
     this.closedLinks = new LogRate(context.nanoClock(), LINES_AT_ONCE);
   }
 
@@ -265,7 +263,7 @@ final class QuorumPort {
       long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - context.nanos());
       int timeoutMs =
           (int) Math.max(1, Math.min(leftMs, context.settings().sockets().cnxTimeoutMs()));
-      link.opening(connector.connect(addresses, timeoutMs, this));
+      link.opening(new Connector(context, timeoutMs, this).connect(addresses));
     }
 
     @Override
