@@ -5,20 +5,28 @@ import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Notification;
+import conclave.server.auth.QuorumTls;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One election connection. An incoming one begins with a greeting. After that, and on an outgoing
  * one from the beginning, there are frames: an int length and a notification.
  */
 final class ElectionConnection extends ByteToMessageDecoder {
+  private static final Logger LOG = LoggerFactory.getLogger(ElectionPort.class);
+
   /** Longer than any greeting. */
   private static final int LONGEST_GREETING = 4096;
 
@@ -31,8 +39,9 @@ final class ElectionConnection extends ByteToMessageDecoder {
   }
 
   private final ElectionPort port;
+  private final PortContext context;
   private final Channel channel;
-  private Stage stage;
+  private Stage stage = Stage.GREETING;
   private @Nullable ElectionGreeting greeted;
   private @Nullable SaslAcceptance acceptance;
   private @Nullable ElectionPeer peer;
@@ -41,10 +50,10 @@ final class ElectionConnection extends ByteToMessageDecoder {
   private byte @Nullable [] unsent;
   private boolean writing;
 
-  ElectionConnection(ElectionPort port, Channel channel) {
+  ElectionConnection(ElectionPort port, PortContext context, Channel channel) {
     this.port = port;
+    this.context = context;
     this.channel = channel;
-    this.stage = Stage.GREETING;
   }
 
   Channel channel() {
@@ -67,21 +76,21 @@ final class ElectionConnection extends ByteToMessageDecoder {
   /** Processes buffered input and continues reading. */
   private void resume() {
     channel.config().setAutoRead(true);
-    ChannelHandlerContext context = channel.pipeline().context(this);
-    if (context == null) {
+    ChannelHandlerContext handler = channel.pipeline().context(this);
+    if (handler == null) {
       return;
     }
     try {
-      channelRead(context, Unpooled.EMPTY_BUFFER);
+      channelRead(handler, Unpooled.EMPTY_BUFFER);
     } catch (Exception e) {
       // Handles exceptions of decode() like the pipeline does.
-      exceptionCaught(context, e);
+      exceptionCaught(handler, e);
     }
   }
 
   /** Whether the other server has authenticated. */
   boolean isAuthenticated() {
-    return proven || port.context().security().hasTrustedCertificate(channel);
+    return proven || context.security().hasTrustedCertificate(channel);
   }
 
   /** Whether anything has been received since {@link #resetHeard}. */
@@ -122,8 +131,14 @@ final class ElectionConnection extends ByteToMessageDecoder {
     channel.close();
   }
 
+  /** Logs the reason and closes the connection. */
+  void refuse(String why) {
+    context.refusals().refused(why, channel.remoteAddress());
+    close();
+  }
+
   @Override
-  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+  protected void decode(ChannelHandlerContext handler, ByteBuf in, List<Object> out) {
     switch (stage) {
       case GREETING -> greeting(in);
       case PROOF -> proof(in);
@@ -134,46 +149,40 @@ final class ElectionConnection extends ByteToMessageDecoder {
   }
 
   private void greeting(ByteBuf in) {
-    String wrongPort = WrongPort.atElectionPort(in, port.context().settings().sid());
+    String wrongPort = WrongPort.atElectionPort(in, context.settings().sid());
     if (wrongPort != null) {
       stage = Stage.OVER;
-      port.refused(this, wrongPort);
-      close();
+      refuse(wrongPort);
       return;
     }
-    byte[] bytes = new byte[Math.min(in.readableBytes(), LONGEST_GREETING)];
-    in.getBytes(in.readerIndex(), bytes);
-    JuteReader reader = new JuteReader(bytes);
+    int length = Math.min(in.readableBytes(), LONGEST_GREETING);
+    JuteReader reader = new JuteReader(ByteBufUtil.getBytes(in, in.readerIndex(), length));
     ElectionGreeting greeting = ElectionGreeting.read(reader);
     if (greeting != null) {
       in.skipBytes(reader.position());
-      SaslAcceptance listening = port.context().security().newAcceptance(channel);
-      if (listening == null) {
+      acceptance = context.security().newAcceptance(channel);
+      if (acceptance == null) {
         port.greeted(this, greeting);
       } else {
         stage = Stage.PROOF;
         greeted = greeting;
-        acceptance = listening;
       }
     }
   }
 
   private void proof(ByteBuf in) {
-    SaslAcceptance listening = acceptance;
-    ElectionGreeting greeting = greeted;
-    if (listening == null || greeting == null) {
-      throw new IllegalStateException("stage=" + stage + " greeted=" + greeting);
+    if (acceptance == null || greeted == null) {
+      throw new IllegalStateException("stage=" + stage + " greeted=" + greeted);
     }
-    switch (listening.take(in)) {
+    switch (acceptance.take(in)) {
       case INCOMPLETE -> {}
       case ACCEPTED -> {
         proven = true;
-        port.greeted(this, greeting);
+        port.greeted(this, greeted);
       }
       case REFUSED -> {
         stage = Stage.OVER;
-        port.refused(this, listening.refusal());
-        close();
+        refuse(acceptance.refusal());
       }
     }
   }
@@ -183,13 +192,12 @@ final class ElectionConnection extends ByteToMessageDecoder {
    * was accepted.
    */
   boolean acceptUnauthenticated() {
-    ElectionGreeting greeting = greeted;
     if (stage != Stage.PROOF
-        || greeting == null
-        || port.context().settings().security().serverRequiresSasl()) {
+        || greeted == null
+        || context.settings().security().serverRequiresSasl()) {
       return false;
     }
-    port.greeted(this, greeting);
+    port.greeted(this, greeted);
     return true;
   }
 
@@ -208,8 +216,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
     in.skipBytes(4);
     byte[] bytes = new byte[length];
     in.readBytes(bytes);
-    ElectionPeer from = peer;
-    if (from == null) {
+    if (peer == null) {
       return;
     }
     Notification notification;
@@ -218,32 +225,46 @@ final class ElectionConnection extends ByteToMessageDecoder {
     } catch (MalformedRecordException e) {
       // As in ZooKeeper, a malformed notification is ignored, because a newer server may have sent
       // it.
-      port.skipped(this, e);
+      LOG.debug(
+          "Ignored a malformed notification from {}: {}", channel.remoteAddress(), e.getMessage());
       return;
     }
     heard = true;
-    from.heard(notification);
+    peer.heard(notification);
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext context) throws Exception {
+  public void channelInactive(ChannelHandlerContext handler) throws Exception {
     try {
-      super.channelInactive(context);
+      super.channelInactive(handler);
     } finally {
       // A server that only asks to be connected back to closes the connection at once.
       acceptUnauthenticated();
-      ElectionPeer owner = peer;
-      if (owner != null) {
-        owner.lost(this);
+      if (peer != null) {
+        peer.lost(this);
       }
     }
   }
 
   @Override
-  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+  public void exceptionCaught(ChannelHandlerContext handler, Throwable cause) {
     stage = Stage.OVER;
-    port.failed(this, unwrapped(cause), peer);
-    context.close();
+    logFailure(unwrapped(cause));
+    handler.close();
+  }
+
+  private void logFailure(Throwable cause) {
+    SocketAddress remote = channel.remoteAddress();
+    if (cause instanceof MalformedRecordException) {
+      String as = peer == null ? "" : "as server " + peer.sid() + " ";
+      context.refusals().refused(as + "it sent a malformed message: " + cause.getMessage(), remote);
+    } else if (cause instanceof SSLException failure) {
+      context.refusals().refused(QuorumTls.reason(failure), remote);
+    } else if (cause instanceof IOException) {
+      LOG.debug("{}: {}", remote, cause.getMessage());
+    } else {
+      context.refusals().failed(cause, remote);
+    }
   }
 
   private static Throwable unwrapped(Throwable cause) {

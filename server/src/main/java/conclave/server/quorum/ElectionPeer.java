@@ -34,6 +34,9 @@ final class ElectionPeer {
   /** Gives the server with the larger id time to reconnect first. */
   private static final int HEAD_START_MS = 30;
 
+  /** How long a server may take to answer on its election connection, unless cnxTimeout is less. */
+  private static final int LONGEST_ANSWER_MS = 1000;
+
   /** A connection that ended sooner doesn't reset the pauses between attempts. */
   private static final long SHORT_LIFE_NANOS = 1_000_000_000L;
 
@@ -54,6 +57,7 @@ final class ElectionPeer {
   private final long sid;
   private final boolean opensConnection;
   private final boolean nonMember;
+  private final int cnxTimeoutMs;
   private final BackOff pauses;
   private List<HostPort> addresses;
   private boolean wanted;
@@ -96,13 +100,19 @@ final class ElectionPeer {
    * @param nonMember whether it isn't in the configuration. Its connections aren't reported, and
    *     this server connects to it only on request.
    */
-  ElectionPeer(ElectionPort port, long sid, List<HostPort> addresses, boolean nonMember) {
+  ElectionPeer(
+      ElectionPort port,
+      PortContext context,
+      long sid,
+      List<HostPort> addresses,
+      boolean nonMember) {
     this.port = port;
-    this.context = port.context();
+    this.context = context;
     this.sid = sid;
     this.addresses = addresses;
     this.nonMember = nonMember;
     this.opensConnection = sid >= 0 && sid < context.settings().sid();
+    this.cnxTimeoutMs = context.settings().sockets().cnxTimeoutMs();
     this.lines = new LogRate(context.nanoClock(), LINES_AT_ONCE);
     this.nextContactNanos = context.nanos();
     this.pauses = new BackOff(FIRST_PAUSE_MS, LONGEST_PAUSE_MS, context.random());
@@ -144,14 +154,14 @@ final class ElectionPeer {
 
   void send(Notification notification) {
     lastSent = notification;
-    ElectionConnection current = connection;
-    if (current != null) {
-      current.send(notification);
+    if (connection != null) {
+      connection.send(notification);
     }
   }
 
   void heard(Notification notification) {
-    port.heard(this, isConfigurationTrusted() ? notification : notification.withoutConfig());
+    Notification trusted = isConfigurationTrusted() ? notification : notification.withoutConfig();
+    context.report(listener -> listener.notified(sid, trusted));
   }
 
   /**
@@ -160,15 +170,14 @@ final class ElectionPeer {
    * address. ZooKeeper accepts it from any connection.
    */
   private boolean isConfigurationTrusted() {
-    ElectionConnection current = connection;
-    if (current == null) {
-      return opensConnection && !nonMember && !elsewhere;
+    if (opensConnection && !nonMember && !elsewhere) {
+      return true;
     }
-    return opensConnection && !nonMember && !elsewhere
-        || current.isAuthenticated()
-        || (nonMember
-            ? port.isHostOfMember(current.channel().remoteAddress())
-            : isAtConfiguredAddress(current));
+    return connection != null
+        && (connection.isAuthenticated()
+            || (nonMember
+                ? port.isHostOfMember(connection.channel().remoteAddress())
+                : isAtConfiguredAddress(connection)));
   }
 
   /** Whether a connection comes from this peer's configured address. */
@@ -186,10 +195,7 @@ final class ElectionPeer {
     if (connection != null || attempt != null || proving != null || over) {
       return;
     }
-    if (nextAttempt != null) {
-      nextAttempt.cancel(false);
-      nextAttempt = null;
-    }
+    cancelNextAttempt();
     connect(addresses, false);
   }
 
@@ -219,8 +225,7 @@ final class ElectionPeer {
             }
           }
         };
-    int timeoutMs = context.settings().sockets().cnxTimeoutMs();
-    attempt = new Connector(context, timeoutMs, outcome).connect(at);
+    attempt = new Connector(context, cnxTimeoutMs, outcome).connect(at);
   }
 
   private void reached(Channel channel) {
@@ -251,7 +256,7 @@ final class ElectionPeer {
       channel.close();
       unreachable(failure);
     } else if (opensConnection) {
-      ElectionConnection reached = new ElectionConnection(port, channel);
+      ElectionConnection reached = new ElectionConnection(port, context, channel);
       channel.pipeline().addLast(reached);
       establish(reached);
     } else {
@@ -283,6 +288,13 @@ final class ElectionPeer {
               nextAttempt = null;
               connect();
             });
+  }
+
+  private void cancelNextAttempt() {
+    if (nextAttempt != null) {
+      nextAttempt.cancel(false);
+      nextAttempt = null;
+    }
   }
 
   // --- incoming connections
@@ -360,15 +372,15 @@ final class ElectionPeer {
       return;
     }
     ask(current);
-    context.after(port.answerMs(), () -> decide(current));
+    int answerMs = Math.min(LONGEST_ANSWER_MS, cnxTimeoutMs);
+    context.after(answerMs, () -> decide(current));
   }
 
   private void ask(ElectionConnection current) {
     current.resetHeard();
-    Notification said = lastSent;
-    if (said != null) {
-      current.send(said.asQuestion(++questions));
-      current.send(said);
+    if (lastSent != null) {
+      current.send(lastSent.asQuestion(++questions));
+      current.send(lastSent);
     }
   }
 
@@ -386,26 +398,22 @@ final class ElectionPeer {
   }
 
   private void refuse(ElectionConnection incoming) {
-    port.refused(incoming, "it claims to be server " + sid + ", which is already connected");
-    incoming.close();
+    incoming.refuse("it claims to be server " + sid + ", which is already connected");
   }
 
   private void replace(ElectionConnection former, ElectionConnection by) {
-    port.refused(
-        former,
+    connection = null;
+    former.refuse(
         ("it claimed to be server %s, which has now connected from its own address or instead of a"
                 + " silent connection")
             .formatted(sid));
-    connection = null;
-    former.close();
     reportDown("replaced by another connection");
     establish(by);
   }
 
   private void resendLast(ElectionConnection current) {
-    Notification said = lastSent;
-    if (said != null) {
-      current.send(said);
+    if (lastSent != null) {
+      current.send(lastSent);
     }
   }
 
@@ -417,15 +425,12 @@ final class ElectionPeer {
     connectedNanos = context.nanos();
     // Otherwise, after a network failure, the operating system would keep the connection for up to
     // a quarter of an hour and retransmit ever less often.
-    port.endWhenVanished(established);
+    PortContext.closeWhenUnresponsive(established.channel(), cnxTimeoutMs);
     if (attempt != null) {
       attempt.cancel();
       attempt = null;
     }
-    if (nextAttempt != null) {
-      nextAttempt.cancel(false);
-      nextAttempt = null;
-    }
+    cancelNextAttempt();
     if (!isAtConfiguredAddress(established) && context.nanos() - nextFindNanos >= 0) {
       // The host's address may have changed.
       find();
@@ -433,7 +438,8 @@ final class ElectionPeer {
     established.belongTo(this);
     if (reported != Reported.UP && !nonMember) {
       reported = Reported.UP;
-      port.linkUp(this);
+      log("is connected for elections");
+      context.report(listener -> listener.peerLinkUp(sid));
     }
     // The last notification may have been lost with the previous connection or a previous process.
     resendLast(established);
@@ -471,7 +477,7 @@ final class ElectionPeer {
    * Logs the state of this peer's connection. Frequent changes are combined, so that they don't
    * flood the log; after at most a second, the last message is correct.
    */
-  void log(String what) {
+  private void log(String what) {
     news = what;
     if (newsWait) {
       return;
@@ -489,19 +495,19 @@ final class ElectionPeer {
     }
   }
 
+  /** Logged once, not for each attempt to reconnect. */
   private void reportDown(String why) {
     if (reported != Reported.DOWN && !nonMember) {
       reported = Reported.DOWN;
-      port.linkDown(this, why);
+      log("is not connected for elections: " + why);
+      context.report(listener -> listener.peerLinkDown(sid));
     }
   }
 
   void close() {
     over = true;
     wanted = false;
-    if (nextAttempt != null) {
-      nextAttempt.cancel(false);
-    }
+    cancelNextAttempt();
     if (attempt != null) {
       attempt.cancel();
     }

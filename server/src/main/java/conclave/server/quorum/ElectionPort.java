@@ -3,13 +3,10 @@ package conclave.server.quorum;
 import conclave.protocol.ElectionGreeting;
 import conclave.protocol.HostPort;
 import conclave.protocol.JuteWriter;
-import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Notification;
-import conclave.server.auth.QuorumTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -17,22 +14,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The election port: one connection with every other member, for notifications in both directions.
  * On the event loop only.
  */
 final class ElectionPort {
-  private static final Logger LOG = LoggerFactory.getLogger(ElectionPort.class);
-
   /** How many servers outside the configuration may take part in elections. */
   private static final int MAX_NON_MEMBERS = 16;
-
-  private static final int LONGEST_ANSWER_MS = 1000;
 
   private final PortContext context;
   private final Map<Long, ElectionPeer> members = new HashMap<>();
@@ -48,7 +38,8 @@ final class ElectionPort {
     for (long member : settings.members().keySet()) {
       if (member != settings.sid()) {
         members.put(
-            member, new ElectionPeer(this, member, settings.electionAddresses(member), false));
+            member,
+            new ElectionPeer(this, context, member, settings.electionAddresses(member), false));
       }
     }
   }
@@ -84,12 +75,10 @@ final class ElectionPort {
     if (changed.members().containsKey(changed.sid())) {
       greeting = encodeGreeting(changed);
     }
-    for (long sid : List.copyOf(members.keySet())) {
-      if (!changed.members().containsKey(sid)) {
-        ElectionPeer gone = members.remove(sid);
-        if (gone != null) {
-          gone.close();
-        }
+    for (ElectionPeer peer : List.copyOf(members.values())) {
+      if (!changed.members().containsKey(peer.sid())) {
+        members.remove(peer.sid());
+        peer.close();
       }
     }
     for (long sid : changed.members().keySet()) {
@@ -99,7 +88,7 @@ final class ElectionPort {
       ElectionPeer peer = members.get(sid);
       if (peer == null) {
         ElectionPeer nonMember = nonMembers.remove(sid);
-        peer = new ElectionPeer(this, sid, changed.electionAddresses(sid), false);
+        peer = new ElectionPeer(this, context, sid, changed.electionAddresses(sid), false);
         members.put(sid, peer);
         if (nonMember != null) {
           nonMember.close();
@@ -112,10 +101,7 @@ final class ElectionPort {
   }
 
   void send(long to, Notification notification) {
-    ElectionPeer peer = members.get(to);
-    if (peer == null) {
-      peer = nonMembers.get(to);
-    }
+    ElectionPeer peer = members.getOrDefault(to, nonMembers.get(to));
     if (peer != null) {
       peer.send(notification);
     }
@@ -124,7 +110,7 @@ final class ElectionPort {
   // --- incoming connections
 
   void accepted(Channel channel) {
-    ElectionConnection connection = new ElectionConnection(this, channel);
+    ElectionConnection connection = new ElectionConnection(this, context, channel);
     context.secure(channel);
     channel.pipeline().addLast(connection);
     Channel displaced =
@@ -139,10 +125,8 @@ final class ElectionPort {
 
   private void timeOut(ElectionConnection connection) {
     if (!connection.acceptUnauthenticated()) {
-      refused(
-          connection,
-          "it did not identify itself within " + context.settings().greetingTimeoutMs() + " ms");
-      connection.close();
+      int timeoutMs = context.settings().greetingTimeoutMs();
+      connection.refuse("it did not identify itself within " + timeoutMs + " ms");
     }
   }
 
@@ -165,23 +149,18 @@ final class ElectionPort {
       member.claimed(connection, claimedAddresses(connection, said));
     } else if (claimed == ElectionGreeting.ANONYMOUS) {
       addNonMember(nextAnonymous--, List.of()).claimed(connection, List.of());
-    } else if (claimed >= 0 && claimed != context.settings().sid()) {
-      known(claimed, connection, said).claimed(connection, List.of());
+    } else if (claimed == context.settings().sid()) {
+      connection.refuse(
+          "it claims to be server %s, which is this one: two servers have the same myid"
+              .formatted(claimed));
+    } else if (claimed < 0) {
+      connection.refuse("it claims to be server " + claimed + ", which isn't a valid id");
     } else {
-      refused(connection, refusalReason(claimed));
-      connection.close();
+      known(claimed, claimedAddresses(connection, said)).claimed(connection, List.of());
     }
   }
 
-  private String refusalReason(long claimed) {
-    return claimed == context.settings().sid()
-        ? "it claims to be server %s, which is this one: two servers have the same myid"
-            .formatted(claimed)
-        : "it claims to be server " + claimed + ", which isn't a valid id";
-  }
-
-  private ElectionPeer known(long sid, ElectionConnection connection, ElectionGreeting said) {
-    List<HostPort> address = claimedAddresses(connection, said);
+  private ElectionPeer known(long sid, List<HostPort> address) {
     ElectionPeer peer = nonMembers.get(sid);
     if (peer == null) {
       return addNonMember(sid, address);
@@ -211,7 +190,7 @@ final class ElectionPort {
       nonMembers.remove(oldest.sid());
       oldest.close();
     }
-    ElectionPeer peer = new ElectionPeer(this, sid, addresses, true);
+    ElectionPeer peer = new ElectionPeer(this, context, sid, addresses, true);
     nonMembers.put(sid, peer);
     return peer;
   }
@@ -220,67 +199,8 @@ final class ElectionPort {
     nonMembers.remove(nonMember.sid(), nonMember);
   }
 
-  // --- for the peers
-
-  PortContext context() {
-    return context;
-  }
-
-  /** How long a server may take to answer on its election connection. */
-  int answerMs() {
-    return Math.min(LONGEST_ANSWER_MS, context.settings().sockets().cnxTimeoutMs());
-  }
-
-  /**
-   * Lets the operating system close the connection if the other end doesn't respond, where that is
-   * supported.
-   */
-  void endWhenVanished(ElectionConnection connection) {
-    PortContext.closeWhenUnresponsive(
-        connection.channel(), context.settings().sockets().cnxTimeoutMs());
-  }
-
   ByteBuf greeting() {
     return Unpooled.wrappedBuffer(greeting);
-  }
-
-  void heard(ElectionPeer from, Notification notification) {
-    context.report(listener -> listener.notified(from.sid(), notification));
-  }
-
-  void linkUp(ElectionPeer peer) {
-    peer.log("is connected for elections");
-    context.report(listener -> listener.peerLinkUp(peer.sid()));
-  }
-
-  /** Logged once, not for each attempt to reconnect. */
-  void linkDown(ElectionPeer peer, String why) {
-    peer.log("is not connected for elections: " + why);
-    context.report(listener -> listener.peerLinkDown(peer.sid()));
-  }
-
-  void refused(ElectionConnection connection, String why) {
-    context.refusals().refused(why, connection.channel().remoteAddress());
-  }
-
-  void skipped(ElectionConnection connection, MalformedRecordException why) {
-    LOG.debug(
-        "Ignored a malformed notification from {}: {}",
-        connection.channel().remoteAddress(),
-        why.getMessage());
-  }
-
-  void failed(ElectionConnection connection, Throwable cause, @Nullable ElectionPeer peer) {
-    if (cause instanceof MalformedRecordException) {
-      String as = peer == null ? "" : "as server " + peer.sid() + " ";
-      refused(connection, as + "it sent a malformed message: " + cause.getMessage());
-    } else if (cause instanceof SSLException failure) {
-      refused(connection, QuorumTls.reason(failure));
-    } else if (cause instanceof IOException) {
-      LOG.debug("{}: {}", connection.channel().remoteAddress(), cause.getMessage());
-    } else {
-      context.refusals().failed(cause, connection.channel().remoteAddress());
-    }
   }
 
   void close() {
