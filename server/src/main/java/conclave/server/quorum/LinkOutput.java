@@ -22,7 +22,6 @@ final class LinkOutput {
   private @Nullable OutgoingSnapshot snapshot;
   private @Nullable ByteBuf gathered;
   private boolean pumping;
-  private boolean closed;
 
   void add(QuorumPacket packet) {
     queue.add(packet);
@@ -144,10 +143,6 @@ final class LinkOutput {
 
   /** Discards everything. */
   void close() {
-    if (closed) {
-      return;
-    }
-    closed = true;
     if (snapshot != null) {
       snapshot.close();
       snapshot = null;

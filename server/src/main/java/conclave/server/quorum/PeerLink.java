@@ -46,7 +46,6 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   private @Nullable Channel channel;
   private @Nullable Connector attempt;
   private boolean closed;
-  private String why = "the other server closed the connection";
 
   // Input.
   private boolean introduced;
@@ -72,9 +71,9 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   /**
    * @param ours whether this server opens the connection, to a leader
    */
-  PeerLink(QuorumPort port, long id, boolean ours) {
+  PeerLink(QuorumPort port, PortContext context, long id, boolean ours) {
     this.port = port;
-    this.context = port.context();
+    this.context = context;
     this.id = id;
     this.ours = ours;
     this.introduced = ours;
@@ -184,16 +183,12 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     }
     sid = LearnerInfo.read(data).serverId();
     traffic = new LearnerTraffic(sid, remote());
-    port.introduced(this);
+    port.introduced(this, traffic);
   }
 
   /** The server id that the learner claims. */
   long sid() {
     return sid;
-  }
-
-  @Nullable LearnerTraffic traffic() {
-    return traffic;
   }
 
   /** Reports the learner to the replica. */
@@ -340,31 +335,25 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   // --- closing
 
   /** Closes the connection on behalf of the replica, which isn't notified. */
-  void close(String reason) {
-    if (!closed) {
-      pump();
-    }
-    why = reason;
+  void close() {
+    pump();
     end();
   }
 
   /** Closes the connection for a reason that the log must name, and notifies the replica. */
   void refuse(String reason) {
-    port.refused(reason, channel);
+    if (channel != null) {
+      context.refusals().refused(reason, channel.remoteAddress());
+    }
     fail(reason);
   }
 
   void fail(String reason) {
-    if (!closed) {
-      why = reason;
-      end();
-      reportClosed();
+    if (closed) {
+      return;
     }
-  }
-
-  private void reportClosed() {
+    end();
     if (ours) {
-      String reason = why;
       context.report(listener -> listener.leaderClosed(id, reason));
     } else if (introduced) {
       context.report(listener -> listener.learnerClosed(id));
@@ -388,7 +377,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext handler) {
     passOnPackets();
-    fail(why);
+    fail("the other server closed the connection");
   }
 
   @Override

@@ -87,7 +87,7 @@ final class QuorumPort {
   // --- connections from learners
 
   void accepted(Channel channel) {
-    PeerLink link = new PeerLink(this, nextLink++, false);
+    PeerLink link = new PeerLink(this, context, nextLink++, false);
     int timeoutMs = context.settings().greetingTimeoutMs();
     Channel displaced =
         unidentified.add(
@@ -124,15 +124,13 @@ final class QuorumPort {
    * answered, or if the new one comes from the member's configured address and the existing one
    * doesn't.
    */
-  void introduced(PeerLink link) {
+  void introduced(PeerLink link, LearnerTraffic statistics) {
     Channel channel = link.channel();
     if (channel != null) {
       unidentified.remove(channel);
     }
     links.put(link.id(), link);
-    if (link.traffic() != null) {
-      traffic.put(link.id(), link.traffic());
-    }
+    traffic.put(link.id(), statistics);
     PeerLink current = members.get(link.sid());
     if (!context.settings().members().containsKey(link.sid())) {
       if (others.size() >= MAX_NON_MEMBERS) {
@@ -231,7 +229,7 @@ final class QuorumPort {
   }
 
   private void reach(long id, String failure, List<HostPort> addresses, int mostAttempts) {
-    PeerLink link = new PeerLink(this, id, true);
+    PeerLink link = new PeerLink(this, context, id, true);
     links.put(id, link);
     new Connecting(link, failure, addresses, mostAttempts).attempt();
   }
@@ -342,7 +340,7 @@ final class QuorumPort {
       if (link.isOurs() || link.isAnswered() || isNewRefusal(link.sid(), why)) {
         logClosing(link, why);
       }
-      link.close(why);
+      link.close();
     }
   }
 
@@ -388,10 +386,6 @@ final class QuorumPort {
 
   // --- for the connections
 
-  PortContext context() {
-    return context;
-  }
-
   SnapshotStreamDecoder newSnapshotDecoder() {
     return snapshotDecoders.get();
   }
@@ -404,16 +398,8 @@ final class QuorumPort {
     return encoder;
   }
 
-  void refused(String why, @Nullable Channel channel) {
-    if (channel != null) {
-      context.refusals().refused(why, channel.remoteAddress());
-    }
-  }
-
   void close() {
-    for (PeerLink link : List.copyOf(links.values())) {
-      link.close("this server is shutting down");
-    }
+    List.copyOf(links.values()).forEach(PeerLink::close);
     unidentified.all().forEach(Channel::close);
   }
 }
