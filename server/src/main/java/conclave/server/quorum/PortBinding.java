@@ -37,7 +37,6 @@ final class PortBinding {
   private final CompletableFuture<InetSocketAddress> bound = new CompletableFuture<>();
   private long pauseMs = FIRST_PAUSE_MS;
   private long pausedMs;
-  private boolean told;
   private boolean closed;
   private @Nullable Channel channel;
 
@@ -111,12 +110,11 @@ final class PortBinding {
   }
 
   private void found(List<InetAddress> addresses) {
-    if (!addresses.isEmpty()) {
+    if (addresses.isEmpty()) {
+      retryLater("unknown host");
+    } else {
       bind(new InetSocketAddress(addresses.get(0), address.port()));
-      return;
     }
-    logOnce("unknown host");
-    retryLater();
   }
 
   private void bind(InetSocketAddress to) {
@@ -143,15 +141,7 @@ final class PortBinding {
       bound.completeExceptionally(failure);
       return;
     }
-    logOnce(reason);
-    retryLater();
-  }
-
-  private void logOnce(String reason) {
-    if (!told) {
-      told = true;
-      LOG.warn("{}. Trying again.", describe(reason));
-    }
+    retryLater(reason);
   }
 
   private String describe(String reason) {
@@ -167,7 +157,11 @@ final class PortBinding {
                 : "");
   }
 
-  private void retryLater() {
+  /** Logs only the first failure. */
+  private void retryLater(String reason) {
+    if (pausedMs == 0) {
+      LOG.warn("{}. Trying again.", describe(reason));
+    }
     context.after(pauseMs, this::begin);
     pausedMs += pauseMs;
     pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * pauseMs);

@@ -29,6 +29,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +57,8 @@ public final class QuorumNetwork implements Peers {
 
   private final ElectionPort election;
   private final QuorumPort quorum;
-  private final List<PortBinding> electionListeners = new ArrayList<>();
-  private final List<PortBinding> quorumListeners = new ArrayList<>();
+  private final List<PortBinding> electionListeners;
+  private final List<PortBinding> quorumListeners;
 
   /** Only while this server serves observers. On the event loop only. */
   private final List<PortBinding> observerListeners = new ArrayList<>();
@@ -104,30 +105,21 @@ public final class QuorumNetwork implements Peers {
         new QuorumPort(context, parts.snapshotDecoders(), election::isAtConfiguredAddress);
     int tries = settings.sockets().electionPortBindRetry();
     String origin = settings.ownLine();
-    listeners(
-        settings.electionAddresses(settings.sid()),
-        election::accepted,
-        tries,
-        origin,
-        electionListeners);
-    listeners(
-        settings.quorumAddresses(settings.sid()), quorum::accepted, tries, origin, quorumListeners);
+    this.electionListeners =
+        listeners(settings.electionAddresses(settings.sid()), election::accepted, tries, origin);
+    this.quorumListeners =
+        listeners(settings.quorumAddresses(settings.sid()), quorum::accepted, tries, origin);
   }
 
-  private void listeners(
-      List<HostPort> addresses,
-      Consumer<Channel> accepted,
-      int tries,
-      String origin,
-      List<PortBinding> into) {
+  private List<PortBinding> listeners(
+      List<HostPort> addresses, Consumer<Channel> accepted, int tries, String origin) {
     boolean everywhere = settings.sockets().listenOnAllIps();
     ServerBootstrap acceptor = context.acceptor(accepted);
-    addresses.stream()
+    return addresses.stream()
         .map(address -> everywhere ? new HostPort("", address.port()) : address)
         .distinct()
-        .forEach(
-            address ->
-                into.add(new PortBinding(context, acceptor, address, everywhere, tries, origin)));
+        .map(address -> new PortBinding(context, acceptor, address, everywhere, tries, origin))
+        .collect(Collectors.toCollection(ArrayList::new));
   }
 
   /**
@@ -153,8 +145,7 @@ public final class QuorumNetwork implements Peers {
         wanted.stream()
             .filter(address -> listeners.stream().noneMatch(old -> old.isOneOf(List.of(address))))
             .toList();
-    List<PortBinding> added = new ArrayList<>();
-    listeners(more, accepted, TRY_FOR_EVER, settings.ownLine(), added);
+    List<PortBinding> added = listeners(more, accepted, TRY_FOR_EVER, settings.ownLine());
     listeners.addAll(added);
     for (PortBinding each : added) {
       each.begin();
@@ -175,14 +166,8 @@ public final class QuorumNetwork implements Peers {
   }
 
   private static void closeIf(List<PortBinding> listeners, Predicate<PortBinding> unwanted) {
-    listeners.removeIf(
-        each -> {
-          boolean close = unwanted.test(each);
-          if (close) {
-            each.close();
-          }
-          return close;
-        });
+    listeners.stream().filter(unwanted).forEach(PortBinding::close);
+    listeners.removeIf(unwanted);
   }
 
   /**
@@ -252,12 +237,9 @@ public final class QuorumNetwork implements Peers {
     observerListeners.forEach(PortBinding::close);
     observerListeners.clear();
     if (isOpen) {
-      listeners(
-          settings.observerMasterAddresses(settings.sid()),
-          quorum::accepted,
-          TRY_FOR_EVER,
-          "The port is observerMasterPort",
-          observerListeners);
+      List<HostPort> addresses = settings.observerMasterAddresses(settings.sid());
+      observerListeners.addAll(
+          listeners(addresses, quorum::accepted, TRY_FOR_EVER, "The port is observerMasterPort"));
       observerListeners.forEach(PortBinding::begin);
     }
   }

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The part of the configuration that the network between servers needs.
@@ -116,11 +116,11 @@ public record QuorumSettings(
   }
 
   List<HostPort> electionAddresses(long of) {
-    return addresses(members.get(of), true);
+    return addresses(of, QuorumAddress::electionPort);
   }
 
   List<HostPort> quorumAddresses(long of) {
-    return addresses(members.get(of), false);
+    return addresses(of, QuorumAddress::quorumPort);
   }
 
   /**
@@ -128,20 +128,17 @@ public record QuorumSettings(
    * server.
    */
   List<HostPort> observerMasterAddresses(long of) {
-    return quorumAddresses(of).stream()
-        .map(address -> new HostPort(address.host(), observerMasterPort))
-        .toList();
+    return addresses(of, address -> observerMasterPort);
   }
 
-  private List<HostPort> addresses(@Nullable EnsembleServer server, boolean election) {
+  private List<HostPort> addresses(long of, ToIntFunction<QuorumAddress> port) {
+    EnsembleServer server = members.get(of);
     if (server == null) {
       return List.of();
     }
     // Without multiAddress.enabled, the configuration ensures that there is only one.
-    return server.addresses().stream().map(address -> hostPort(address, election)).toList();
-  }
-
-  private static HostPort hostPort(QuorumAddress address, boolean election) {
-    return new HostPort(address.host(), election ? address.electionPort() : address.quorumPort());
+    return server.addresses().stream()
+        .map(address -> new HostPort(address.host(), port.applyAsInt(address)))
+        .toList();
   }
 }
