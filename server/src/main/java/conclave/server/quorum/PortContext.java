@@ -61,6 +61,12 @@ record PortContext(
     return loop.schedule(task, ms, TimeUnit.MILLISECONDS);
   }
 
+  /** Runs a task after a delay, unless the connection is closed first. */
+  static void afterUnlessClosed(Channel channel, int ms, Runnable task) {
+    Future<?> timer = channel.eventLoop().schedule(task, ms, TimeUnit.MILLISECONDS);
+    channel.closeFuture().addListener(closed -> timer.cancel(false));
+  }
+
   void report(Consumer<PeerListener> event) {
     reports.accept(event);
   }
@@ -119,7 +125,6 @@ record PortContext(
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, ms);
       } catch (ChannelException closed) {
         // The channel's handler is about to be notified.
-        return;
       }
     }
   }

@@ -40,21 +40,19 @@ final class SaslAcceptance {
 
   /** Processes the SASL packets in the input. */
   Outcome take(ByteBuf in) {
-    SaslExchange begun = exchange;
-    if (begun == null) {
+    if (exchange == null) {
       if (in.readableBytes() < Long.BYTES) {
         return Outcome.INCOMPLETE;
       }
       if (in.getLong(in.readerIndex()) != QuorumAuthPacket.MAGIC) {
         return unproven("it doesn't authenticate, but quorum.auth.serverRequireSasl=true");
       }
-      begun = sasl.begin();
-      exchange = begun;
+      exchange = sasl.begin();
     }
     QuorumAuthPacket packet;
     while ((packet = AuthPackets.take(in)) != null) {
-      if (step(begun, packet)) {
-        return begun.provenName() == null ? unproven("SASL: " + refusal) : Outcome.ACCEPTED;
+      if (step(exchange, packet)) {
+        return exchange.provenName() == null ? unproven("SASL: " + refusal) : Outcome.ACCEPTED;
       }
     }
     return Outcome.INCOMPLETE;

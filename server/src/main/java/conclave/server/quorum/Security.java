@@ -7,6 +7,7 @@ import conclave.server.auth.TlsDetector;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
@@ -54,9 +55,8 @@ final class Security implements AutoCloseable {
       tls = new QuorumTls(settings.tls(), () -> hosts);
     }
     if (settings.saslEnabled()) {
-      QuorumSasl opened = QuorumSasl.open(settings, () -> hosts);
-      sasl = opened;
-      if (opened.proofsTakeTime()) {
+      sasl = QuorumSasl.open(settings, () -> hosts);
+      if (sasl.proofsTakeTime()) {
         waiting =
             new ThreadPoolExecutor(
                 0,
@@ -80,28 +80,24 @@ final class Security implements AutoCloseable {
    * @param tlsRefused called before a TLS connection is closed because this server doesn't use TLS
    */
   void accepted(Channel channel, Runnable tlsRefused) {
-    QuorumTls used = tls;
-    if (used == null) {
+    ChannelHandler first;
+    if (tls == null) {
       // Without a detector, TLS would look like the greeting of an unknown server.
-      channel
-          .pipeline()
-          .addFirst(
-              new TlsDetector(
-                  (context, in) -> {
-                    in.skipBytes(in.readableBytes());
-                    if (channel.isOpen()) {
-                      tlsRefused.run();
-                      channel.close();
-                    }
-                  }));
+      first =
+          new TlsDetector(
+              (context, in) -> {
+                in.skipBytes(in.readableBytes());
+                if (channel.isOpen()) {
+                  tlsRefused.run();
+                  channel.close();
+                }
+              });
     } else {
       boolean plainToo = settings.tls().portUnification() || !settings.sslQuorum();
       InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-      channel
-          .pipeline()
-          .addFirst(
-              plainToo ? used.newDetector(remote) : used.newAcceptor(channel.alloc(), remote));
+      first = plainToo ? tls.newDetector(remote) : tls.newAcceptor(channel.alloc(), remote);
     }
+    channel.pipeline().addFirst(first);
   }
 
   /**
@@ -110,12 +106,11 @@ final class Security implements AutoCloseable {
    * @return completes when the connection is ready; null if it is ready at once
    */
   @Nullable Future<Channel> connected(Channel channel, InetSocketAddress address) {
-    QuorumTls used = tls;
-    if (used == null || !settings.sslQuorum()) {
+    if (tls == null || !settings.sslQuorum()) {
       return null;
     }
     SslHandler handler =
-        used.newConnector(channel.alloc(), address.getHostString(), address.getPort());
+        tls.newConnector(channel.alloc(), address.getHostString(), address.getPort());
     channel.pipeline().addFirst(handler);
     return handler.handshakeFuture();
   }
@@ -146,25 +141,20 @@ final class Security implements AutoCloseable {
    *     disabled
    */
   void prove(Channel channel, String host, int timeoutMs, Consumer<@Nullable String> done) {
-    QuorumSasl used = sasl;
-    if (used == null || !used.proves()) {
+    if (sasl == null || !sasl.proves()) {
       done.accept(null);
       return;
     }
     Executor steps = waiting == null ? Runnable::run : waiting;
-    channel.pipeline().addLast(new SaslClientHandler(used.newProof(host), steps, done));
-    var deadline =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> {
-                  if (channel.pipeline().get(SaslClientHandler.class) != null) {
-                    channel.close();
-                  }
-                },
-                timeoutMs,
-                TimeUnit.MILLISECONDS);
-    channel.closeFuture().addListener(closed -> deadline.cancel(false));
+    channel.pipeline().addLast(new SaslClientHandler(sasl.newProof(host), steps, done));
+    PortContext.afterUnlessClosed(
+        channel,
+        timeoutMs,
+        () -> {
+          if (channel.pipeline().get(SaslClientHandler.class) != null) {
+            channel.close();
+          }
+        });
   }
 
   @Override

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,28 +29,18 @@ final class UnidentifiedConnections {
    * @return the connection that must be closed for it, or null
    */
   @Nullable Channel add(Channel channel, int timeoutMs, Runnable late) {
-    var deadline =
-        channel
-            .eventLoop()
-            .schedule(
-                () -> {
-                  if (channels.containsKey(channel)) {
-                    late.run();
-                  }
-                },
-                timeoutMs,
-                TimeUnit.MILLISECONDS);
-    channel
-        .closeFuture()
-        .addListener(
-            closed -> {
-              deadline.cancel(false);
-              remove(channel);
-            });
+    PortContext.afterUnlessClosed(
+        channel,
+        timeoutMs,
+        () -> {
+          if (channels.containsKey(channel)) {
+            late.run();
+          }
+        });
+    channel.closeFuture().addListener(closed -> remove(channel));
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     channels.put(channel, address);
-    counts.merge(address, 1, Integer::sum);
-    if (counts.getOrDefault(address, 0) > MOST_OF_ONE_ADDRESS) {
+    if (counts.merge(address, 1, Integer::sum) > MOST_OF_ONE_ADDRESS) {
       return removeOldest(address);
     }
     return channels.size() > MOST ? removeOldest(busiest()) : null;
