@@ -55,6 +55,11 @@ final class EagerClients implements AutoCloseable {
   private final Histogram latency = new Histogram(HIGHEST_LATENCY_NANOS, 3);
   private int expired;
 
+  /** When the sessions were last served; 0 while there are none. */
+  private long lastStepNanos;
+
+  private long longestPauseNanos;
+
   private EagerClients(List<InetSocketAddress> servers, Habits habits) throws IOException {
     this.servers = servers;
     this.habits = habits;
@@ -78,6 +83,7 @@ final class EagerClients implements AutoCloseable {
 
   /** Closes all connections. The next {@link #pump} continues in new sessions. */
   void abandonSessions() throws IOException {
+    lastStepNanos = 0;
     for (Client client : clients) {
       client.closeConnection();
       Client next = new Client(client.index);
@@ -119,6 +125,11 @@ final class EagerClients implements AutoCloseable {
     return expired;
   }
 
+  /** The longest time in which this process didn't serve its sessions. */
+  long longestPauseNanos() {
+    return longestPauseNanos;
+  }
+
   void pump(long nanos) throws IOException {
     long end = System.nanoTime() + nanos;
     while (System.nanoTime() - end < 0) {
@@ -151,6 +162,10 @@ final class EagerClients implements AutoCloseable {
     }
     selector.selectedKeys().clear();
     long now = System.nanoTime();
+    if (lastStepNanos != 0) {
+      longestPauseNanos = Math.max(longestPauseNanos, now - lastStepNanos);
+    }
+    lastStepNanos = now;
     for (Client client : clients) {
       client.onTime(now);
     }

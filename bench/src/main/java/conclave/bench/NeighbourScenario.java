@@ -45,9 +45,16 @@ final class NeighbourScenario implements OneByOne {
         runTogether(load, calm, warmUpNanos / 8);
         calm.latency().reset();
         long beside = runTogether(load, calm, nanos);
-        bench.record(noise.calm(), p99Ms(calm));
+        double p99Ms = p99Ms(calm);
         calm.pumpUntilAllWrite();
         calm.abandonSessions();
+        // Not earlier: output can block on a busy disk, and the client would be silent meanwhile.
+        bench.record(noise.calm(), p99Ms);
+        if (calm.expired() > 0) {
+          bench.note(
+              "%s: %d sessions expired; the calm client itself stood still for up to %,d ms",
+              noise, calm.expired(), calm.longestPauseNanos() / 1_000_000);
+        }
         expired += calm.expired();
         if (noise.isSteady()) {
           alone += load.run(nanos / 2);

@@ -58,6 +58,7 @@ final class NoiseTest {
       }
       calm.pumpUntilAllWrite();
       assertThat(calm.expired()).isEqualTo(EagerClients.CLIENTS);
+      assertThat(Duration.ofNanos(calm.longestPauseNanos())).isGreaterThan(Duration.ofMillis(150));
     }
   }
 
