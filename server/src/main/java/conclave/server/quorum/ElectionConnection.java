@@ -177,7 +177,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
     switch (acceptance.take(in)) {
       case INCOMPLETE -> {}
       case ACCEPTED -> {
-        proven = true;
+        proven = acceptance.isProven();
         port.greeted(this, greeted);
       }
       case REFUSED -> {

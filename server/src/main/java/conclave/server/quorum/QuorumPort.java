@@ -134,7 +134,7 @@ final class QuorumPort {
     PeerLink current = members.get(link.sid());
     if (!context.settings().members().containsKey(link.sid())) {
       if (others.size() >= MAX_NON_MEMBERS) {
-        link.refuse("there are " + others.size() + "  learners outside the configuration already");
+        link.refuse("there are " + others.size() + " learners outside the configuration already");
       } else {
         others.add(link);
         link.admit();

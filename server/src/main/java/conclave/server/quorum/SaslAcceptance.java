@@ -38,6 +38,11 @@ final class SaslAcceptance {
     return refusal;
   }
 
+  /** Whether the other server has authenticated. An accepted one may have failed or skipped it. */
+  boolean isProven() {
+    return exchange != null && exchange.provenName() != null;
+  }
+
   /** Processes the SASL packets in the input. */
   Outcome take(ByteBuf in) {
     if (exchange == null) {
@@ -52,7 +57,7 @@ final class SaslAcceptance {
     QuorumAuthPacket packet;
     while ((packet = AuthPackets.take(in)) != null) {
       if (step(exchange, packet)) {
-        return exchange.provenName() == null ? unproven("SASL: " + refusal) : Outcome.ACCEPTED;
+        return isProven() ? Outcome.ACCEPTED : unproven("SASL: " + refusal);
       }
     }
     return Outcome.INCOMPLETE;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import conclave.server.quorum.QuorumInput.LeaderClosed;
+import conclave.server.quorum.QuorumInput.Notified;
 import conclave.server.quorum.QuorumInput.PeerLinkDown;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -110,6 +111,16 @@ class QuorumSaslTest {
   @Test
   void memberWithoutSaslConnectsIfSaslIsNotRequired() throws Exception {
     two.meet(Members.security(Map.of()), sasl(false, false, Map.of()));
+  }
+
+  @Test
+  void configurationFromAnUnknownAddressIsIgnoredIfItsSenderSkipsSasl() throws Exception {
+    TestNetwork one = two.start(1, sasl(false, false, Map.of()));
+    try (RawSocket raw = RawSocket.connect(one.electionAddresses().get(0), "127.0.0.2")) {
+      raw.greet(2).send(vote(2, 3));
+      assertThat(two.first.await(Notified.class).notification())
+          .isEqualTo(vote(2, 3).withoutConfig());
+    }
   }
 
   @Test
