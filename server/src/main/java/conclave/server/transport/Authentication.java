@@ -53,8 +53,14 @@ final class Authentication {
     session.authenticated(ids, server.identities().mayAct(ids));
   }
 
-  /** The TLS handshake has succeeded; the client's certificate is one of its identities. */
-  void tls(SslHandler handler) {
+  /** After a successful TLS handshake, the client's certificate is one of its identities. */
+  void tlsEnded(SslHandler handler, boolean success) {
+    server.admission().handshakeEnded();
+    if (!success) {
+      recorder.count(Counter.UNSUCCESSFUL_HANDSHAKE);
+      recorder.count(Counter.AUTH_FAILED_COUNT);
+      return;
+    }
     X509Certificate certificate = ClientTls.certificateOf(handler);
     if (certificate != null) {
       prove(server.identities().withCertificate(session.ids(), certificate));

@@ -233,21 +233,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   void tlsStarted(SslHandler handler, SocketAddress remote) {
     isTls = true;
     String refusal = server.admission().handshake();
-    handler.handshakeFuture().addListener(ended -> tlsEnded(handler, ended.isSuccess()));
+    handler
+        .handshakeFuture()
+        .addListener(ended -> authentication.tlsEnded(handler, ended.isSuccess()));
     if (refusal != null) {
       loop.recorder().count(Counter.TLS_HANDSHAKE_EXCEEDED);
       port.refusals().refused(refusal, remote);
       loop.eventLoop().execute(this::close);
-    }
-  }
-
-  private void tlsEnded(SslHandler handler, boolean success) {
-    server.admission().handshakeEnded();
-    if (success) {
-      authentication.tls(handler);
-    } else {
-      loop.recorder().count(Counter.UNSUCCESSFUL_HANDSHAKE);
-      loop.recorder().count(Counter.AUTH_FAILED_COUNT);
     }
   }
 
