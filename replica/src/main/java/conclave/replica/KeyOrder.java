@@ -28,8 +28,8 @@ final class KeyOrder {
   private static final Caller SERVER = new Caller(0, 0, List.of());
   private static final long TICK_MS = 500;
 
-  /** A longer pause of this process doesn't count for the leases. */
-  private static final long MAX_GAP_MS = 4 * TICK_MS;
+  /** No more of a pause of this process counts for leases. The shortest lease outlasts it. */
+  private static final long MAX_GAP_MS = 2 * TICK_MS;
 
   private static final long HISTORY_MS = 600_000;
 

@@ -369,9 +369,17 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   void learnerClosed(long link) {
-    reports.closed(link);
+    endReports(link);
     super.learnerClosed(link);
     leading.stepDownWithoutQuorumInSight(this::mayStillFollow);
+  }
+
+  /** The clients of a learner whose report never came need time to reconnect elsewhere. */
+  private void endReports(long link) {
+    if (reports.isLate(link, context.nowMs())) {
+      context.sessions.touchAll(link);
+    }
+    reports.closed(link);
   }
 
   @Override
@@ -465,7 +473,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public void close(long link, String why) {
-    reports.closed(link);
+    endReports(link);
     context.peers().close(link, why);
   }
 

@@ -66,6 +66,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   private long startedMs;
   private long nextExpiryMs;
 
+  /** When {@link #showLifeIfDue} acts, while the leader's packets aren't read. */
+  private long nextSignOfLifeMs = Long.MAX_VALUE;
+
   /** Whether this batch has sent packets to the leader. */
   private boolean hasSent;
 
@@ -353,7 +356,23 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     if (reads != isReading) {
       isReading = reads;
       context.peers().setReading(connection.link(), reads);
+      nextSignOfLifeMs = reads || !following.isServing() ? Long.MAX_VALUE : inHalfATickMs();
     }
+  }
+
+  /**
+   * A learner that reads no PING can't report its sessions, and the leader lets the sessions of a
+   * silent learner expire ({@link LearnerReports}). So it sends a sync, which every leader accepts.
+   */
+  private void showLifeIfDue() {
+    if (context.nowMs() >= nextSignOfLifeMs) {
+      nextSignOfLifeMs = inHalfATickMs();
+      requests.addSync(() -> {});
+    }
+  }
+
+  private long inHalfATickMs() {
+    return context.nowMs() + Math.max(1, context.config.tickTimeMs() / 2);
   }
 
   @Override
@@ -518,10 +537,11 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   void tick() {
     connectIfDue();
     if (context.nowMs() >= nextExpiryMs) {
-      nextExpiryMs = context.nowMs() + Math.max(1, context.config.tickTimeMs() / 2);
+      nextExpiryMs = inHalfATickMs();
       context.sessions.expire(link -> false);
     }
     syncIfDue();
+    showLifeIfDue();
     following.tick(context.nowMs());
     if (observers != null) {
       observers.tick();
@@ -531,6 +551,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   long nextWakeMs() {
     long next = Math.min(Math.min(connection.nextAttemptMs(), nextSyncMs), following.nextWakeMs());
+    next = Math.min(next, nextSignOfLifeMs);
     if (ensemble.localSessions()) {
       // The leader's packets postpone all deadlines of the link.
       next = Math.min(next, nextExpiryMs);

@@ -366,6 +366,16 @@ final class SessionTable {
     return true;
   }
 
+  /** Gives the sessions of a learner their whole timeout. */
+  void touchAll(long link) {
+    for (Entry entry : entries.values()) {
+      SessionExpiry.Handle handle = entry.handle;
+      if (handle != null && entry.source == link) {
+        handle.touch(clockMs.getAsLong());
+      }
+    }
+  }
+
   /** A session was active at an observer that this member hosts. */
   void activeElsewhere(long id, int timeoutMs) {
     SessionTouches.write(activity, id, timeoutMs);

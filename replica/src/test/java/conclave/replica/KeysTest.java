@@ -164,6 +164,20 @@ class KeysTest extends OneMember {
   }
 
   @Test
+  void shortestLeaseOutlastsAPauseOfTheLeader() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    execute(leader, new Request.LeaseGrant(7, 2));
+    long zxid = Zxid.beginOf(1) + 1;
+    leader.durable(zxid);
+    ack(leader, LINK, zxid);
+    pass(leader, 500);
+    ack(leader, LINK, zxid);
+    pass(leader, 1900);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+    assertThat(leader.history().lastZxid()).as("no revocation").isEqualTo(zxid);
+  }
+
+  @Test
   void keysBeyondTheQuotaRaiseTheAlarmAndTheHistoryMakesRoom() {
     StateLimits limits = new StateLimits(2_000_000, 1_000, 10, 50_000);
     state = new StateMachine(StateConfig.DEFAULT.withLimits(limits));

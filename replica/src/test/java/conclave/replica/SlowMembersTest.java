@@ -17,6 +17,8 @@ import conclave.protocol.Zxid;
 import conclave.state.Caller;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A slow link or disk lets no session expire, and fills no member's memory. */
 class SlowMembersTest extends OneMember {
@@ -76,6 +78,38 @@ class SlowMembersTest extends OneMember {
   void sessionWaitsForTheReportOfAFollowerThatLags() {
     Replica leader = leaderWithSessionAtSlowFollower();
     passTimeout(leader, () -> acknowledge(leader, SLOW));
+    assertThat(called).doesNotContain("sessionExpired");
+
+    passTimeout(leader, () -> reportNoSessions(leader, SLOW));
+    assertThat(called).contains("sessionExpired");
+  }
+
+  @Test
+  void clientsOfAFollowerThatLagsHaveTheirTimeoutToReconnect() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    passTimeout(leader, () -> acknowledge(leader, SLOW));
+    leader.learnerClosed(SLOW);
+    for (int i = 0; i < 4; i++) {
+      pass(leader, TIMEOUT_MS / 4);
+      reportNoSessions(leader, FAST);
+    }
+    assertThat(called).doesNotContain("sessionExpired");
+
+    passTimeout(leader, () -> {});
+    assertThat(called).contains("sessionExpired");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {TICK_MS + 1, 3 * TICK_MS / 2, 2 * TICK_MS, 3 * TICK_MS})
+  void pauseOfTheLeaderDoesNotCountTowardsTheTimeout(int pauseMs) {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    // The client is idle, so every second report names its session.
+    for (int i = 0; i < 2; i++) {
+      pass(leader, TICK_MS / 2);
+      reportNoSessions(leader, SLOW);
+      reportNoSessions(leader, FAST);
+    }
+    pass(leader, pauseMs);
     assertThat(called).doesNotContain("sessionExpired");
 
     passTimeout(leader, () -> reportNoSessions(leader, SLOW));
@@ -144,10 +178,8 @@ class SlowMembersTest extends OneMember {
     assertThat(leader.history().committedZxid()).isGreaterThanOrEqualTo(waitingZxid);
   }
 
-  @Test
-  void followerReadsNoMoreProposalsWhileItsDiskIsFarBehind() {
-    Replica follower = start(1);
-    synchronise(follower);
+  /** Proposes writes until the follower stops reading. Returns the last zxid. */
+  private long fillBacklog(Replica follower) {
     long zxid = Zxid.beginOf(1);
     while (isReading && Zxid.counter(zxid) < 100) {
       JuteWriter body = new JuteWriter();
@@ -160,6 +192,36 @@ class SlowMembersTest extends OneMember {
           -1, new QuorumPacket(QuorumPacketType.PROPOSAL, zxid, body.toByteArray()));
       follower.finish();
     }
+    return zxid;
+  }
+
+  @Test
+  void followerThatReadsNothingIsNotSilent() {
+    Replica follower = start(1);
+    synchronise(follower);
+    long zxid = fillBacklog(follower);
+    for (int i = 0; i < 4; i++) {
+      sent.clear();
+      pass(follower, TICK_MS / 2);
+      assertThat(sent).extracting(QuorumPacket::type).containsExactly(QuorumPacketType.REQUEST);
+    }
+
+    follower.durable(zxid);
+    follower.finish();
+    for (int i = 0; i < 4; i++) {
+      follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
+    }
+    sent.clear();
+    pass(follower, TICK_MS);
+    assertThat(sent).isEmpty();
+    assertThat(follower.role().serving()).isEqualTo(Serving.ALL);
+  }
+
+  @Test
+  void followerReadsNoMoreProposalsWhileItsDiskIsFarBehind() {
+    Replica follower = start(1);
+    synchronise(follower);
+    long zxid = fillBacklog(follower);
     assertThat(Zxid.counter(zxid)).isBetween(7L, 9L);
 
     follower.durable(zxid);

@@ -23,9 +23,6 @@ import java.util.function.LongPredicate;
  */
 public final class SessionExpiry {
 
-  /** A check this many ticks late means that the process was paused. */
-  private static final int PAUSE_TICKS = 2;
-
   /** The ends of so many sessions take a few milliseconds. */
   public static final int MAX_AT_ONCE = 500;
 
@@ -118,8 +115,8 @@ public final class SessionExpiry {
   /**
    * Returns newly expired sessions, at most {@link #MAX_AT_ONCE}, so that other requests are
    * executed between the ends of thousands of sessions. {@link #isDue} tells about the rest. Must
-   * be called at least once a tick: a longer gap means that the process was paused and couldn't
-   * receive heartbeats, so the gap doesn't count towards the timeouts.
+   * be called twice a tick. A gap of more than a tick means that the process was paused and
+   * couldn't receive heartbeats, so the delay doesn't count towards the timeouts.
    */
   public List<Long> expire(long nowMs) {
     return expire(nowMs, id -> false);
@@ -169,10 +166,10 @@ public final class SessionExpiry {
 
   private void noticePause(long nowMs) {
     long gapMs = nowMs - lastCheckMs;
-    if (checked && gapMs > PAUSE_TICKS * tickMs) {
+    if (checked && gapMs > tickMs) {
       for (Set<Handle> bucket : buckets.values()) {
         for (Handle handle : bucket) {
-          handle.extendBy(gapMs - tickMs, nowMs);
+          handle.extendBy(gapMs - tickMs / 2, nowMs);
         }
       }
     }

@@ -51,6 +51,7 @@ class SessionExpiryTest {
       handle.touch(now);
       assertThat(expiry.expire(now)).isEmpty();
     }
+    assertThat(expiry.expire(now + 1_000)).isEmpty();
     assertThat(expiry.expire(now + 3_000)).isEmpty();
     assertThat(expiry.expire(now + 5_000)).containsExactly(7L);
   }
