@@ -29,8 +29,8 @@ public final class AuthToLocal {
           "\\s*(?:(DEFAULT)"
               + "|RULE:\\[(\\d{1,2}):([^\\]]*)](?:\\(([^)]*)\\))?(?:s/([^/]*)/([^/]*)/(g)?)?)");
 
-  /** A part of the format: literal text, or the number of a part of the principal. */
-  private static final Pattern FORMAT = Pattern.compile("([^$]+)|\\$(\\d{1,9})");
+  /** A reference in a format to a part of the principal; malformed without the number. */
+  private static final Pattern PART = Pattern.compile("\\$(\\d{1,9})?");
 
   private static final Pattern NOT_SIMPLE = Pattern.compile("[/@]");
 
@@ -112,25 +112,19 @@ public final class AuthToLocal {
 
   private static String format(String format, List<String> parts) {
     StringBuilder made = new StringBuilder();
-    Matcher next = FORMAT.matcher(format);
-    int end = 0;
-    while (end < format.length()) {
-      if (!next.find(end) || next.start() != end) {
+    Matcher next = PART.matcher(format);
+    while (next.find()) {
+      if (next.group(1) == null) {
         throw new IllegalArgumentException(
             "$ must be followed by the number of a part in " + format);
       }
-      if (next.group(1) != null) {
-        made.append(next.group(1));
-      } else {
-        int part = Integer.parseInt(next.group(2));
-        if (part >= parts.size()) {
-          throw new IllegalArgumentException("part $" + part + " doesn't exist in " + format);
-        }
-        made.append(parts.get(part));
+      int part = Integer.parseInt(next.group(1));
+      if (part >= parts.size()) {
+        throw new IllegalArgumentException("part $" + part + " doesn't exist in " + format);
       }
-      end = next.end();
+      next.appendReplacement(made, Matcher.quoteReplacement(parts.get(part)));
     }
-    return made.toString();
+    return next.appendTail(made).toString();
   }
 
   /**

@@ -173,7 +173,7 @@ final class EnsembleLines {
       line.refuse("use weight.N with a server's id N");
       return;
     }
-    weights.put(server, line.whole(1, 0, Long.MAX_VALUE));
+    weights.put(server, line.whole(1, 0));
   }
 
   private void checkGroups(Options options, Map<Long, Long> groupOfServer) {

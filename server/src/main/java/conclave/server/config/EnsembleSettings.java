@@ -39,13 +39,9 @@ final class EnsembleSettings {
       }
       lines = dynamicLines(dynamicFile, multiAddress);
     }
+    Map<String, Boolean> peerTypes = Map.of("observer", true, "participant", false);
     boolean peerTypeObserver =
-        options
-            .inFile("peerType")
-            .choice(
-                false,
-                Map.of("observer", true, "participant", false),
-                "use participant or observer");
+        options.inFile("peerType").choice(false, peerTypes, "use participant or observer");
     EnsembleServer self = lines.servers.get(directories.serverId());
     Ensemble ensemble =
         new Ensemble(
@@ -171,12 +167,12 @@ final class EnsembleSettings {
   private QuorumTiming quorumTiming() {
     int initLimit = options.inFile("initLimit").integer(0, 0);
     int connect = options.inFile("connectToLearnerMasterLimit").integer(0, 0);
-    int minIntervalMs =
-        options.property("fastleader.minNotificationInterval").lenient().integer(200, 1);
+    Setting minInterval = options.property("fastleader.minNotificationInterval").lenient();
+    int minIntervalMs = minInterval.integer(200, 1);
     Setting maxInterval = options.property("fastleader.maxNotificationInterval").lenient();
     int maxIntervalMs = maxInterval.integer(60_000, 1);
     if (maxIntervalMs < minIntervalMs) {
-      Options.either(maxInterval, options.property("fastleader.minNotificationInterval"))
+      Options.either(maxInterval, minInterval)
           .warn("makes the maximum interval shorter than the minimum; both are " + minIntervalMs);
     }
     return new QuorumTiming(

@@ -178,13 +178,7 @@ final class Options {
   }
 
   private Setting fromFile(PropertiesText.Entry entry, Numbers numbers) {
-    return new Setting(
-        fileName + ":" + entry.line() + ": ",
-        entry.key(),
-        entry.value(),
-        numbers,
-        false,
-        problems,
-        warnings);
+    String place = fileName + ":" + entry.line() + ": ";
+    return new Setting(place, entry.key(), entry.value(), numbers, false, problems, warnings);
   }
 }

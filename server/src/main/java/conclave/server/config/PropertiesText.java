@@ -6,6 +6,8 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Parses {@link Properties} syntax and keeps the line number of each entry.
@@ -23,6 +25,14 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
 
   /** The UTF-8 byte-order mark, decoded as Latin-1. Some editors write it. */
   private static final String BYTE_ORDER_MARK = "\u00ef\u00bb\u00bf";
+
+  /** A physical line with its line end. */
+  private static final Pattern LINE = Pattern.compile("(?!\\z)[^\r\n]*\r?\n?");
+
+  private static final Pattern BLANK_OR_COMMENT = Pattern.compile("[ \t\f]*+(?:[#!\r\n]|\\z)");
+
+  /** An odd number of backslashes before a line end. */
+  private static final Pattern CONTINUATION = Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*+\\\\[\r\n]");
 
   static PropertiesText parse(String fileName, String text) {
     PropertiesText result = new PropertiesText(fileName, new ArrayList<>(), new ArrayList<>());
@@ -52,22 +62,18 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
   }
 
   static void forEachLine(String text, Lines each) {
-    int number = 1;
     int from = text.startsWith(BYTE_ORDER_MARK) ? BYTE_ORDER_MARK.length() : 0;
-    while (from < text.length()) {
-      int firstNumber = number++;
-      int end = endOfLine(text, from);
-      boolean isEntry = !isBlankOrComment(text, from, end);
-      int to = afterTerminator(text, end);
-      int lineStart = from;
-      while (isEntry && endsInContinuation(text, lineStart, end) && to < text.length()) {
+    Matcher line = LINE.matcher(text).region(from, text.length());
+    int number = 0;
+    while (line.find()) {
+      int firstNumber = ++number;
+      boolean isEntry = !BLANK_OR_COMMENT.matcher(line.group()).lookingAt();
+      StringBuilder lines = new StringBuilder(line.group());
+      while (isEntry && CONTINUATION.matcher(line.group()).find() && line.find()) {
         number++;
-        lineStart = to;
-        end = endOfLine(text, to);
-        to = afterTerminator(text, end);
+        lines.append(line.group());
       }
-      each.next(firstNumber, isEntry, text.substring(from, to));
-      from = to;
+      each.next(firstNumber, isEntry, lines.toString());
     }
   }
 
@@ -86,38 +92,5 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
     one.forEach(
         (key, value) ->
             entries.add(new Entry(line, key.toString().trim(), value.toString().trim())));
-  }
-
-  private static int endOfLine(String text, int from) {
-    int end = from;
-    while (end < text.length() && text.charAt(end) != '\n' && text.charAt(end) != '\r') {
-      end++;
-    }
-    return end;
-  }
-
-  private static int afterTerminator(String text, int end) {
-    if (text.startsWith("\r\n", end)) {
-      return end + 2;
-    }
-    return Math.min(end + 1, text.length());
-  }
-
-  private static boolean isBlankOrComment(String text, int from, int end) {
-    for (int i = from; i < end; i++) {
-      char c = text.charAt(i);
-      if (c != ' ' && c != '\t' && c != '\f') {
-        return c == '#' || c == '!';
-      }
-    }
-    return true;
-  }
-
-  private static boolean endsInContinuation(String text, int from, int end) {
-    int i = end;
-    while (i > from && text.charAt(i - 1) == '\\') {
-      i--;
-    }
-    return (end - i) % 2 == 1;
   }
 }

@@ -24,8 +24,7 @@ final class SecuritySettings {
   Security read(Ports ports, Tls clientTls) {
     boolean saslRequired = options.property("sessionRequireClientSASLAuth").flag(false);
     SortedSet<String> schemes = authSchemes(ports, clientTls);
-    String algorithm = options.property("DigestAuthenticationProvider.digestAlg").text("SHA1");
-    checkDigestAlgorithm(algorithm);
+    String algorithm = digestAlgorithm(options.property("DigestAuthenticationProvider.digestAlg"));
     Set<String> saslSuperUsers = new LinkedHashSet<>();
     options
         .propertiesStarting("superUser")
@@ -52,11 +51,8 @@ final class SecuritySettings {
   }
 
   private static AuthToLocal authToLocal(Setting rules) {
-    if (!rules.isGiven()) {
-      return AuthToLocal.DEFAULT;
-    }
     try {
-      return AuthToLocal.parse(rules.text(""));
+      return rules.isGiven() ? AuthToLocal.parse(rules.text("")) : AuthToLocal.DEFAULT;
     } catch (IllegalArgumentException e) {
       rules.refuse(
           "use rules of the form RULE:[n:string](regexp)s/pattern/replacement/g, or DEFAULT (%s)"
@@ -65,14 +61,14 @@ final class SecuritySettings {
     }
   }
 
-  private void checkDigestAlgorithm(String algorithm) {
+  private static String digestAlgorithm(Setting setting) {
+    String algorithm = setting.text("SHA1");
     try {
       MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      options
-          .property("DigestAuthenticationProvider.digestAlg")
-          .refuse("use a digest algorithm of this JVM, such as SHA1 or SHA-256");
+      setting.refuse("use a digest algorithm of this JVM, such as SHA1 or SHA-256");
     }
+    return algorithm;
   }
 
   private SortedSet<String> authSchemes(Ports ports, Tls clientTls) {
@@ -113,7 +109,8 @@ final class SecuritySettings {
   }
 
   private SortedSet<String> enforcedSchemes(boolean saslRequired, Set<String> known) {
-    boolean enforced = options.property("enforce.auth.enabled").flag(false);
+    Setting enabled = options.property("enforce.auth.enabled");
+    boolean enforced = enabled.flag(false);
     Setting setting = options.property("enforce.auth.schemes");
     SortedSet<String> schemes = new TreeSet<>();
     if (saslRequired) {
@@ -121,9 +118,7 @@ final class SecuritySettings {
     } else if (enforced) {
       schemes.addAll(setting.list());
       if (schemes.isEmpty()) {
-        options
-            .property("enforce.auth.enabled")
-            .refuse("it requires at least one scheme in enforce.auth.schemes");
+        enabled.refuse("it requires at least one scheme in enforce.auth.schemes");
       }
     }
     Setting wanted = saslRequired ? options.property("sessionRequireClientSASLAuth") : setting;

@@ -3,6 +3,7 @@ package conclave.server.config;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -42,7 +43,11 @@ public record ServerConfig(
    * The default configuration: one plain client port on all addresses, and ticks of two seconds.
    */
   public static ServerConfig embeddedDefault(Path dataDir, int clientPort) {
-    return ZooCfg.embeddedDefault(dataDir, clientPort);
+    try {
+      return ZooCfg.embeddedDefault(dataDir, clientPort, Map.of());
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException("dataDir=" + dataDir + " clientPort=" + clientPort, e);
+    }
   }
 
   /** A copy for a member of an ensemble. */

@@ -86,6 +86,10 @@ record Setting(
     return integer(byDefault, min, Integer.MAX_VALUE);
   }
 
+  long whole(long byDefault, long min) {
+    return whole(byDefault, min, Long.MAX_VALUE);
+  }
+
   long whole(long byDefault, long min, long max) {
     if (text == null) {
       return byDefault;
@@ -219,10 +223,7 @@ record Setting(
 
   /** The comma-separated parts, trimmed, without empty ones. */
   List<String> list() {
-    if (text == null) {
-      return List.of();
-    }
-    return Arrays.stream(text.split(",", -1))
+    return Arrays.stream(text("").split(",", -1))
         .map(String::trim)
         .filter(part -> !part.isEmpty())
         .toList();

@@ -54,8 +54,8 @@ public final class ZooCfg {
   private final @Nullable Path file;
   private final boolean isToRun;
   private final Options options;
-  private final List<String> problems;
   private final List<String> warnings;
+  private final long heapBytes = Runtime.getRuntime().maxMemory();
 
   /**
    * @param isToRun whether a server will use it on this machine, so that host names must resolve
@@ -64,7 +64,6 @@ public final class ZooCfg {
     this.file = file;
     this.isToRun = isToRun;
     this.options = options;
-    this.problems = options.problems();
     this.warnings = options.warnings();
   }
 
@@ -89,14 +88,6 @@ public final class ZooCfg {
   public static ServerConfig parse(String text, Map<String, String> systemProperties)
       throws ConfigException {
     return parse(null, text, systemProperties);
-  }
-
-  static ServerConfig embeddedDefault(Path dataDir, int clientPort) {
-    try {
-      return embeddedDefault(dataDir, clientPort, Map.of());
-    } catch (ConfigException e) {
-      throw new IllegalArgumentException("dataDir=" + dataDir + " clientPort=" + clientPort, e);
-    }
   }
 
   /** The configuration of a server without a file. Properties apply. */
@@ -248,15 +239,15 @@ public final class ZooCfg {
       String line = lines.isEmpty() ? "" : lines.get(0);
       return Long.parseLong(line.replaceAll("^[\u00ef\u00bb\u00bf\u00ff\u00fe]+|\0", "").strip());
     } catch (NumberFormatException e) {
-      problems.add(myId + ": the first line must contain only this server's id");
+      options.problems().add(myId + ": the first line must contain only this server's id");
     } catch (IOException e) {
-      problems.add(myId + ": the file cannot be read: " + e);
+      options.problems().add(myId + ": the file cannot be read: " + e);
     }
     return NO_SERVER_ID;
   }
 
   private Ports ports(Ensemble ensemble, long serverId) {
-    int before = problems.size();
+    int before = options.problems().size();
     Listener client = listener("clientPort", "clientPortAddress");
     Listener secure = listener("secureClientPort", "secureClientPortAddress");
     EnsembleServer self = ensemble.servers().get(serverId);
@@ -273,7 +264,7 @@ public final class ZooCfg {
         options.problem("server." + serverId + ": unknown host " + host);
       }
     }
-    if (client == null && secure == null && problems.size() == before) {
+    if (client == null && secure == null && options.problems().size() == before) {
       options.problem(
           "neither clientPort nor secureClientPort is set, so clients could not connect");
     }
@@ -375,21 +366,19 @@ public final class ZooCfg {
         options.property("netty.server.outstandingHandshake.limit").integer(-1, -1),
         options.property("netty.server.earlyDropSecureConnectionHandshakes").lenient().flag(false),
         options.property("clientTcpKeepAlive").lenient().flag(false),
-        options
-            .property("maxUnreadBytes")
-            .whole(Runtime.getRuntime().maxMemory() / 4, 1, Long.MAX_VALUE),
+        options.property("maxUnreadBytes").whole(heapBytes / 4, 1),
         growth((long) juteMaxBuffer + extra, features.closeSessionTxnEnabled()),
-        clientMemory(Runtime.getRuntime().maxMemory()));
+        clientMemory());
   }
 
-  private ClientMemory clientMemory(long heapBytes) {
+  private ClientMemory clientMemory() {
     return new ClientMemory(
         options.property("maxAuthInfoBytes").integer(64 * 1024, 1),
-        options.property("maxClientWatchBytes").whole(heapBytes / 8, 1, Long.MAX_VALUE),
-        options.property("maxWatchBytes").whole(heapBytes / 4, 1, Long.MAX_VALUE),
-        options.property("maxClientRequestBytes").whole(16 << 20, 1, Long.MAX_VALUE),
-        options.property("maxRequestBytes").whole(heapBytes / 16, 1, Long.MAX_VALUE),
-        options.property("maxSessions").whole(heapBytes / 4096, 1, Long.MAX_VALUE));
+        options.property("maxClientWatchBytes").whole(heapBytes / 8, 1),
+        options.property("maxWatchBytes").whole(heapBytes / 4, 1),
+        options.property("maxClientRequestBytes").whole(16 << 20, 1),
+        options.property("maxRequestBytes").whole(heapBytes / 16, 1),
+        options.property("maxSessions").whole(heapBytes / 4096, 1));
   }
 
   /**
@@ -399,13 +388,9 @@ public final class ZooCfg {
   private Growth growth(long maxTxnBytes, boolean closeSessionTxn) {
     long ephemeralBytes = closeSessionTxn ? StateLimits.of(maxTxnBytes).maxEphemeralBytes() : -1;
     return new Growth(
-        options
-            .property("ephemeralNodes.total.byte.limit")
-            .whole(ephemeralBytes, -1, Long.MAX_VALUE),
+        options.property("ephemeralNodes.total.byte.limit").whole(ephemeralBytes, -1),
         options.property("maxAclEntries").integer(1000, 1),
-        options
-            .property("maxTreeBytes")
-            .whole(Runtime.getRuntime().maxMemory() / 5 * 3, 1, Long.MAX_VALUE));
+        options.property("maxTreeBytes").whole(heapBytes / 5 * 3, 1));
   }
 
   private static int unlimitedIfNegative(Setting setting, int byDefault) {
@@ -439,7 +424,7 @@ public final class ZooCfg {
   }
 
   private Storage storage() {
-    long flushDelayMs = options.property("flushDelay").lenient().whole(0, 0, Long.MAX_VALUE);
+    long flushDelayMs = options.property("flushDelay").lenient().whole(0, 0);
     Setting fsyncWarning =
         Options.either(
             options.property("fsync.warningthresholdms").lenient(),
@@ -448,12 +433,9 @@ public final class ZooCfg {
         options.property("preAllocSize").lenient().decimal().whole(65_536, 0, Integer.MAX_VALUE),
         options.property("txnLogSizeLimitInKb").lenient().whole(-1, -1, Long.MAX_VALUE / 1024),
         options.property("forceSync").yesNo(true),
-        fsyncWarning.whole(1000, 0, Long.MAX_VALUE),
+        fsyncWarning.whole(1000, 0),
         flushDelayMs,
-        options
-            .property("maxWriteQueuePollTime")
-            .lenient()
-            .whole(flushDelayMs / 3, 0, Long.MAX_VALUE),
+        options.property("maxWriteQueuePollTime").lenient().whole(flushDelayMs / 3, 0),
         options.property("maxBatchSize").lenient().integer(1000, 0),
         options.property("digest.enabled").flag(true),
         atLeast(options.property("commitLogCount").lenient().decimal(), 500, 500),
@@ -479,11 +461,9 @@ public final class ZooCfg {
   }
 
   private Purge purge() {
+    Setting retain = options.inFile("autopurge.snapRetainCount");
     return new Purge(
-        atLeast(
-            options.inFile("autopurge.snapRetainCount"),
-            MIN_SNAP_RETAIN_COUNT,
-            MIN_SNAP_RETAIN_COUNT),
+        atLeast(retain, MIN_SNAP_RETAIN_COUNT, MIN_SNAP_RETAIN_COUNT),
         Math.max(0, options.inFile("autopurge.purgeInterval").integer(0, Integer.MIN_VALUE)));
   }
 
@@ -511,7 +491,7 @@ public final class ZooCfg {
             options.onCommandLine("readonlymode.enabled").lenient().flag(false),
             options.property("audit.enable").flag(false),
             options.property("legacyErrorCodes").flag(false),
-            options.property("testingonly.initialZxid").whole(-1, -1, Long.MAX_VALUE));
+            options.property("testingonly.initialZxid").whole(-1, -1));
     if (features.emulate353TtlNodes()) {
       warnings.add(
           "not supported: emulate353TTLNodes (TTL znodes always have the format of ZooKeeper 3.5.4)");
@@ -528,10 +508,7 @@ public final class ZooCfg {
     return new Containers(
         options.onCommandLine("znode.container.checkIntervalMs").lenient().integer(60_000, 1),
         options.onCommandLine("znode.container.maxPerMinute").lenient().integer(10_000, 1),
-        options
-            .onCommandLine("znode.container.maxNeverUsedIntervalMs")
-            .lenient()
-            .whole(0, 0, Long.MAX_VALUE));
+        options.onCommandLine("znode.container.maxNeverUsedIntervalMs").lenient().whole(0, 0));
   }
 
   private SortedSet<String> words(Features features) {
