@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 
 /** The addresses and host names in a certificate. */
 final class CertificateNames {
@@ -83,16 +82,14 @@ final class CertificateNames {
   }
 
   private static List<String> commonNames(X509Certificate certificate) {
-    List<String> found = new ArrayList<>();
     try {
-      for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-        if (rdn.getType().equalsIgnoreCase("CN")) {
-          found.add(rdn.getValue().toString());
-        }
-      }
+      return new LdapName(certificate.getSubjectX500Principal().getName())
+          .getRdns().stream()
+              .filter(rdn -> rdn.getType().equalsIgnoreCase("CN"))
+              .map(rdn -> rdn.getValue().toString())
+              .toList();
     } catch (InvalidNameException e) {
       return List.of();
     }
-    return found;
   }
 }

@@ -4,10 +4,12 @@ import conclave.server.config.ServerConfig.Tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,9 @@ public final class ClientTls implements AutoCloseable {
 
   private final ReloadedContext context;
   private final HandshakeThreads threads = new HandshakeThreads();
-  private final boolean looksUpHosts;
+
+  /** Runs a handshake's tasks: the event loop itself, unless the tasks look up hosts. */
+  private final Executor tasks;
 
   /**
    * Loads the stores.
@@ -31,7 +35,8 @@ public final class ClientTls implements AutoCloseable {
     this.context =
         new ReloadedContext(
             tls, () -> TlsContext.build(tls, tls.clientHostnameVerification(), Set::of));
-    this.looksUpHosts = tls.clientHostnameVerification() && tls.allowReverseDnsLookup();
+    boolean looksUpHosts = tls.clientHostnameVerification() && tls.allowReverseDnsLookup();
+    this.tasks = looksUpHosts ? threads.executor() : ImmediateExecutor.INSTANCE;
     if (tls.certReload()) {
       threads.watch(context::reloadIfChanged);
     }
@@ -46,7 +51,7 @@ public final class ClientTls implements AutoCloseable {
   public SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
     String host =
         remote.getAddress() == null ? remote.getHostString() : remote.getAddress().getHostAddress();
-    return context.get().newHandler(allocator, host, remote.getPort(), threads.when(looksUpHosts));
+    return context.get().newHandler(allocator, host, remote.getPort(), tasks);
   }
 
   /**

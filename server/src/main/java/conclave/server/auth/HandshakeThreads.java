@@ -1,14 +1,12 @@
 package conclave.server.auth;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.ImmediateExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Threads for what would block an event loop: the parts of TLS handshakes that look up hosts or
@@ -27,7 +25,8 @@ final class HandshakeThreads implements AutoCloseable {
           new LinkedBlockingQueue<>(),
           new DefaultThreadFactory("tls-lookup", true));
 
-  private @Nullable ScheduledExecutorService watcher;
+  private final ScheduledExecutorService watcher =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tls-files", true));
 
   HandshakeThreads() {
     executor.allowCoreThreadTimeOut(true);
@@ -35,29 +34,16 @@ final class HandshakeThreads implements AutoCloseable {
 
   /** Checks the files of stores for changes every second, on one of these threads. */
   void watch(Runnable reloadIfChanged) {
-    ScheduledExecutorService watching =
-        Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tls-files", true));
-    watching.scheduleWithFixedDelay(reloadIfChanged, 1, 1, TimeUnit.SECONDS);
-    watcher = watching;
+    watcher.scheduleWithFixedDelay(reloadIfChanged, 1, 1, TimeUnit.SECONDS);
   }
 
   Executor executor() {
     return executor;
   }
 
-  /**
-   * Returns the executor for a handshake's tasks: the event loop itself, unless the tasks look up
-   * hosts.
-   */
-  Executor when(boolean looksUpHosts) {
-    return looksUpHosts ? executor : ImmediateExecutor.INSTANCE;
-  }
-
   @Override
   public void close() {
     executor.shutdownNow();
-    if (watcher != null) {
-      watcher.shutdownNow();
-    }
+    watcher.shutdownNow();
   }
 }

@@ -92,7 +92,7 @@ public final class Identities {
       case IP -> ids;
       case DIGEST -> proof == null ? null : withDigest(ids, proof);
       // Only the TLS handshake can authenticate with a certificate.
-      case X509 -> has(ids, X509) ? ids : null;
+      case X509 -> ids.stream().anyMatch(id -> id.scheme().equals(X509)) ? ids : null;
       case ENSEMBLE -> isOurEnsemble(proof) ? ids : null;
       // SASL has its own requests.
       default -> null;
@@ -167,14 +167,8 @@ public final class Identities {
   }
 
   /** All event loops share this recorder, which supports only one writer at a time. */
-  private void count(Counter counter) {
-    synchronized (recorder) {
-      recorder.count(counter);
-    }
-  }
-
-  private static boolean has(List<Id> ids, String scheme) {
-    return ids.stream().anyMatch(id -> id.scheme().equals(scheme));
+  private synchronized void count(Counter counter) {
+    recorder.count(counter);
   }
 
   private static List<Id> with(List<Id> ids, Id id) {

@@ -6,8 +6,6 @@ import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.kerberos.KerberosPrincipal;
-import javax.security.auth.login.LoginContext;
-import javax.security.auth.login.LoginException;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
@@ -26,14 +24,7 @@ record KerberosAcceptor(Subject subject, String service, String host) {
    * @throws SaslSetupException if that fails, or the principal isn't of the form service/host@REALM
    */
   static KerberosAcceptor login(String section) throws SaslSetupException {
-    Subject subject;
-    try {
-      LoginContext login = new LoginContext(section);
-      login.login();
-      subject = login.getSubject();
-    } catch (LoginException e) {
-      throw new SaslSetupException("Kerberos login failed for JAAS section " + section, e);
-    }
+    Subject subject = KerberosInitiator.firstLogin(section);
     for (KerberosPrincipal principal : subject.getPrincipals(KerberosPrincipal.class)) {
       String name = principal.getName();
       int slash = name.indexOf('/');

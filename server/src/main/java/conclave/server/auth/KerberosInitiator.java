@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.server.admin.DaemonThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
@@ -37,22 +38,8 @@ final class KerberosInitiator implements AutoCloseable {
   private final String host;
   private final UnaryOperator<String> naming;
   private final ScheduledExecutorService renewals =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "conclave-kerberos-login");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("conclave-kerberos-login"));
   private volatile Subject subject;
-
-  private KerberosInitiator(
-      String section, String service, String host, UnaryOperator<String> naming, Subject subject) {
-    this.section = section;
-    this.service = service;
-    this.host = host;
-    this.naming = naming;
-    this.subject = subject;
-  }
 
   /**
    * Logs in at the key distribution centre.
@@ -61,8 +48,7 @@ final class KerberosInitiator implements AutoCloseable {
    * @param naming maps a configured host to its name in Kerberos; may block
    * @throws SaslSetupException if the login fails, or the principal isn't of the form service/host
    */
-  static KerberosInitiator login(
-      String section, String servicePrincipal, UnaryOperator<String> naming)
+  KerberosInitiator(String section, String servicePrincipal, UnaryOperator<String> naming)
       throws SaslSetupException {
     int slash = servicePrincipal.indexOf('/');
     // krb5.conf determines a host's realm, so the one given here is ignored.
@@ -73,16 +59,18 @@ final class KerberosInitiator implements AutoCloseable {
           "quorum.auth.kerberos.servicePrincipal=%s is invalid: use service/host, for example zkquorum/_HOST"
               .formatted(servicePrincipal));
     }
+    this.section = section;
+    this.service = servicePrincipal.substring(0, slash);
+    this.host = servicePrincipal.substring(slash + 1, end);
+    this.naming = naming;
+    this.subject = firstLogin(section);
+    renewLater();
+  }
+
+  /** Logs in at startup, where a failure is fatal. */
+  static Subject firstLogin(String section) throws SaslSetupException {
     try {
-      KerberosInitiator initiator =
-          new KerberosInitiator(
-              section,
-              servicePrincipal.substring(0, slash),
-              servicePrincipal.substring(slash + 1, end),
-              naming,
-              loggedIn(section));
-      initiator.renewLater();
-      return initiator;
+      return loggedIn(section);
     } catch (LoginException e) {
       throw new SaslSetupException("Kerberos login failed for JAAS section " + section, e);
     }
@@ -95,16 +83,12 @@ final class KerberosInitiator implements AutoCloseable {
   }
 
   private void renewLater() {
-    Date end =
-        subject.getPrivateCredentials(KerberosTicket.class).stream()
-            .map(KerberosTicket::getEndTime)
-            .filter(Objects::nonNull)
-            .max(Date::compareTo)
-            .orElse(null);
-    if (end != null) {
-      long leftMs = Duration.between(Instant.now(), end.toInstant()).toMillis();
-      renewIn(leftMs / 5 * 4);
-    }
+    subject.getPrivateCredentials(KerberosTicket.class).stream()
+        .map(KerberosTicket::getEndTime)
+        .filter(Objects::nonNull)
+        .max(Date::compareTo)
+        .map(end -> Duration.between(Instant.now(), end.toInstant()).toMillis())
+        .ifPresent(leftMs -> renewIn(leftMs / 5 * 4));
   }
 
   private void renewIn(long ms) {

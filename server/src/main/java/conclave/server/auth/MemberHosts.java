@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.server.admin.DaemonThreads;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Set;
@@ -8,9 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The hosts of the members as Kerberos principals name them. With {@code
@@ -21,7 +20,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemberHosts implements AutoCloseable {
   private final Supplier<Set<String>> configured;
-  private final @Nullable ExecutorService lookups;
+  private final boolean canonicalize;
+
+  /** Runs one look-up at a time, and discards further ones meanwhile. */
+  private final ExecutorService lookups =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          10,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          DaemonThreads.named("conclave-member-hosts"),
+          new ThreadPoolExecutor.DiscardPolicy());
+
   private volatile Set<String> canonical = Set.of();
 
   /**
@@ -30,25 +41,10 @@ final class MemberHosts implements AutoCloseable {
    */
   MemberHosts(Supplier<Set<String>> configured, boolean canonicalize) {
     this.configured = configured;
-    this.lookups = canonicalize ? oneAtATime() : null;
+    this.canonicalize = canonicalize;
     if (canonicalize) {
       lookUp();
     }
-  }
-
-  private static ExecutorService oneAtATime() {
-    return new ThreadPoolExecutor(
-        0,
-        1,
-        10,
-        TimeUnit.SECONDS,
-        new SynchronousQueue<>(),
-        task -> {
-          Thread thread = new Thread(task, "conclave-member-hosts");
-          thread.setDaemon(true);
-          return thread;
-        },
-        new ThreadPoolExecutor.DiscardPolicy());
   }
 
   private void lookUp() {
@@ -62,15 +58,15 @@ final class MemberHosts implements AutoCloseable {
         || canonical.stream().anyMatch(host::equalsIgnoreCase)) {
       return true;
     }
-    if (lookups != null) {
+    if (canonicalize) {
       lookups.execute(this::lookUp);
     }
     return false;
   }
 
   /** Maps a configured host to its name in Kerberos; may block. */
-  static UnaryOperator<String> naming(boolean canonicalize) {
-    return canonicalize ? MemberHosts::canonicalName : UnaryOperator.identity();
+  String kerberosName(String host) {
+    return canonicalize ? canonicalName(host) : host;
   }
 
   private static String canonicalName(String host) {
@@ -86,8 +82,6 @@ final class MemberHosts implements AutoCloseable {
 
   @Override
   public void close() {
-    if (lookups != null) {
-      lookups.shutdownNow();
-    }
+    lookups.shutdownNow();
   }
 }

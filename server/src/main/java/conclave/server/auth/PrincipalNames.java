@@ -27,15 +27,11 @@ public record PrincipalNames(Kerberos naming, String ownRealm) {
 
   /** Uses the realm that krb5.conf assigns to this host. */
   static PrincipalNames here(Kerberos naming) {
-    return new PrincipalNames(naming, defaultRealm());
-  }
-
-  private static String defaultRealm() {
     try {
-      return new KerberosPrincipal("any").getRealm();
+      return new PrincipalNames(naming, new KerberosPrincipal("any").getRealm());
     } catch (IllegalArgumentException e) {
       // Without a realm, no principal is local.
-      return "";
+      return new PrincipalNames(naming, "");
     }
   }
 

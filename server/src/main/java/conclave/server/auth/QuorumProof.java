@@ -16,37 +16,27 @@ public final class QuorumProof {
 
   private final String mechanism;
   private final Subject subject;
-  private final Beginning beginning;
+  private final PrivilegedExceptionAction<SaslClient> newClient;
   private @Nullable SaslClient client;
-
-  /** Creates the JDK's SASL client; null if the JDK doesn't support the mechanism. */
-  @FunctionalInterface
-  interface Beginning {
-    @Nullable SaslClient begin() throws SaslException;
-  }
 
   /**
    * @param subject holds the Kerberos tickets; empty without Kerberos
+   * @param newClient creates the JDK's SASL client; null if the JDK doesn't support the mechanism
    */
-  QuorumProof(String mechanism, Subject subject, Beginning beginning) {
+  QuorumProof(String mechanism, Subject subject, PrivilegedExceptionAction<SaslClient> newClient) {
     this.mechanism = mechanism;
     this.subject = subject;
-    this.beginning = beginning;
+    this.newClient = newClient;
   }
 
   /** The first token; empty for mechanisms in which the server begins. */
   public byte[] begin() throws SaslException {
-    SaslClient begun = as(this::newClient);
-    client = begun;
-    return begun.hasInitialResponse() ? answer(NOTHING) : NOTHING;
-  }
-
-  private SaslClient newClient() throws SaslException {
-    SaslClient made = beginning.begin();
-    if (made == null) {
+    SaslClient begun = as(newClient);
+    if (begun == null) {
       throw new SaslException("this JVM doesn't support " + mechanism);
     }
-    return made;
+    client = begun;
+    return begun.hasInitialResponse() ? answer(NOTHING) : NOTHING;
   }
 
   /** The answer to a token of the other server. */
@@ -55,11 +45,8 @@ public final class QuorumProof {
     if (begun == null) {
       throw new IllegalStateException("answer() called before begin()");
     }
-    return as(
-        () -> {
-          byte[] answer = begun.evaluateChallenge(token);
-          return answer == null ? NOTHING : answer;
-        });
+    byte[] answer = as(() -> begun.evaluateChallenge(token));
+    return answer == null ? NOTHING : answer;
   }
 
   /** Whether the exchange has succeeded. */
@@ -69,7 +56,7 @@ public final class QuorumProof {
 
   /** Runs a step with the subject's Kerberos tickets. */
   @SuppressWarnings("removal") // Subject.callAs, which replaces this method, isn't in Java 17.
-  private <T> T as(PrivilegedExceptionAction<T> step) throws SaslException {
+  private <T> @Nullable T as(PrivilegedExceptionAction<T> step) throws SaslException {
     try {
       return Subject.doAs(subject, step);
     } catch (PrivilegedActionException e) {

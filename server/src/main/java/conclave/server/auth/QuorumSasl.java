@@ -2,8 +2,8 @@ package conclave.server.auth;
 
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
@@ -34,22 +34,9 @@ public final class QuorumSasl implements AutoCloseable {
 
   private final QuorumSecurity settings;
   private final Supplier<SaslExchange> exchanges;
-  private final Function<String, QuorumProof> proofs;
+  private final Map<String, ?> learnerOptions;
   private final @Nullable KerberosInitiator initiator;
   private final MemberHosts hosts;
-
-  private QuorumSasl(
-      QuorumSecurity settings,
-      MemberHosts hosts,
-      Supplier<SaslExchange> exchanges,
-      Function<String, QuorumProof> proofs,
-      @Nullable KerberosInitiator initiator) {
-    this.settings = settings;
-    this.hosts = hosts;
-    this.exchanges = exchanges;
-    this.proofs = proofs;
-    this.initiator = initiator;
-  }
 
   /**
    * Reads both sections and logs in to Kerberos if they require it, which may block until the key
@@ -60,25 +47,27 @@ public final class QuorumSasl implements AutoCloseable {
    */
   public static QuorumSasl open(QuorumSecurity settings, Supplier<Set<String>> members)
       throws SaslSetupException {
-    MemberHosts hosts = new MemberHosts(members, settings.canonicalizeHostNames());
+    return new QuorumSasl(settings, members);
+  }
+
+  private QuorumSasl(QuorumSecurity settings, Supplier<Set<String>> members)
+      throws SaslSetupException {
+    this.settings = settings;
+    this.hosts = new MemberHosts(members, settings.canonicalizeHostNames());
     AppConfigurationEntry learner = entry(settings.learnerLoginContext());
-    Supplier<SaslExchange> exchanges = exchanges(settings.serverLoginContext(), hosts);
-    if (!isKerberos(learner)) {
-      if (settings.learnerRequiresSasl() && settings.tls().fipsMode()) {
-        throw new SaslSetupException(
-            "quorum.auth.learnerRequireSasl with passwords uses DIGEST-MD5, which requires fips-mode=false");
-      }
-      Map<String, ?> options = learner.getOptions();
-      String user = text(options, "username");
-      String password = text(options, "password");
-      return new QuorumSasl(settings, hosts, exchanges, host -> digest(user, password), null);
+    this.learnerOptions = learner.getOptions();
+    this.exchanges = exchanges(settings.serverLoginContext(), hosts);
+    if (!isKerberos(learner) && settings.learnerRequiresSasl() && settings.tls().fipsMode()) {
+      throw new SaslSetupException(
+          "quorum.auth.learnerRequireSasl with passwords uses DIGEST-MD5, which requires fips-mode=false");
     }
-    KerberosInitiator initiator =
-        KerberosInitiator.login(
-            settings.learnerLoginContext(),
-            settings.kerberosServicePrincipal(),
-            MemberHosts.naming(settings.canonicalizeHostNames()));
-    return new QuorumSasl(settings, hosts, exchanges, initiator::prove, initiator);
+    this.initiator =
+        isKerberos(learner)
+            ? new KerberosInitiator(
+                settings.learnerLoginContext(),
+                settings.kerberosServicePrincipal(),
+                hosts::kerberosName)
+            : null;
   }
 
   private static Supplier<SaslExchange> exchanges(String section, MemberHosts hosts)
@@ -101,9 +90,8 @@ public final class QuorumSasl implements AutoCloseable {
     return slash < 0 || at < 0 ? "" : principal.substring(slash + 1, at);
   }
 
-  private static String text(Map<String, ?> options, String key) {
-    Object value = options.get(key);
-    return value == null ? "" : value.toString();
+  private String option(String key) {
+    return Objects.toString(learnerOptions.get(key), "");
   }
 
   private static boolean isKerberos(AppConfigurationEntry entry) {
@@ -161,7 +149,9 @@ public final class QuorumSasl implements AutoCloseable {
    * @param host the other server's configured host
    */
   public QuorumProof newProof(String host) {
-    return proofs.apply(host);
+    return initiator == null
+        ? digest(option("username"), option("password"))
+        : initiator.prove(host);
   }
 
   private static QuorumProof digest(String user, String password) {

@@ -68,21 +68,18 @@ public final class SaslExchange {
    * @throws SaslException if authentication fails
    */
   public byte @Nullable [] answer(byte[] token) throws SaslException {
-    SaslServer begun = server;
-    if (begun == null) {
-      begun = mechanism.begin(this::handle);
-      if (begun == null) {
-        throw new SaslException("this JVM doesn't support the mechanism");
-      }
-      server = begun;
+    if (server == null) {
+      server = mechanism.begin(this::handle);
     }
-    return begun.evaluateResponse(token);
+    if (server == null) {
+      throw new SaslException("this JVM doesn't support the mechanism");
+    }
+    return server.evaluateResponse(token);
   }
 
   /** The authenticated name; null until the exchange is complete. */
   public @Nullable String provenName() {
-    SaslServer begun = server;
-    return begun != null && begun.isComplete() ? begun.getAuthorizationID() : null;
+    return server != null && server.isComplete() ? server.getAuthorizationID() : null;
   }
 
   private void handle(Callback[] callbacks) {

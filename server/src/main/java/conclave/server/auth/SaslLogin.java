@@ -85,14 +85,12 @@ public final class SaslLogin {
   /** The options {@code user_<name>="<password>"} of a section's entry, by name. */
   static Map<String, String> passwords(AppConfigurationEntry entry) {
     Map<String, String> passwords = new HashMap<>();
-    entry
-        .getOptions()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(USER_PREFIX)) {
-                passwords.put(key.substring(USER_PREFIX.length()), String.valueOf(value));
-              }
-            });
+    for (Map.Entry<String, ?> option : entry.getOptions().entrySet()) {
+      if (option.getKey().startsWith(USER_PREFIX)) {
+        String user = option.getKey().substring(USER_PREFIX.length());
+        passwords.put(user, String.valueOf(option.getValue()));
+      }
+    }
     return passwords;
   }
 

@@ -34,23 +34,20 @@ final class Stores {
   private Stores() {}
 
   /** The configured type, or the one that the file's extension implies. */
-  static StoreType typeOf(Store store, Path location) throws TlsException {
-    StoreType type = store.type();
-    if (type != null) {
-      return type;
+  private static StoreType typeOf(Store store, Path location) throws TlsException {
+    if (store.type() != null) {
+      return store.type();
     }
     String name = location.toString().toLowerCase(Locale.ROOT);
-    if (name.endsWith(".jks")) {
-      return StoreType.JKS;
-    } else if (name.endsWith(".pem")) {
-      return StoreType.PEM;
-    } else if (name.endsWith(".p12")) {
-      return StoreType.PKCS12;
-    } else if (name.endsWith(".bcfks")) {
-      return StoreType.BCFKS;
-    }
-    throw new TlsException(
-        store.place() + ": unknown store type; set its .type to JKS, PEM, PKCS12 or BCFKS");
+    return switch (name.substring(Math.max(0, name.lastIndexOf('.')))) {
+      case ".jks" -> StoreType.JKS;
+      case ".pem" -> StoreType.PEM;
+      case ".p12" -> StoreType.PKCS12;
+      case ".bcfks" -> StoreType.BCFKS;
+      default ->
+          throw new TlsException(
+              store.place() + ": unknown store type; set its .type to JKS, PEM, PKCS12 or BCFKS");
+    };
   }
 
   /** The password from the password file, or else the configured one, or else an empty one. */
@@ -108,13 +105,11 @@ final class Stores {
     StoreType type = typeOf(store, location);
     try {
       if (Files.size(location) == 0) {
-        throw new TlsException(store.place() + ": the file is empty");
+        throw new IOException("the file is empty");
       }
       if (type == StoreType.PEM) {
         return pem.read(Files.readString(location, StandardCharsets.ISO_8859_1));
       }
-    } catch (TlsException e) {
-      throw e;
     } catch (IOException | GeneralSecurityException e) {
       throw new TlsException(store.place() + ": " + e.getMessage());
     }

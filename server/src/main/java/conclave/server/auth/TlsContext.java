@@ -50,7 +50,7 @@ final class TlsContext {
   static SslContext build(Tls tls, boolean names, Supplier<Set<String>> knownHosts)
       throws TlsException {
     return build(
-        withKeys(tls.keyStore(), true)
+        SslContextBuilder.forServer(keys(tls.keyStore()))
             .clientAuth(clientAuth(tls))
             .trustManager(trust(tls, names, knownHosts)),
         tls);
@@ -63,7 +63,8 @@ final class TlsContext {
    */
   static SslContext buildClient(Tls tls, boolean names) throws TlsException {
     return build(
-        withKeys(tls.keyStore(), false)
+        SslContextBuilder.forClient()
+            .keyManager(keys(tls.keyStore()))
             .trustManager(trust(tls, names, Set::of))
             // Netty's default check supports neither addresses for names nor reverse look-ups.
             .endpointIdentificationAlgorithm(null),
@@ -114,7 +115,7 @@ final class TlsContext {
     }
   }
 
-  private static SslContextBuilder withKeys(Store store, boolean server) throws TlsException {
+  private static KeyManagerFactory keys(Store store) throws TlsException {
     Path location = store.location();
     if (location == null) {
       throw new TlsException(
@@ -124,9 +125,7 @@ final class TlsContext {
     try {
       KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
       factory.init(keys, Stores.password(store));
-      return server
-          ? SslContextBuilder.forServer(factory)
-          : SslContextBuilder.forClient().keyManager(factory);
+      return factory;
     } catch (GeneralSecurityException e) {
       throw new TlsException(store.place() + ": cannot use its key", e);
     }
