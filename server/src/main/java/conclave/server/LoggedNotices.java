@@ -47,7 +47,7 @@ final class LoggedNotices implements Notices {
           wouldBe,
           hard ? "hard" : "soft",
           limit,
-          others == 0 ? "" : " " + others + " more since the last such message.");
+          LogRate.andMore(others));
     }
   }
 
@@ -61,7 +61,7 @@ final class LoggedNotices implements Notices {
           what,
           wouldBe,
           limit,
-          others == 0 ? "" : ". " + others + " more since the last such message.");
+          others == 0 ? "" : "." + LogRate.andMore(others));
     }
   }
 
@@ -78,7 +78,7 @@ final class LoggedNotices implements Notices {
           Long.toHexString(zxid),
           Long.toHexString(actual),
           Long.toHexString(expected),
-          others == 0 ? "" : " " + others + " more since the last such message.");
+          LogRate.andMore(others));
     }
   }
 }

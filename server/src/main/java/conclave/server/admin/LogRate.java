@@ -47,4 +47,9 @@ public final class LogRate {
     untold = 0;
     return before;
   }
+
+  /** The end of a message for a result of {@link #next}; empty if none was suppressed. */
+  public static String andMore(long suppressed) {
+    return suppressed == 0 ? "" : " " + suppressed + " more since the last such message.";
+  }
 }

@@ -23,7 +23,7 @@ public final class RefusalLog {
   public void refused(String what, SocketAddress remote) {
     long others = rate.next();
     if (others >= 0) {
-      log.warn("Closed connection from {}: {}.{}", remote, what, and(others));
+      log.warn("Closed connection from {}: {}.{}", remote, what, LogRate.andMore(others));
     }
   }
 
@@ -31,18 +31,15 @@ public final class RefusalLog {
   public void answered(String what, SocketAddress remote) {
     long others = rate.next();
     if (others >= 0) {
-      log.warn("Refused a request from {}: {}.{}", remote, what, and(others));
+      log.warn("Refused a request from {}: {}.{}", remote, what, LogRate.andMore(others));
     }
   }
 
   public void failed(Throwable cause, SocketAddress remote) {
     long others = rate.next();
     if (others >= 0) {
-      log.error("Internal error; closed connection from {}.{}", remote, and(others), cause);
+      log.error(
+          "Internal error; closed connection from {}.{}", remote, LogRate.andMore(others), cause);
     }
-  }
-
-  private static String and(long others) {
-    return others == 0 ? "" : " " + others + " more since the last such message.";
   }
 }
