@@ -73,33 +73,9 @@ public final class ConclaveServer implements AutoCloseable {
   private final HttpPorts http = new HttpPorts();
   private final ServerStatus status;
   private final SharedTree tree;
-  private volatile @Nullable EtcdPort etcd;
   private @Nullable OracleFile oracle;
   private @Nullable MovingClientPort movingClientPort;
-  private volatile int clientPort = -1;
-  private int secureClientPort = -1;
   private boolean closed;
-
-  private ConclaveServer(
-      Storage storage,
-      IoLoops loops,
-      ReplicaLoop replica,
-      @Nullable QuorumNetwork peers,
-      ClientPort clients,
-      @Nullable ClientTls tls,
-      @Nullable AuditLog audit,
-      ServerStatus status,
-      SharedTree tree) {
-    this.storage = storage;
-    this.loops = loops;
-    this.replica = replica;
-    this.peers = peers;
-    this.clients = clients;
-    this.tls = tls;
-    this.audit = audit;
-    this.status = status;
-    this.tree = tree;
-  }
 
   /**
    * Starts a server; clients can connect when this returns.
@@ -121,7 +97,7 @@ public final class ConclaveServer implements AutoCloseable {
     SaslLogin sasl = SaslLogin.open(config.security());
     Storage storage = Storage.open(storageOptions(config), disk);
     try {
-      return start(config, fate, tls, sasl, storage);
+      return new ConclaveServer(config, fate, tls, sasl, storage);
     } catch (IOException | RuntimeException e) {
       storage.close();
       throw e;
@@ -134,13 +110,15 @@ public final class ConclaveServer implements AutoCloseable {
         || config.ports().etcd().port() != null && config.ports().etcd().tls();
   }
 
-  private static ConclaveServer start(
+  private ConclaveServer(
       ServerConfig config,
       Fate fate,
       @Nullable ClientTls tls,
       @Nullable SaslLogin sasl,
       Storage storage)
       throws IOException {
+    this.tls = tls;
+    this.storage = storage;
     config.warnings().forEach(LOG::warn);
     Clock clock = Clock.SYSTEM;
     long beganMs = clock.monotonicMs();
@@ -150,30 +128,26 @@ public final class ConclaveServer implements AutoCloseable {
     Notices notices = new LoggedNotices(clock::nanos, metrics.newRecorder());
     Member member = recover(config, storage, stateConfig, notices);
     Recovered recovered = member.recovered();
-    StateMachine state = recovered.state();
     recovered.warnings().forEach(LOG::warn);
     LOG.info(
         "Recovered up to zxid 0x{}, from the snapshot at 0x{} and {} transactions in the log",
         Long.toHexString(recovered.lastZxid()),
         Long.toHexString(recovered.snapshotZxid()),
         recovered.replayed());
-    SharedTree tree = new SharedTree(state);
+    this.tree = new SharedTree(recovered.state());
     Recorder startup = metrics.newRecorder();
     startup.record(Summary.DBINITTIME, clock.monotonicMs() - beganMs);
     startup.record(Summary.STARTUP_TXNS_LOADED, recovered.replayed());
     boolean isAlone = !config.ensemble().isDistributed();
     DynamicConfiguration changing =
-        !isAlone && config.ensemble().reconfigEnabled() ? DynamicConfiguration.open(config) : null;
-    IoLoops loops = new IoLoops(ioThreads(config), clock, metrics);
+        !isAlone && config.ensemble().reconfigEnabled() ? new DynamicConfiguration(config) : null;
+    this.loops = new IoLoops(ioThreads(config), clock, metrics);
     loops.watchTables().forEach(tree::attach);
     SnapshotKeeper snapshots =
         new SnapshotKeeper(tree, storage, config.purge().snapRetainCount(), metrics, clock);
-    AuditLog audit =
-        config.features().auditEnabled()
-            ? new AuditLog(System.getProperty("user.name", "<NA>"))
-            : null;
+    this.audit = config.features().auditEnabled() ? new AuditLog() : null;
     EventLoop replicaLoop = ReplicaLoop.newEventLoop();
-    QuorumNetwork peers =
+    this.peers =
         isAlone
             ? null
             : new QuorumNetwork(
@@ -211,16 +185,15 @@ public final class ConclaveServer implements AutoCloseable {
             audit,
             clock,
             fate);
-    ReplicaLoop replica = new ReplicaLoop(parts);
+    this.replica = new ReplicaLoop(parts);
     schedulePurges(config.purge(), loops, snapshots);
     SlowedTenants slowed = new SlowedTenants(loops::tenants);
     loops.every(SlowedTenants.PERIOD, "Check for slowed clients", slowed::check);
     Admission admission = new Admission(config, ThreadLocalRandom.current()::nextDouble);
-    ServerStatus status =
-        new ServerStatus(config, changing, parts, replica, peers, loops, admission);
+    this.status = new ServerStatus(config, changing, parts, replica, peers, loops, admission);
     FourLetterWords words = new FourLetterWords(config.enabledWords());
     Identities identities = new Identities(config.security(), metrics);
-    ClientPort clients =
+    this.clients =
         new ClientPort(
             new ClientPort.Parts(
                 config,
@@ -233,25 +206,24 @@ public final class ConclaveServer implements AutoCloseable {
                 sasl,
                 audit,
                 clock));
-    ConclaveServer server =
-        new ConclaveServer(storage, loops, replica, peers, clients, tls, audit, status, tree);
     if (peers == null) {
       // A client may connect before the replica's thread has enabled this.
       loops.serve(Serving.ALL);
     }
     replica.start();
-    if (peers != null && member.recovered().replayed() > 0) {
+    if (peers != null && recovered.replayed() > 0) {
       // As in ZooKeeper, so that a member's latest snapshot is complete after each start.
       replica.submitNow(Replica::snapshotDue);
     }
     try {
       if (peers != null) {
         open(peers, replica);
-        server.listenToOracle(config.ensemble(), clock);
+        Path oraclePath = config.ensemble().oraclePath();
+        oracle = oraclePath == null ? null : OracleFile.open(oraclePath, replica, clock);
       }
       Permission permission = new Permission(tree, identities, config.features().skipAcl());
-      server.http.openMetrics(config, loops, status);
-      server.http.openAdmin(
+      http.openMetrics(config, loops, status);
+      http.openAdmin(
           config,
           loops,
           status,
@@ -260,23 +232,15 @@ public final class ConclaveServer implements AutoCloseable {
           new AdminRestore(config, permission, replica, parts));
       ServerConfig.Listener etcdPort = config.ports().etcd().port();
       if (etcdPort != null) {
-        server.openEtcdPort(etcdPort);
+        openEtcdPort(etcdPort);
       }
-      server.listen(config, changing);
+      listen(config, changing);
       if (audit != null) {
         audit.started();
       }
     } catch (IOException | RuntimeException e) {
-      server.close();
+      close();
       throw e;
-    }
-    return server;
-  }
-
-  private void listenToOracle(ServerConfig.Ensemble ensemble, Clock clock) {
-    Path file = ensemble.oraclePath();
-    if (file != null) {
-      oracle = OracleFile.open(file, replica, clock);
     }
   }
 
@@ -287,15 +251,13 @@ public final class ConclaveServer implements AutoCloseable {
    * @throws IllegalStateException if the server already has this port, or is closed
    */
   public synchronized void openEtcdPort(ServerConfig.Listener listener) throws BindException {
-    if (closed || etcd != null) {
+    if (closed || status.etcd() != null) {
       throw new IllegalStateException("closed=" + closed + " etcdClientPort=" + etcdClientPort());
     }
     ServerConfig config = status.config();
     ClientTls encryption = config.ports().etcd().tls() ? tls : null;
-    EtcdPort port =
-        EtcdPort.open(config, listener, encryption, ioThreads(config), replica, tree, status);
-    etcd = port;
-    status.bound(port);
+    status.boundEtcd(
+        new EtcdPort(config, listener, encryption, ioThreads(config), replica, tree, status));
   }
 
   private void listen(ServerConfig config, @Nullable DynamicConfiguration changing)
@@ -303,41 +265,33 @@ public final class ConclaveServer implements AutoCloseable {
     ServerConfig.Listener plain = config.ports().client();
     if (plain != null) {
       ClientTls unified = config.clientTls().portUnification() ? tls : null;
-      clientPort = clients.listen(plain.toSocketAddress(), unified, true).getPort();
+      int port = clients.listen(plain.toSocketAddress(), unified, true).getPort();
+      status.boundClient(port);
       if (changing != null) {
-        MovingClientPort moving =
-            new MovingClientPort(
-                clients,
-                unified,
-                clientPort,
-                port -> {
-                  clientPort = port;
-                  status.bound(port, secureClientPort);
-                });
+        MovingClientPort moving = new MovingClientPort(clients, unified, port, status::boundClient);
         movingClientPort = moving;
         replica.submitNow(ignored -> changing.onClientAddress(moving::moveTo));
       }
     }
     ServerConfig.Listener secure = config.ports().secureClient();
     if (secure != null) {
-      secureClientPort = clients.listen(secure.toSocketAddress(), tls, false).getPort();
+      status.boundSecureClient(clients.listen(secure.toSocketAddress(), tls, false).getPort());
     }
-    status.bound(clientPort, secureClientPort);
   }
 
   /** The client port without TLS; -1 if there is none. */
   public int clientPort() {
-    return clientPort;
+    return status.clientPort();
   }
 
   /** The client port with TLS; -1 if there is none. */
   public int secureClientPort() {
-    return secureClientPort;
+    return status.secureClientPort();
   }
 
   /** The port for clients of etcd; -1 if there is none. */
   public int etcdClientPort() {
-    EtcdPort port = etcd;
+    EtcdPort port = status.etcd();
     return port == null ? -1 : port.port();
   }
 
@@ -367,6 +321,7 @@ public final class ConclaveServer implements AutoCloseable {
       audit.stopping();
     }
     http.close();
+    EtcdPort etcd = status.etcd();
     if (etcd != null) {
       etcd.close();
     }

@@ -49,53 +49,38 @@ final class DynamicConfiguration implements MembershipFiles {
   private final @Nullable HostPort clientAddressAtStart;
   private Consumer<Listener> clientAddress = address -> {};
 
-  private DynamicConfiguration(
-      ServerConfig config, Path file, Disk disk, Membership current, @Nullable Membership next) {
-    this.config = config;
-    this.file = file;
-    this.disk = disk;
-    this.current = current;
-    this.next = next;
-    this.view = config;
-    this.clientAddressAtStart = ownClientAddress(current);
-  }
-
   /**
    * Reads the files.
    *
    * @throws IOException if they can't be read, or the directory isn't writable
    */
-  static DynamicConfiguration open(ServerConfig config) throws IOException {
+  DynamicConfiguration(ServerConfig config) throws IOException {
     Path given = config.file();
     if (given == null) {
       throw new IOException(
           "reconfigEnabled requires a configuration file, because dynamic configurations are stored beside it");
     }
-    Path file = given.toAbsolutePath();
+    this.config = config;
+    this.view = config;
+    this.file = given.toAbsolutePath();
     if (!Files.isWritable(Objects.requireNonNull(file.getParent()))) {
       throw new IOException(
           "reconfigEnabled requires write permission for the directory of " + file);
     }
     MembershipText text = ReplicaConfigs.membership(config.ensemble());
     Path dynamic = config.ensemble().dynamicConfigFile();
-    Membership current =
-        new Membership(dynamic == null ? text : text.withVersion(versionOf(dynamic)));
-    Path next = beside(file, "next");
-    DynamicConfiguration found =
-        new DynamicConfiguration(
-            config,
-            file,
-            RealDisk.withPermissionsOf(file),
-            current,
-            Files.exists(next) ? read(next) : null);
+    this.current = new Membership(dynamic == null ? text : text.withVersion(versionOf(dynamic)));
+    this.disk = RealDisk.withPermissionsOf(file);
+    Path proposed = beside("next");
+    this.next = Files.exists(proposed) ? read(proposed) : null;
+    this.clientAddressAtStart = ownClientAddress(current);
     long self = config.directories().serverId();
-    if (!found.members().containsKey(self)) {
+    if (!members().containsKey(self)) {
       throw new IOException(
           ("server %s has been removed from the ensemble's configuration; to let it join again, start"
                   + " it with a configuration that contains it and the current members")
               .formatted(self));
     }
-    return found;
   }
 
   private static Membership read(Path path) throws IOException {
@@ -116,7 +101,7 @@ final class DynamicConfiguration implements MembershipFiles {
     }
   }
 
-  private static Path beside(Path file, String suffix) {
+  private Path beside(String suffix) {
     return file.resolveSibling(file.getFileName() + ".dynamic." + suffix);
   }
 
@@ -150,7 +135,7 @@ final class DynamicConfiguration implements MembershipFiles {
    */
   @Override
   public void next(@Nullable Membership later) {
-    Path path = beside(file, "next");
+    Path path = beside("next");
     if (later != null) {
       LOG.info("A new configuration is proposed:\n{}", later.text());
       WholeFile.write(disk, path, bytes(later.text()));
@@ -168,7 +153,7 @@ final class DynamicConfiguration implements MembershipFiles {
     try {
       writeCurrent(decided);
       if (later == null || later.version() <= decided.version()) {
-        forget(beside(file, "next"));
+        forget(beside("next"));
         next = null;
       }
     } catch (IOException | StorageFailedException e) {
@@ -182,10 +167,16 @@ final class DynamicConfiguration implements MembershipFiles {
     }
     HostPort before = ownClientAddress(current);
     current = decided;
-    view = config.withMembers(servers(decided.config()), groups(decided), weights(decided));
-    HostPort after = ownClientAddress(decided);
-    if (after != null && !after.equals(before)) {
-      clientAddress.accept(new Listener(after.host(), after.port()));
+    view =
+        config.withMembers(servers(decided.config()), groups(decided), decided.config().weights());
+    reportClientAddress(before);
+  }
+
+  /** Calls the callback if this server's client address differs from {@code before}. */
+  private void reportClientAddress(@Nullable HostPort before) {
+    HostPort now = ownClientAddress(current);
+    if (now != null && !now.equals(before)) {
+      clientAddress.accept(new Listener(now.host(), now.port()));
     }
   }
 
@@ -201,14 +192,11 @@ final class DynamicConfiguration implements MembershipFiles {
    */
   void onClientAddress(Consumer<Listener> changed) {
     clientAddress = changed;
-    HostPort now = ownClientAddress(current);
-    if (now != null && !now.equals(clientAddressAtStart)) {
-      changed.accept(new Listener(now.host(), now.port()));
-    }
+    reportClientAddress(clientAddressAtStart);
   }
 
   private void writeCurrent(Membership decided) throws IOException {
-    Path dynamic = beside(file, Long.toHexString(decided.version()));
+    Path dynamic = beside(Long.toHexString(decided.version()));
     WholeFile.write(disk, dynamic, bytes(withoutVersion(decided)));
     String text = Files.readString(file, StandardCharsets.ISO_8859_1);
     if (config.ensemble().dynamicConfigFile() == null && current.version() == 0) {
@@ -217,9 +205,7 @@ final class DynamicConfiguration implements MembershipFiles {
           file.resolveSibling(file.getFileName() + ".bak"),
           text.getBytes(StandardCharsets.ISO_8859_1));
     }
-    EnsembleMember self = decided.member(config.directories().serverId());
-    boolean saysWhereClientsConnect = self != null && self.client() != null;
-    String changed = StaticFile.pointingTo(dynamic, text, saysWhereClientsConnect);
+    String changed = StaticFile.pointingTo(dynamic, text, ownClientAddress(decided) != null);
     WholeFile.write(disk, file, changed.getBytes(StandardCharsets.ISO_8859_1));
   }
 
@@ -272,9 +258,5 @@ final class DynamicConfiguration implements MembershipFiles {
         .forEach(
             (server, group) -> groups.computeIfAbsent(group, id -> new TreeSet<>()).add(server));
     return groups;
-  }
-
-  private static SortedMap<Long, Long> weights(Membership of) {
-    return of.config().weights();
   }
 }

@@ -45,17 +45,12 @@ final class EtcdPort implements AutoCloseable {
 
   private final EtcdServer server;
 
-  private EtcdPort(EventLoopGroup eventLoops, EtcdServer server) {
-    this.eventLoops = eventLoops;
-    this.server = server;
-  }
-
   /**
    * Opens the port.
    *
    * @throws BindException if the address can't be bound
    */
-  static EtcdPort open(
+  EtcdPort(
       ServerConfig config,
       ServerConfig.Listener listener,
       @Nullable ClientTls tls,
@@ -73,14 +68,14 @@ final class EtcdPort implements AutoCloseable {
             members::all,
             members::status);
     boolean epoll = Epoll.isAvailable();
-    EventLoopGroup eventLoops =
+    this.eventLoops =
         new MultiThreadIoEventLoopGroup(
             threads,
             new DefaultThreadFactory("conclave-etcd", Thread.currentThread().isDaemon()),
             epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     InetSocketAddress address = listener.toSocketAddress();
     try {
-      EtcdServer server =
+      this.server =
           new EtcdServer(
               keyspace,
               options(config.ports().etcd()),
@@ -89,17 +84,15 @@ final class EtcdPort implements AutoCloseable {
               eventLoops,
               epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
               admission(status.environment().maxFileDescriptors()));
-      EtcdPort port = new EtcdPort(eventLoops, server);
-      members.bound(port.port());
+      members.bound(port());
       eventLoops.scheduleWithFixedDelay(
           () -> members.advertise(keyspace), 0, ADVERTISE_MS, TimeUnit.MILLISECONDS);
       LOG.info(
           "Listening for clients of etcd on port {}, {} TLS",
-          port.port(),
+          port(),
           tls == null ? "without" : "with");
-      return port;
     } catch (IOException e) {
-      shutDown(eventLoops);
+      shutDown();
       String reason = (e.getCause() instanceof IOException cause ? cause : e).getMessage();
       HostPort where = new HostPort(address.getHostString(), address.getPort());
       BindException failure =
@@ -171,10 +164,10 @@ final class EtcdPort implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    shutDown(eventLoops);
+    shutDown();
   }
 
-  private static void shutDown(EventLoopGroup eventLoops) {
+  private void shutDown() {
     eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 }

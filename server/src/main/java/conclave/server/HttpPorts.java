@@ -31,8 +31,8 @@ final class HttpPorts implements AutoCloseable {
   /** Closes what was opened, the last first. */
   private final Deque<Runnable> closers = new ArrayDeque<>();
 
-  private @Nullable HttpPort admin;
-  private @Nullable HttpPort metrics;
+  private int adminPort = -1;
+  private int metricsPort = -1;
 
   /** Opens the port for Prometheus, if it is configured. */
   void openMetrics(ServerConfig config, IoLoops loops, ServerView view) throws IOException {
@@ -40,12 +40,12 @@ final class HttpPorts implements AutoCloseable {
     if (settings.provider() != ServerConfig.MetricsProvider.PROMETHEUS) {
       return;
     }
-    PoolAllocations allocations = settings.exportJvmInfo() ? PoolAllocations.open() : null;
+    PoolAllocations allocations = settings.exportJvmInfo() ? new PoolAllocations() : null;
     if (allocations != null) {
       closers.push(allocations::close);
     }
-    metrics =
-        HttpPort.open(
+    HttpPort metrics =
+        new HttpPort(
             "metrics",
             loops,
             new InetSocketAddress(settings.httpHost(), settings.httpPort()),
@@ -53,7 +53,8 @@ final class HttpPorts implements AutoCloseable {
             30_000,
             null);
     closers.push(metrics::close);
-    LOG.info("Metrics for Prometheus: port {}, /metrics", metrics.port());
+    metricsPort = metrics.port();
+    LOG.info("Metrics for Prometheus: port {}, /metrics", metricsPort);
   }
 
   /**
@@ -76,8 +77,8 @@ final class HttpPorts implements AutoCloseable {
     AdminCommands commands = new AdminCommands(view, words, textOf(config.file()));
     HttpPort.Encryption encryption = encryption(config);
     try {
-      admin =
-          HttpPort.open(
+      HttpPort admin =
+          new HttpPort(
               "admin",
               loops,
               new InetSocketAddress(settings.address(), settings.port()),
@@ -85,7 +86,8 @@ final class HttpPorts implements AutoCloseable {
               settings.idleTimeoutMs(),
               encryption);
       closers.push(admin::close);
-      LOG.info("AdminServer: port {}, {}", admin.port(), settings.commandUrl());
+      adminPort = admin.port();
+      LOG.info("AdminServer: port {}, {}", adminPort, settings.commandUrl());
     } catch (BindException e) {
       // As in ZooKeeper, a member of an ensemble starts without it, because the others need its
       // vote.
@@ -119,14 +121,12 @@ final class HttpPorts implements AutoCloseable {
 
   /** The AdminServer's port; -1 if there is none. */
   int adminPort() {
-    HttpPort port = admin;
-    return port == null ? -1 : port.port();
+    return adminPort;
   }
 
   /** The port for Prometheus; -1 if there is none. */
   int metricsPort() {
-    HttpPort port = metrics;
-    return port == null ? -1 : port.port();
+    return metricsPort;
   }
 
   @Override

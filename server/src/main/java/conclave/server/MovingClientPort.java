@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.server.admin.DaemonThreads;
 import conclave.server.auth.ClientTls;
 import conclave.server.config.ServerConfig.Listener;
 import conclave.server.transport.ClientPort;
@@ -38,9 +39,7 @@ final class MovingClientPort {
   /** Starts moving to another address; never blocks. */
   void moveTo(Listener address) {
     wanted = address;
-    Thread thread = new Thread(() -> move(address), "conclave-client-port");
-    thread.setDaemon(true);
-    thread.start();
+    DaemonThreads.named("conclave-client-port").newThread(() -> move(address)).start();
   }
 
   private synchronized void move(Listener address) {

@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.server.admin.DaemonThreads;
 import conclave.server.loop.Clock;
 import conclave.server.loop.ReplicaLoop;
 import java.io.IOException;
@@ -34,13 +35,7 @@ final class OracleFile implements AutoCloseable {
   private final Listener listener;
   private final Clock clock;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread made = new Thread(task, "conclave-oracle");
-            made.setDaemon(true);
-            return made;
-          });
-
+      Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("conclave-oracle"));
   private boolean readable = true;
 
   /** Receives the result of every poll. */

@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.server.admin.DaemonThreads;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.Fate;
 import java.io.IOException;
@@ -104,9 +105,7 @@ public final class ServerProcess implements Fate {
       halt.accept(ExitCode.STOPPED_AT_ONCE);
     }
     LOG.info("SIG{}: stopping. A second signal ends the process at once.", name);
-    Thread watchdog = new Thread(this::endAtOnce, "conclave-stop-watchdog");
-    watchdog.setDaemon(true);
-    watchdog.start();
+    DaemonThreads.named("conclave-stop-watchdog").newThread(this::endAtOnce).start();
     stop.countDown();
   }
 

@@ -26,6 +26,7 @@ import conclave.state.StateMachine;
 import conclave.state.Subtrees;
 import conclave.state.WatchTable;
 import conclave.state.ZxidDigest;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -37,10 +38,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the server's state for operators on request. */
@@ -61,7 +62,7 @@ final class ServerStatus implements ServerView {
 
   private final IoLoops loops;
   private final Admission admission;
-  private final JvmEnvironment environment = JvmEnvironment.capture();
+  private final JvmEnvironment environment = new JvmEnvironment();
   private final long startedNanos;
   private volatile @Nullable EtcdPort etcd;
   private volatile int clientPort = -1;
@@ -86,13 +87,21 @@ final class ServerStatus implements ServerView {
     this.startedNanos = parts.clock().nanos();
   }
 
-  void bound(EtcdPort port) {
+  void boundClient(int port) {
+    clientPort = port;
+  }
+
+  void boundSecureClient(int port) {
+    secureClientPort = port;
+  }
+
+  void boundEtcd(EtcdPort port) {
     etcd = port;
   }
 
-  void bound(int plainPort, int securePort) {
-    clientPort = plainPort;
-    secureClientPort = securePort;
+  /** The port for clients of etcd; null if there is none. */
+  @Nullable EtcdPort etcd() {
+    return etcd;
   }
 
   @Override
@@ -168,7 +177,6 @@ final class ServerStatus implements ServerView {
     if (self == null) {
       throw new IllegalStateException("serverId=" + id + " is not in the configuration");
     }
-    ServerConfig.QuorumAddress address = self.addresses().get(0);
     MembershipText membership =
         changing == null
             ? ReplicaConfigs.membership(config.ensemble())
@@ -178,9 +186,6 @@ final class ServerStatus implements ServerView {
         self,
         (int) membership.members().values().stream().filter(one -> !one.observer()).count(),
         membership.text(),
-        address.electionPort(),
-        address.quorumPort(),
-        self.observer(),
         role.role().name().toLowerCase(Locale.ROOT) + (isServing() ? " - broadcast" : ""),
         role.leader(),
         leader(),
@@ -250,15 +255,8 @@ final class ServerStatus implements ServerView {
 
   /** The total size of a directory's files; files that vanish meanwhile count as 0. */
   private static long sizeOf(Path directory) {
-    long sum = 0;
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.resolve("version-2"))) {
-      for (Path file : files) {
-        sum += file.toFile().length();
-      }
-    } catch (IOException e) {
-      return sum;
-    }
-    return sum;
+    File[] files = directory.resolve("version-2").toFile().listFiles();
+    return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
   }
 
   @Override
@@ -287,7 +285,7 @@ final class ServerStatus implements ServerView {
   @Override
   public long lastProcessedZxid() {
     RoleView role = replica.role();
-    long applied = parts.tree().lastAppliedZxid();
+    long applied = tree.lastAppliedZxid();
     // In a new epoch without transactions, all members show the epoch's first zxid, as ZooKeeper's
     // leaders do. ZooKeeper's followers show the previous epoch, or 0x0, as if they were behind.
     return role.epoch() < 0 || role.serving() == Serving.NONE
@@ -418,13 +416,8 @@ final class ServerStatus implements ServerView {
   @Override
   public WatchSummary dataWatchSummary() {
     Map<Long, List<String>> watches = dataWatches();
-    Set<String> paths = new HashSet<>();
-    long count = 0;
-    for (List<String> watched : watches.values()) {
-      paths.addAll(watched);
-      count += watched.size();
-    }
-    return new WatchSummary(watches.size(), paths.size(), count);
+    List<String> paths = watches.values().stream().flatMap(List::stream).toList();
+    return new WatchSummary(watches.size(), new HashSet<>(paths).size(), paths.size());
   }
 
   /** Reads each event loop's watches separately, because clients wait meanwhile. */

@@ -42,7 +42,7 @@ class DynamicConfigurationTest {
   }
 
   private DynamicConfiguration open() throws Exception {
-    return DynamicConfiguration.open(ZooCfg.load(file, Map.of()));
+    return new DynamicConfiguration(ZooCfg.load(file, Map.of()));
   }
 
   private static Membership of(long version, String servers) {
@@ -98,7 +98,7 @@ class DynamicConfigurationTest {
   @Test
   void missingOrMalformedFilesAreReported() throws Exception {
     ServerConfig withoutFile = ZooCfg.parse(original, Map.of());
-    assertThatThrownBy(() -> DynamicConfiguration.open(withoutFile))
+    assertThatThrownBy(() -> new DynamicConfiguration(withoutFile))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("requires a configuration file");
     Files.writeString(directory.resolve("zoo.cfg.dynamic.next"), "nonsense");

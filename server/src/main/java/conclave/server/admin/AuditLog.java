@@ -5,8 +5,6 @@ import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -25,14 +23,8 @@ public final class AuditLog {
   private static final String SUCCESS = "success";
   private static final String FAILURE = "failure";
 
-  private final String serverUser;
-
-  /**
-   * @param serverUser the operating system's user that runs the server
-   */
-  public AuditLog(String serverUser) {
-    this.serverUser = serverUser;
-  }
+  /** The operating system's user that runs the server. */
+  private final String serverUser = System.getProperty("user.name", "<NA>");
 
   /**
    * The client that sent a request.
@@ -43,28 +35,23 @@ public final class AuditLog {
   public record Author(long sessionId, String users, String address) {}
 
   public void started() {
-    write(SUCCESS, List.of("user", serverUser, "operation", "serverStart"));
+    write(SUCCESS, byServer("serverStart"));
   }
 
   public void stopping() {
-    write("invoked", List.of("user", serverUser, "operation", "serverStop"));
+    write("invoked", byServer("serverStop"));
   }
 
   /** Logs the ephemerals that were deleted with their session. */
   public void ephemeralsDeleted(long sessionId, List<String> paths) {
+    String deletion = byServer("ephemeralZNodeDeletionOnSessionCloseOrExpire");
     for (String path : paths) {
-      write(
-          SUCCESS,
-          List.of(
-              "session",
-              "0x" + Long.toHexString(sessionId),
-              "user",
-              serverUser,
-              "operation",
-              "ephemeralZNodeDeletionOnSessionCloseOrExpire",
-              "znode",
-              path));
+      write(SUCCESS, session(sessionId) + deletion + field("znode", path));
     }
+  }
+
+  private String byServer(String operation) {
+    return field("user", serverUser) + field("operation", operation);
   }
 
   /** Logs an answered request, if it is of a kind that changes something. */
@@ -78,43 +65,36 @@ public final class AuditLog {
 
   /** Logs a successful multi as one line for each change, and a failed one as a single line. */
   private void multi(Author author, Request.Multi multi, ErrorCode error, Reply reply) {
-    boolean done =
-        error == ErrorCode.OK
-            && reply instanceof Reply.OfMulti of
-            && of.results().stream().noneMatch(result -> result.op() == null);
-    if (!done) {
-      write(author, false, "multiOperation");
-      return;
-    }
-    List<Reply.OpResult> results = ((Reply.OfMulti) reply).results();
-    for (int i = 0; i < results.size(); i++) {
-      one(author, multi.ops().get(i), true, results.get(i).reply());
+    if (error == ErrorCode.OK
+        && reply instanceof Reply.OfMulti of
+        && of.results().stream().noneMatch(result -> result.op() == null)) {
+      for (int i = 0; i < of.results().size(); i++) {
+        one(author, multi.ops().get(i), true, of.results().get(i).reply());
+      }
+    } else {
+      write(author, false, "multiOperation", "");
     }
   }
 
   private static void one(Author author, Request request, boolean done, Reply reply) {
     if (request instanceof Request.Create create) {
       String path = createdPath(create, reply);
-      write(author, done, "create", "znode", path, "znode_type", typeOf(create));
+      write(author, done, "create", field("znode", path) + field("znode_type", typeOf(create)));
     } else if (request instanceof Request.Delete delete) {
-      write(author, done, "delete", "znode", delete.path());
+      write(author, done, "delete", field("znode", delete.path()));
     } else if (request instanceof Request.SetData set) {
-      write(author, done, "setData", "znode", set.path());
+      write(author, done, "setData", field("znode", set.path()));
     } else if (request instanceof Request.SetAcl set) {
-      write(author, done, "setAcl", "znode", set.path(), "acl", show(set.acl()));
+      write(author, done, "setAcl", field("znode", set.path()) + field("acl", show(set.acl())));
     } else if (request instanceof Request.Reconfig) {
-      write(author, done, "reconfig");
+      write(author, done, "reconfig", "");
     }
   }
 
-  private static void write(
-      Author author, boolean done, String operation, @Nullable String... more) {
-    List<@Nullable String> fields = new ArrayList<>();
-    fields.addAll(List.of("session", "0x" + Long.toHexString(author.sessionId())));
-    fields.addAll(List.of("user", author.users(), "ip", author.address()));
-    fields.addAll(List.of("operation", operation));
-    fields.addAll(Arrays.asList(more));
-    write(done ? SUCCESS : FAILURE, fields);
+  private static void write(Author author, boolean done, String operation, String details) {
+    String client =
+        session(author.sessionId()) + field("user", author.users()) + field("ip", author.address());
+    write(done ? SUCCESS : FAILURE, client + field("operation", operation) + details);
   }
 
   private static String createdPath(Request.Create create, Reply reply) {
@@ -136,35 +116,25 @@ public final class AuditLog {
   }
 
   private static String letters(int perms) {
-    StringBuilder out = new StringBuilder();
-    append(out, perms, Acl.CREATE, 'c');
-    append(out, perms, Acl.DELETE, 'd');
-    append(out, perms, Acl.READ, 'r');
-    append(out, perms, Acl.WRITE, 'w');
-    append(out, perms, Acl.ADMIN, 'a');
-    return out.toString();
+    return ((perms & Acl.CREATE) == 0 ? "" : "c")
+        + ((perms & Acl.DELETE) == 0 ? "" : "d")
+        + ((perms & Acl.READ) == 0 ? "" : "r")
+        + ((perms & Acl.WRITE) == 0 ? "" : "w")
+        + ((perms & Acl.ADMIN) == 0 ? "" : "a");
   }
 
-  private static void append(StringBuilder out, int perms, int perm, char letter) {
-    if ((perms & perm) != 0) {
-      out.append(letter);
-    }
+  private static String session(long sessionId) {
+    return field("session", "0x" + Long.toHexString(sessionId));
   }
 
-  /**
-   * @param fields names and values in turn; those without a value are omitted
-   */
-  private static void write(String result, List<? extends @Nullable String> fields) {
-    StringBuilder line = new StringBuilder();
-    for (int i = 0; i < fields.size(); i += 2) {
-      String value = fields.get(i + 1);
-      if (value != null) {
-        // A path must not forge further fields or lines.
-        line.append(fields.get(i)).append('=');
-        line.append(value.replaceAll("[\t\n\r]", "")).append('\t');
-      }
-    }
-    String text = line.append("result=").append(result).toString();
+  /** A pair with the tab after it; empty without a value. */
+  private static String field(String name, @Nullable String value) {
+    // A path must not forge further fields or lines.
+    return value == null ? "" : name + "=" + value.replaceAll("[\t\n\r]", "") + "\t";
+  }
+
+  private static void write(String result, String fields) {
+    String text = fields + "result=" + result;
     if (result.equals(FAILURE)) {
       LOG.error(text);
     } else {

@@ -2,6 +2,7 @@ package conclave.server.admin;
 
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Words;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +31,7 @@ public final class FourLetterWords {
   private static final long DEFAULT_TRACE_MASK = 0x132;
 
   private final Set<String> enabled;
-  private final AtomicLong traceMask = new AtomicLong(DEFAULT_TRACE_MASK);
+  private volatile long traceMask = DEFAULT_TRACE_MASK;
 
   /**
    * @param enabled the whitelist, see {@link ServerConfig#enabledWords()}
@@ -50,27 +50,16 @@ public final class FourLetterWords {
       // The length of a frame, as on most connections.
       return null;
     }
-    byte[] bytes = {
-      (byte) (firstBytes >> 24),
-      (byte) (firstBytes >> 16),
-      (byte) (firstBytes >> 8),
-      (byte) firstBytes
-    };
+    byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(firstBytes).array();
     String word = new String(bytes, StandardCharsets.ISO_8859_1);
     return Words.ALL.contains(word) ? word : null;
-  }
-
-  /** Whether an argument of eight bytes follows the word, for {@link #setTraceMask}. */
-  public static boolean hasArgument(String word) {
-    return word.equals("stmk");
   }
 
   /**
    * The answer to the first bytes of a connection.
    *
    * @param letters a word as in {@link #wordOf}
-   * @param argument the eight bytes after the word as a big-endian number, if it {@link
-   *     #hasArgument}
+   * @param argument the eight bytes after the word as a big-endian number, for {@code stmk}
    */
   public String answer(int letters, long argument, ServerView view) {
     String word = wordOf(letters);
@@ -78,7 +67,12 @@ public final class FourLetterWords {
       throw new IllegalArgumentException(
           "letters=0x" + Integer.toHexString(letters) + " are not a four-letter word");
     }
-    return hasArgument(word) ? setTraceMask(argument, view) : answer(word, view);
+    if (word.equals("stmk") && enabled.contains(word)) {
+      // The mask is stored but has no effect, because there is no trace log.
+      traceMask = argument;
+      return Long.toString(argument);
+    }
+    return answer(word, view);
   }
 
   /** The answer to a word. Calls only those methods of {@code view} that the word needs. */
@@ -88,7 +82,7 @@ public final class FourLetterWords {
     }
     return switch (word) {
       case "ruok" -> "imok";
-      case "gtmk" -> Long.toString(traceMask.get());
+      case "gtmk" -> Long.toString(traceMask);
       case "envi" -> environment(view);
       case "isro" -> !view.isServing() ? "null" : view.isReadOnly() ? "ro" : "rw";
       // Without a line end, as in ZooKeeper.
@@ -97,26 +91,14 @@ public final class FourLetterWords {
     };
   }
 
-  /**
-   * The answer to {@code stmk}. The mask is stored but has no effect, because there is no trace
-   * log.
-   */
-  public String setTraceMask(long mask, ServerView view) {
-    if (!enabled.contains("stmk")) {
-      return answer("stmk", view);
-    }
-    traceMask.set(mask);
-    return Long.toString(mask);
-  }
-
   /** The mask for {@code gtmk}. */
   public long traceMask() {
-    return traceMask.get();
+    return traceMask;
   }
 
   /** Sets the mask for {@code stmk}. */
   public void traceMask(long mask) {
-    traceMask.set(mask);
+    traceMask = mask;
   }
 
   private static String answerServing(String word, ServerView view) {
@@ -175,9 +157,10 @@ public final class FourLetterWords {
       values.put("syncLimit", config.ensemble().timing().syncLimitTicks());
       // The only algorithm in ZooKeeper 3.9.
       values.put("electionAlg", 3);
-      values.put("electionPort", member.electionPort());
-      values.put("quorumPort", member.quorumPort());
-      values.put("peerType", member.observer() ? 1 : 0);
+      ServerConfig.QuorumAddress address = member.self().addresses().get(0);
+      values.put("electionPort", address.electionPort());
+      values.put("quorumPort", address.quorumPort());
+      values.put("peerType", member.self().observer() ? 1 : 0);
     }
     String lines = lines("=", values);
     return member == null ? lines : lines + "membership: \n" + member.membership();

@@ -31,16 +31,12 @@ public final class JvmEnvironment {
 
   private final Map<String, String> fixed = new LinkedHashMap<>();
 
-  private JvmEnvironment() {}
-
   /** Collects the values. Resolves the host name, which may be slow, so call it at startup. */
-  public static JvmEnvironment capture() {
-    JvmEnvironment environment = new JvmEnvironment();
-    environment.fixed.put("host.name", hostName());
+  public JvmEnvironment() {
+    fixed.put("host.name", hostName());
     for (String property : PROPERTIES) {
-      environment.fixed.put(property, System.getProperty(property, "<NA>"));
+      fixed.put(property, System.getProperty(property, "<NA>"));
     }
-    return environment;
   }
 
   private static String hostName() {

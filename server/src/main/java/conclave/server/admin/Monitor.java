@@ -40,7 +40,7 @@ public final class Monitor {
     }
     sink.word("peer_state", member.state());
     sink.gauge("quorum_size", member.voters());
-    if (member.observer()) {
+    if (member.self().observer()) {
       sink.word("observer_master_id", member.leaderId());
     }
     List<Long> hosted = member.hostedObservers();

@@ -16,9 +16,9 @@ public final class Recorder {
   private final NamespaceCells[] namespaces = new NamespaceCells[NamespaceMetric.values().length];
   private volatile int generation;
 
-  Recorder(ServerMetrics metrics, int generation) {
+  Recorder(ServerMetrics metrics) {
     this.metrics = metrics;
-    this.generation = generation;
+    this.generation = metrics.generation();
     for (Summary summary : Summary.values()) {
       boolean percentiles = summary.hasPercentiles() || metrics.allPercentiles();
       summaries[summary.ordinal()] = new SummaryCells(percentiles);

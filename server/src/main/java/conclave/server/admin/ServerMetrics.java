@@ -27,7 +27,7 @@ public final class ServerMetrics {
 
   /** A recorder for one thread, which exists as long as the server. */
   public Recorder newRecorder() {
-    Recorder recorder = new Recorder(this, generation.get());
+    Recorder recorder = new Recorder(this);
     recorders.add(recorder);
     return recorder;
   }

@@ -68,7 +68,6 @@ public interface ServerView {
    * @param self the server's own configuration, even after it was removed
    * @param voters the number of voters
    * @param membership the text of the configuration
-   * @param electionPort its own, like {@code quorumPort}
    * @param state for example {@code leading - broadcast}
    * @param leaderId -1 if unknown; for an observer, the server that it follows
    * @param leader only on a leader, otherwise null
@@ -79,9 +78,6 @@ public interface ServerView {
       ServerConfig.EnsembleServer self,
       int voters,
       String membership,
-      int electionPort,
-      int quorumPort,
-      boolean observer,
       String state,
       long leaderId,
       @Nullable LeaderView leader,

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -331,9 +332,8 @@ public final class AdminCommands {
     Map<String, Object> members = new LinkedHashMap<>();
     members.put("server_addresses", quorumAddresses(server));
     members.put("election_addresses", electionAddresses(server));
-    String clients = clientAddress(server);
-    members.put("client_address", clients == null ? "" : clients);
-    members.put("learner_type", server.observer() ? "observer" : "participant");
+    members.put("client_address", Objects.toString(clientAddress(server), ""));
+    members.put("learner_type", "participant");
     return members;
   }
 
@@ -454,7 +454,7 @@ public final class AdminCommands {
     members.put("election_address", addresses(electionAddresses(member.self())));
     members.put("client_address", clientAddress(member.self()));
     members.put("voting", configured != null && !configured.observer());
-    members.put("last_zxid", "0x" + Long.toHexString(zxid));
+    members.put("last_zxid", Zxid.hex(zxid));
     members.put("zab_epoch", Zxid.epoch(zxid));
     members.put("zab_counter", Zxid.counter(zxid));
     members.put("zabstate", zabState(member));

@@ -33,7 +33,7 @@ public record AdminSite(
     if (name == null) {
       return Page.NOT_FOUND;
     }
-    if (!visit.method().equals("GET") && !visit.method().equals("HEAD")) {
+    if (!visit.isRead()) {
       return Page.WRONG_METHOD;
     }
     if (AdminSnapshot.NAMES.contains(name)) {
@@ -68,7 +68,7 @@ public record AdminSite(
     for (String name : commands.names()) {
       html.append("<a href=\"%s/%s\">%s</a>\n<br/>\n".formatted(escape(commandUrl), name, name));
     }
-    return Page.html(html.toString());
+    return new Page(200, "text/html; charset=utf-8", html.toString());
   }
 
   private static String escape(String text) {

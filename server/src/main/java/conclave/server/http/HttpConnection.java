@@ -1,6 +1,5 @@
 package conclave.server.http;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -22,6 +21,8 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     timer.arrived();
     // Reads the next request only after the client has received the answer.
     ctx.channel().config().setAutoRead(false);
-    boolean keepAlive = HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
+    boolean keepAlive = HttpUtil.isKeepAlive(request);
     if (!request.decoderResult().isSuccess()) {
       answer(ctx, Page.plain(400, ""), false);
       return;
@@ -67,8 +68,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
     busy = true;
     try {
-      threads.execute(
-          site.workload(visit),
+      Executor thread = threads.of(site.workload(visit));
+      thread.execute(
           () -> {
             Page page = show(visit);
             ctx.executor().execute(() -> shown(ctx, page, keepAlive));
@@ -98,10 +99,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       answerWithFile(ctx, page, file);
       return;
     }
-    FullHttpResponse response = response(page, keepAlive);
-    int length = response.content().readableBytes();
-    ChannelFuture sent = ctx.writeAndFlush(response);
-    timer.answering(ctx, sent, length);
+    ChannelFuture sent = send(ctx, page, keepAlive, timer);
     sent.addListener(
         done -> {
           if (keepAlive && done.isSuccess()) {
@@ -112,18 +110,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         });
   }
 
-  /** The response for a page, except one with a file. For HEAD, the codec omits the content. */
-  static FullHttpResponse response(Page page, boolean keepAlive) {
-    ByteBuf body = Unpooled.wrappedBuffer(page.bytes());
+  /**
+   * Sends a page without a file, and limits the time for that. For HEAD, the codec omits the
+   * content.
+   */
+  static ChannelFuture send(
+      ChannelHandlerContext ctx, Page page, boolean keepAlive, RequestTimer timer) {
+    byte[] body = page.text().getBytes(StandardCharsets.UTF_8);
     FullHttpResponse response =
         new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), body);
-    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes());
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(page.status()),
+            Unpooled.wrappedBuffer(body));
+    response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, body.length);
     setHeaders(response, page);
     if (!keepAlive) {
       response.headers().set(HttpHeaderNames.CONNECTION, "close");
     }
-    return response;
+    ChannelFuture sent = ctx.writeAndFlush(response);
+    timer.answering(ctx, sent, body.length);
+    return sent;
   }
 
   private static void setHeaders(HttpResponse response, Page page) {

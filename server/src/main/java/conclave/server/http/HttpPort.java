@@ -40,14 +40,7 @@ public final class HttpPort implements AutoCloseable {
   private final Site site;
   private final int idleTimeoutMs;
   private final @Nullable Encryption encryption;
-  private @Nullable Channel listener;
-
-  private HttpPort(String name, Site site, int idleTimeoutMs, @Nullable Encryption encryption) {
-    this.site = site;
-    this.idleTimeoutMs = idleTimeoutMs;
-    this.encryption = encryption;
-    this.threads = new PageThreads(name);
-  }
+  private final Channel listener;
 
   /**
    * Starts listening.
@@ -57,7 +50,7 @@ public final class HttpPort implements AutoCloseable {
    *     30 s, it also limits the duration of a whole request
    * @throws java.net.BindException if the address is in use
    */
-  public static HttpPort open(
+  public HttpPort(
       String name,
       IoLoops loops,
       InetSocketAddress address,
@@ -65,15 +58,17 @@ public final class HttpPort implements AutoCloseable {
       int idleTimeoutMs,
       @Nullable Encryption encryption)
       throws IOException {
-    HttpPort port = new HttpPort(name, site, idleTimeoutMs, encryption);
-    port.listener = IoLoops.bind(loops.newBootstrap(port::accept), address);
-    return port;
+    this.site = site;
+    this.idleTimeoutMs = idleTimeoutMs;
+    this.encryption = encryption;
+    this.threads = new PageThreads(name);
+    // Last, because event loops accept connections from here on.
+    this.listener = IoLoops.bind(loops.newBootstrap(this::accept), address);
   }
 
   /** The port that was bound. */
   public int port() {
-    Channel channel = listener;
-    return channel == null ? -1 : ((InetSocketAddress) channel.localAddress()).getPort();
+    return ((InetSocketAddress) listener.localAddress()).getPort();
   }
 
   private void accept(Channel channel) {
@@ -129,10 +124,7 @@ public final class HttpPort implements AutoCloseable {
 
   @Override
   public void close() {
-    Channel channel = listener;
-    if (channel != null) {
-      channel.close().awaitUninterruptibly();
-    }
+    listener.close().awaitUninterruptibly();
     connections.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
     threads.close();
   }

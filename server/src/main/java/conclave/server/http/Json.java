@@ -72,8 +72,7 @@ final class Json {
 
   private void string(String text) {
     out.append('"');
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
+    for (int c : text.codePoints().toArray()) {
       switch (c) {
         case '"' -> out.append("\\\"");
         case '\\' -> out.append("\\\\");
@@ -81,21 +80,15 @@ final class Json {
         case '\r' -> out.append("\\r");
         case '\t' -> out.append("\\t");
         default -> {
-          if (c < ' ' || Character.isSurrogate(c) && !isPaired(text, i)) {
-            out.append(String.format("\\u%04X", (int) c));
+          // An unpaired surrogate can't be encoded as UTF-8.
+          if (c < ' ' || Character.getType(c) == Character.SURROGATE) {
+            out.append(String.format("\\u%04X", c));
           } else {
-            out.append(c);
+            out.appendCodePoint(c);
           }
         }
       }
     }
     out.append('"');
-  }
-
-  /** An unpaired surrogate can't be encoded as UTF-8. */
-  private static boolean isPaired(String text, int at) {
-    return Character.isHighSurrogate(text.charAt(at))
-        ? at + 1 < text.length() && Character.isLowSurrogate(text.charAt(at + 1))
-        : at > 0 && Character.isHighSurrogate(text.charAt(at - 1));
   }
 }

@@ -19,12 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Metrics of the JVM and its process, with the names of Prometheus's Java client. */
 final class JvmFigures {
-  private static final String GAUGE = "gauge";
-  private static final String COUNTER = "counter";
-
   private static final Map<String, ToDoubleFunction<MemoryUsage>> PARTS =
       Map.of(
           "used", MemoryUsage::getUsed,
@@ -41,41 +39,40 @@ final class JvmFigures {
     buffers(text);
     classes(text);
     threads(text);
-    text.family("jvm_info", GAUGE)
-        .sample(
-            "jvm_info",
-            1,
-            "version",
-            System.getProperty("java.runtime.version", "unknown"),
-            "vendor",
-            System.getProperty("java.vm.vendor", "unknown"),
-            "runtime",
-            System.getProperty("java.runtime.name", "unknown"));
+    text.gauge(
+        "jvm_info",
+        1,
+        "version",
+        System.getProperty("java.runtime.version", "unknown"),
+        "vendor",
+        System.getProperty("java.vm.vendor", "unknown"),
+        "runtime",
+        System.getProperty("java.runtime.name", "unknown"));
   }
 
   private static void process(PrometheusText text) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-      one(text, "process_cpu_seconds_total", COUNTER, system.getProcessCpuTime() / 1e9);
+      text.counter("process_cpu_seconds_total", system.getProcessCpuTime() / 1e9);
     }
     long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
-    one(text, "process_start_time_seconds", GAUGE, startMs / 1e3);
+    text.gauge("process_start_time_seconds", startMs / 1e3);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      one(text, "process_open_fds", GAUGE, unix.getOpenFileDescriptorCount());
-      one(text, "process_max_fds", GAUGE, unix.getMaxFileDescriptorCount());
+      text.gauge("process_open_fds", unix.getOpenFileDescriptorCount());
+      text.gauge("process_max_fds", unix.getMaxFileDescriptorCount());
     }
     // Only Linux provides the other metrics.
     for (String line : linesOf(Path.of("/proc/self/status"))) {
       if (line.startsWith("VmSize:")) {
-        one(text, "process_virtual_memory_bytes", GAUGE, kilobytes(line));
+        text.gauge("process_virtual_memory_bytes", kilobytes(line));
       } else if (line.startsWith("VmRSS:")) {
-        one(text, "process_resident_memory_bytes", GAUGE, kilobytes(line));
+        text.gauge("process_resident_memory_bytes", kilobytes(line));
       }
     }
   }
 
   private static List<String> linesOf(Path file) {
     try {
-      return Files.isReadable(file) ? Files.readAllLines(file) : List.of();
+      return Files.readAllLines(file);
     } catch (IOException e) {
       return List.of();
     }
@@ -137,7 +134,7 @@ final class JvmFigures {
       Map<String, T> items) {
     figures.forEach(
         (figure, of) -> {
-          text.family(prefix + figure, GAUGE);
+          text.family(prefix + figure, "gauge");
           items.forEach(
               (name, item) -> text.sample(prefix + figure, of.applyAsDouble(item), label, name));
         });
@@ -145,23 +142,19 @@ final class JvmFigures {
 
   private static void classes(PrometheusText text) {
     ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
-    one(text, "jvm_classes_loaded", GAUGE, classes.getLoadedClassCount());
-    one(text, "jvm_classes_loaded_total", COUNTER, classes.getTotalLoadedClassCount());
-    one(text, "jvm_classes_unloaded_total", COUNTER, classes.getUnloadedClassCount());
+    text.gauge("jvm_classes_loaded", classes.getLoadedClassCount());
+    text.counter("jvm_classes_loaded_total", classes.getTotalLoadedClassCount());
+    text.counter("jvm_classes_unloaded_total", classes.getUnloadedClassCount());
   }
 
   private static void threads(PrometheusText text) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    one(text, "jvm_threads_current", GAUGE, threads.getThreadCount());
-    one(text, "jvm_threads_daemon", GAUGE, threads.getDaemonThreadCount());
-    one(text, "jvm_threads_peak", GAUGE, threads.getPeakThreadCount());
-    one(text, "jvm_threads_started_total", COUNTER, threads.getTotalStartedThreadCount());
-    one(text, "jvm_threads_deadlocked", GAUGE, count(threads.findDeadlockedThreads()));
-    one(
-        text,
-        "jvm_threads_deadlocked_monitor",
-        GAUGE,
-        count(threads.findMonitorDeadlockedThreads()));
+    text.gauge("jvm_threads_current", threads.getThreadCount());
+    text.gauge("jvm_threads_daemon", threads.getDaemonThreadCount());
+    text.gauge("jvm_threads_peak", threads.getPeakThreadCount());
+    text.counter("jvm_threads_started_total", threads.getTotalStartedThreadCount());
+    text.gauge("jvm_threads_deadlocked", count(threads.findDeadlockedThreads()));
+    text.gauge("jvm_threads_deadlocked_monitor", count(threads.findMonitorDeadlockedThreads()));
     Map<Thread.State, Integer> states = new EnumMap<>(Thread.State.class);
     for (Thread.State state : Thread.State.values()) {
       states.put(state, 0);
@@ -172,16 +165,12 @@ final class JvmFigures {
         states.merge(thread.getThreadState(), 1, Integer::sum);
       }
     }
-    text.family("jvm_threads_state", GAUGE);
+    text.family("jvm_threads_state", "gauge");
     states.forEach(
         (state, count) -> text.sample("jvm_threads_state", count, "state", state.name()));
   }
 
-  private static int count(long @org.jspecify.annotations.Nullable [] ids) {
+  private static int count(long @Nullable [] ids) {
     return ids == null ? 0 : ids.length;
-  }
-
-  private static void one(PrometheusText text, String name, String type, double value) {
-    text.family(name, type).sample(name, value);
   }
 }

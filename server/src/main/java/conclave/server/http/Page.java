@@ -1,7 +1,6 @@
 package conclave.server.http;
 
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -43,15 +42,7 @@ record Page(
     return new Page(status, contentType, text, file, more);
   }
 
-  static Page html(String text) {
-    return new Page(200, "text/html; charset=utf-8", text);
-  }
-
   static Page plain(int status, String text) {
     return new Page(status, "text/plain; charset=utf-8", text);
-  }
-
-  byte[] bytes() {
-    return text.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -1,5 +1,6 @@
 package conclave.server.http;
 
+import conclave.server.admin.DaemonThreads;
 import conclave.server.http.Site.Workload;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -35,23 +36,12 @@ final class PageThreads implements AutoCloseable {
             10,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MOST_WAITING),
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            });
+            DaemonThreads.named(name));
     executor.allowCoreThreadTimeOut(true);
     return executor;
   }
 
-  /**
-   * @throws java.util.concurrent.RejectedExecutionException if too many pages of that kind are
-   *     waiting
-   */
-  void execute(Workload workload, Runnable task) {
-    of(workload).execute(task);
-  }
-
+  /** The thread for a kind of page; it rejects a task if too many are waiting. */
   Executor of(Workload workload) {
     return Objects.requireNonNull(threads.get(workload));
   }

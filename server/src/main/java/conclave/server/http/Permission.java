@@ -8,6 +8,7 @@ import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ public record Permission(SharedTree tree, Identities identities, boolean skipAcl
 
   /** The answer to a client that may not run the command; null for a client that may. */
   @Nullable Page refusal(String command, Visit visit) {
-    List<Id> ids = provenIds(visit.credentials());
+    List<Id> ids = provenIds(visit);
     if (ids == null) {
       return AdminSite.answer(
           401,
@@ -38,22 +39,23 @@ public record Permission(SharedTree tree, Identities identities, boolean skipAcl
    * The client's ids; null if its credentials are missing or wrong. As on the client port, all ids
    * of the connection count; ZooKeeper uses only one for a request.
    */
-  private @Nullable List<Id> provenIds(Credentials credentials) {
-    List<Id> ids = identities.ofAddress(credentials.address());
-    if (credentials.certificate() != null) {
-      ids = identities.withCertificate(ids, credentials.certificate());
+  private @Nullable List<Id> provenIds(Visit visit) {
+    List<Id> ids = identities.ofAddress(visit.client());
+    if (visit.certificate() != null) {
+      ids = identities.withCertificate(ids, visit.certificate());
     }
-    for (Credentials.Proof proof : credentials.proofs()) {
-      String secret = proof.secret();
-      byte[] bytes = secret == null ? null : secret.getBytes(StandardCharsets.UTF_8);
-      List<Id> proven = identities.authenticate(proof.scheme(), bytes, ids);
+    for (String header : visit.authorizations()) {
+      String[] parts = header.strip().split(" ", 2);
+      String scheme = parts[0].toLowerCase(Locale.ROOT);
+      byte[] secret = parts.length < 2 ? null : parts[1].strip().getBytes(StandardCharsets.UTF_8);
+      List<Id> proven = identities.authenticate(scheme, secret, ids);
       // Some schemes succeed without adding an id.
-      if (proven == null || proven.stream().noneMatch(id -> id.scheme().equals(proof.scheme()))) {
+      if (proven == null || proven.stream().noneMatch(id -> id.scheme().equals(scheme))) {
         return null;
       }
       ids = proven;
     }
-    return credentials.proofs().isEmpty() ? null : ids;
+    return visit.authorizations().isEmpty() ? null : ids;
   }
 
   private boolean hasAllPermissions(List<Id> ids) {

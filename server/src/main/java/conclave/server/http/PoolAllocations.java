@@ -4,6 +4,7 @@ import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.GcInfo;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,18 +26,14 @@ public final class PoolAllocations implements NotificationListener, AutoCloseabl
   private final Map<String, Long> lastUsed = new HashMap<>();
   private final Map<String, Long> allocated = new TreeMap<>();
 
-  private PoolAllocations() {}
-
   /** Starts counting. */
-  public static PoolAllocations open() {
-    PoolAllocations allocations = new PoolAllocations();
+  public PoolAllocations() {
     for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       if (collector instanceof NotificationEmitter emitter) {
-        emitter.addNotificationListener(allocations, null, null);
-        allocations.collectors.add(emitter);
+        emitter.addNotificationListener(this, null, null);
+        collectors.add(emitter);
       }
     }
-    return allocations;
   }
 
   @Override
@@ -51,17 +48,16 @@ public final class PoolAllocations implements NotificationListener, AutoCloseabl
   }
 
   private synchronized void collected(GcInfo info) {
-    info.getMemoryUsageBeforeGc()
-        .forEach(
-            (pool, before) -> {
-              var after = info.getMemoryUsageAfterGc().get(pool);
-              long used = after == null ? before.getUsed() : after.getUsed();
-              long grown =
-                  Math.max(0, before.getUsed() - lastUsed.getOrDefault(pool, 0L))
-                      + Math.max(0, used - before.getUsed());
-              allocated.merge(pool, grown, Long::sum);
-              lastUsed.put(pool, used);
-            });
+    Map<String, MemoryUsage> after = info.getMemoryUsageAfterGc();
+    for (Map.Entry<String, MemoryUsage> usage : info.getMemoryUsageBeforeGc().entrySet()) {
+      String pool = usage.getKey();
+      long before = usage.getValue().getUsed();
+      long used = after.getOrDefault(pool, usage.getValue()).getUsed();
+      long grown =
+          Math.max(0, before - lastUsed.getOrDefault(pool, 0L)) + Math.max(0, used - before);
+      allocated.merge(pool, grown, Long::sum);
+      lastUsed.put(pool, used);
+    }
   }
 
   synchronized void write(PrometheusText text) {
@@ -76,7 +72,7 @@ public final class PoolAllocations implements NotificationListener, AutoCloseabl
       try {
         collector.removeNotificationListener(this);
       } catch (ListenerNotFoundException e) {
-        throw new IllegalStateException("registered by open()", e);
+        throw new IllegalStateException("registered by the constructor", e);
       }
     }
     collectors.clear();

@@ -31,7 +31,7 @@ public final class PrometheusSite implements Site {
 
   @Override
   public Page show(Visit visit) {
-    if (!visit.method().equals("GET") && !visit.method().equals("HEAD")) {
+    if (!visit.isRead()) {
       return Page.WRONG_METHOD;
     }
     return visit.path().equals("/metrics")
@@ -47,7 +47,7 @@ public final class PrometheusSite implements Site {
     writeSubtrees(view.largestSubtrees(), text);
     if (servesNoObservers(view.member())) {
       // As in ZooKeeper, followers have this metric here, though not in mntr.
-      text.family("synced_observers", "gauge").sample("synced_observers", 0);
+      text.gauge("synced_observers", 0);
     }
     if (allocations != null) {
       JvmFigures.write(text);
@@ -65,7 +65,7 @@ public final class PrometheusSite implements Site {
 
   private static boolean servesNoObservers(ServerView.@Nullable MemberView member) {
     return member != null
-        && !member.observer()
+        && !member.self().observer()
         && member.leader() == null
         && member.hostedObservers() == null;
   }
@@ -78,12 +78,12 @@ public final class PrometheusSite implements Site {
 
     @Override
     public void gauge(String key, Number value) {
-      text.family(key, "gauge").sample(key, value.doubleValue());
+      text.gauge(key, value.doubleValue());
     }
 
     @Override
     public void counter(String key, long value) {
-      text.family(key, "counter").sample(key, value);
+      text.counter(key, value);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -239,15 +238,12 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     if (stage == Stage.ANSWERED) {
       return;
     }
-    FullHttpResponse response = HttpConnection.response(page, false);
-    int length = response.content().readableBytes();
     // After a refusal, a client that waits for "100 Continue" doesn't send the body.
     boolean nothingComes = lastSeen || late || continueExpected && stage == Stage.BEGINNING;
     stage = Stage.ANSWERED;
     pieces.forEach(HttpContent::release);
     pieces.clear();
-    ChannelFuture sent = ctx.writeAndFlush(response);
-    timer.answering(ctx, sent, length);
+    ChannelFuture sent = HttpConnection.send(ctx, page, false, timer);
     sent.addListener(
         nothingComes ? ChannelFutureListener.CLOSE : ChannelFutureListener.CLOSE_ON_FAILURE);
     readOn(ctx);

@@ -8,8 +8,11 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request for a page.
@@ -18,13 +21,20 @@ import java.util.Map;
  * @param path decoded, without the query
  * @param parameters the query; only the first value of each name
  * @param bodyBytes the announced length of the body; -1 if there is none
+ * @param client the other end of the connection; headers such as {@code X-Forwarded-For} don't
+ *     count, because any client can send them
+ * @param certificate from the TLS handshake; null without one
+ * @param authorizations the {@code Authorization} headers: {@code digest user:password}, {@code ip}
+ *     or {@code x509}
  */
 public record Visit(
     String method,
     String path,
     Map<String, String> parameters,
     long bodyBytes,
-    Credentials credentials) {
+    InetAddress client,
+    @Nullable X509Certificate certificate,
+    List<String> authorizations) {
 
   /**
    * Parses the head of a request.
@@ -42,9 +52,13 @@ public record Visit(
         uri.path(),
         parameters,
         HttpUtil.getContentLength(request, -1L),
-        new Credentials(
-            client,
-            tls == null ? null : ClientTls.certificateOf(tls),
-            Credentials.proofs(request.headers().getAll(HttpHeaderNames.AUTHORIZATION))));
+        client,
+        tls == null ? null : ClientTls.certificateOf(tls),
+        request.headers().getAll(HttpHeaderNames.AUTHORIZATION));
+  }
+
+  /** Whether the method is GET or HEAD. */
+  boolean isRead() {
+    return method.equals("GET") || method.equals("HEAD");
   }
 }

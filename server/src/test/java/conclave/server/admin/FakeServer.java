@@ -57,7 +57,7 @@ class FakeServer implements ServerView {
 
   @Override
   public JvmEnvironment environment() {
-    return JvmEnvironment.capture();
+    return new JvmEnvironment();
   }
 
   @Override

@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Compares with the answers of ZooKeeper 3.9.5, with the fake server's values in them. */
 class FourLetterWordsTest {
 
+  private static final int STMK = 0x73746d6b;
+
   private final FakeServer server = new FakeServer();
   private final FourLetterWords words = new FourLetterWords(Words.ALL);
 
@@ -52,12 +54,10 @@ class FourLetterWordsTest {
   @Test
   void firstFourBytesAreAWordOrAFramesLength() {
     assertThat(FourLetterWords.wordOf(0x72756f6b)).isEqualTo("ruok");
-    assertThat(FourLetterWords.wordOf(0x73746d6b)).isEqualTo("stmk");
+    assertThat(FourLetterWords.wordOf(STMK)).isEqualTo("stmk");
     assertThat(FourLetterWords.wordOf(44)).isNull();
     assertThat(FourLetterWords.wordOf(0x52554f4b)).isNull();
     assertThat(FourLetterWords.wordOf(-1)).isNull();
-    assertThat(FourLetterWords.hasArgument("stmk")).isTrue();
-    assertThat(FourLetterWords.hasArgument("ruok")).isFalse();
   }
 
   @Test
@@ -66,7 +66,7 @@ class FourLetterWordsTest {
 
     assertThat(few.answer("ruok", server))
         .isEqualTo("ruok is not executed because it is not in the whitelist.\n");
-    assertThat(few.setTraceMask(1, server))
+    assertThat(few.answer(STMK, 1, server))
         .isEqualTo("stmk is not executed because it is not in the whitelist.\n");
     assertThat(few.answer("crst", server)).contains("whitelist");
     assertThat(server.resets).isZero();
@@ -106,7 +106,7 @@ class FourLetterWordsTest {
 
   @Test
   void traceMaskIsRemembered() {
-    assertThat(words.setTraceMask(307, server)).isEqualTo("307");
+    assertThat(words.answer(STMK, 307, server)).isEqualTo("307");
     assertThat(answer("gtmk")).isEqualTo("307");
   }
 
@@ -131,13 +131,11 @@ class FourLetterWordsTest {
 
   private static ServerView.MemberView member(ServerView.LeaderView leader) {
     return new ServerView.MemberView(
-        new ServerConfig.EnsembleServer(3, List.of(), leader == null, null),
+        new ServerConfig.EnsembleServer(
+            3, List.of(new ServerConfig.QuorumAddress("c", 25698, 13681)), leader == null, null),
         3,
         "server.1=a:1:2:participant\nserver.2=b:1:2:participant\nserver.3=c:1:2:participant\n"
             + "server.4=d:1:2:observer\nversion=0",
-        13681,
-        25698,
-        leader == null,
         leader == null ? "observing - broadcast" : "leading - broadcast",
         3,
         leader,
@@ -332,7 +330,7 @@ class FourLetterWordsTest {
   @Test
   void everyWordHasAResponse() {
     for (String word : Words.ALL) {
-      if (!FourLetterWords.hasArgument(word)) {
+      if (!word.equals("stmk")) {
         assertThat(answer(word)).as(word).isNotNull();
       }
     }
