@@ -183,21 +183,26 @@ final class Network {
   /** One side of a connection. */
   final class End {
     private final int machine;
-    private @Nullable End peer;
-    private @Nullable Stream out;
+    private final End peer;
+    private final Stream out;
     private @Nullable Handler handler;
     private boolean open = true;
 
     /** The connection is broken, and this side hasn't been notified. */
     private boolean broken;
 
-    End(int machine) {
+    /**
+     * @param peer the other side; null to create it
+     */
+    private End(int machine, int peerMachine, @Nullable End peer) {
       this.machine = machine;
+      this.peer = peer != null ? peer : new End(peerMachine, machine, this);
+      this.out = new Stream(directions[machine][peerMachine], this.peer);
     }
 
     /** The number of sent messages that have not arrived. */
     int inFlight() {
-      return out == null ? 0 : out.inFlight.size();
+      return out.inFlight.size();
     }
 
     void send(Object message, int bytes) {
@@ -206,7 +211,7 @@ final class Network {
       }
       if (broken) {
         noticeBreak();
-      } else if (out != null) {
+      } else {
         out.send(message, bytes);
       }
     }
@@ -228,7 +233,7 @@ final class Network {
     void close() {
       if (open) {
         open = false;
-        if (!broken && out != null) {
+        if (!broken) {
           out.send(END, 1);
         }
       }
@@ -237,37 +242,25 @@ final class Network {
     /** The machine is off, so the other side isn't notified. */
     void vanish() {
       open = false;
-      End other = peer;
-      if (other != null) {
-        other.broken = true;
-        kill();
-      }
+      peer.broken = true;
+      kill();
     }
 
     private void kill() {
-      if (out != null) {
-        out.dead = true;
-      }
-      if (peer != null && peer.out != null) {
-        peer.out.dead = true;
-      }
+      out.dead = true;
+      peer.out.dead = true;
     }
 
     /** The other machine resets the unknown connection, if it answers. */
     private void noticeBreak() {
-      End other = peer;
-      if (other == null) {
-        return;
-      }
-      Direction there = directions[machine][other.machine];
-      Direction back = directions[other.machine][machine];
-      long roundTrip = there.delayUs() + back.delayUs();
+      Direction there = out.direction;
+      Direction back = peer.out.direction;
       scheduler.after(
-          roundTrip,
+          there.delayUs() + back.delayUs(),
           () -> {
             if (there.cuts == 0
                 && back.cuts == 0
-                && listeners.get(other.machine).reachable() != Reachable.SILENT) {
+                && listeners.get(peer.machine).reachable() != Reachable.SILENT) {
               end();
             }
           });
@@ -341,17 +334,13 @@ final class Network {
   }
 
   private void establish(int from, int to, Object port, Connected result) {
-    End near = new End(from);
-    End far = new End(to);
-    near.peer = far;
-    far.peer = near;
-    near.out = new Stream(directions[from][to], far);
-    far.out = new Stream(directions[to][from], near);
+    End near = new End(from, to, null);
+    End far = near.peer;
     Stream back = far.out;
     // Messages must not arrive before the connection is established.
     long established = scheduler.nowUs() + back.direction.delayUs();
     back.lastArrivalUs = established;
-    ends.removeIf(end -> !end.open && (end.peer == null || !end.peer.open));
+    ends.removeIf(end -> !end.open && !end.peer.open);
     ends.add(near);
     far.handler = listeners.get(to).accepted(far, port);
     scheduler.at(
@@ -380,14 +369,13 @@ final class Network {
     Direction direction = directions[from][to];
     direction.cuts = Math.max(0, direction.cuts - 1);
     if (direction.cuts == 0) {
-      List<Stream> streams = List.copyOf(direction.stalled);
-      direction.stalled.clear();
-      for (Stream stream : streams) {
+      for (Stream stream : direction.stalled) {
         if (!stream.scheduled) {
           stream.scheduled = true;
           scheduler.after(direction.random.nextLong(Scheduler.SECOND), stream::arrive);
         }
       }
+      direction.stalled.clear();
     }
   }
 
@@ -410,9 +398,9 @@ final class Network {
    * when it sends the next message.
    */
   void breakConnections(int a, int b) {
-    for (End near : List.copyOf(ends)) {
+    for (End near : ends) {
       End far = near.peer;
-      if (far != null && connects(near, a, b)) {
+      if (near.machine == a && far.machine == b || near.machine == b && far.machine == a) {
         near.kill();
         for (End end : List.of(near, far)) {
           if (end.open) {
@@ -424,12 +412,6 @@ final class Network {
         }
       }
     }
-  }
-
-  private static boolean connects(End near, int a, int b) {
-    End far = near.peer;
-    return far != null
-        && (near.machine == a && far.machine == b || near.machine == b && far.machine == a);
   }
 
   /** Ends all faults. */
