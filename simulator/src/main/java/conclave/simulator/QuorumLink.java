@@ -77,7 +77,7 @@ final class QuorumLink implements Network.Handler {
 
   void send(QuorumPacket original) {
     QuorumPacket packet = ofThisVersion(original);
-    host.scheduler.trace().mix(packet.zxid() * 31 + packet.typeCode());
+    host.scheduler.mix(packet.zxid() * 31 + packet.typeCode());
     host.log(() -> "-> link " + number + ": " + packet);
     if (out.length() == 0) {
       links.mustFlush(this);

@@ -2,6 +2,7 @@ package conclave.simulator;
 
 import conclave.simulator.Randoms.Purpose;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +28,18 @@ final class Scheduler {
 
   private final EventQueue queue = new EventQueue();
   private final SplittableRandom ties;
-  private final Trace trace;
+  private final @Nullable Consumer<String> trace;
+  private long hash = 1;
   private long nowUs;
   private long scheduled;
   private long steps;
   private long maxSteps = Long.MAX_VALUE;
   private @Nullable Violation failure;
 
-  Scheduler(Randoms randoms, Trace trace) {
+  /**
+   * @param trace receives the lines of {@link #log}; null if they aren't wanted
+   */
+  Scheduler(Randoms randoms, @Nullable Consumer<String> trace) {
     this.ties = randoms.of(Purpose.TIES, 0);
     this.trace = trace;
   }
@@ -81,7 +86,7 @@ final class Scheduler {
       }
       nowUs = timeUs;
       steps++;
-      trace.mix(timeUs ^ queue.nextNumber() << 40);
+      mix(timeUs ^ queue.nextNumber() << 40);
       queue.poll().run();
       Violation broken = failure;
       if (broken != null) {
@@ -95,11 +100,19 @@ final class Scheduler {
     runUntil(nowUs + durationUs);
   }
 
-  Trace trace() {
-    return trace;
+  /** Adds a number to the hash. */
+  void mix(long value) {
+    hash = Randoms.mix(hash * 31 + value);
+  }
+
+  /** A hash of everything that has happened. */
+  long hash() {
+    return hash;
   }
 
   void log(Supplier<String> message) {
-    trace.log(nowUs, message);
+    if (trace != null) {
+      trace.accept("%5d.%06d %s".formatted(nowUs / SECOND, nowUs % SECOND, message.get()));
+    }
   }
 }

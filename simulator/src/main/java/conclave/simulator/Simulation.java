@@ -77,7 +77,7 @@ public final class Simulation {
     this.options = options;
     this.workload = workload;
     this.randoms = new Randoms(seed);
-    this.scheduler = new Scheduler(randoms, new Trace(trace));
+    this.scheduler = new Scheduler(randoms, trace);
     int addresses =
         2 * options.members() + options.clients + SPARE_MACHINES + workload.machines() + 1;
     this.network = new Network(scheduler, randoms, addresses, options.delayUs);
@@ -198,7 +198,7 @@ public final class Simulation {
         scheduler.nowUs() / Scheduler.MS,
         invariants.log().size(),
         scheduler.steps(),
-        scheduler.trace().hash());
+        scheduler.hash());
   }
 
   /** Starts all members and clients. */
