@@ -112,11 +112,6 @@ public final class ClientMachine implements Network.Listener {
     return connection;
   }
 
-  /** Whether a process runs and isn't paused. */
-  public boolean isAwake() {
-    return running && !isPaused();
-  }
-
   public boolean isRunning() {
     return running;
   }

@@ -31,8 +31,8 @@ final class ElectionLinks {
   }
 
   void start() {
-    for (Member member : host.ensemble().members()) {
-      if (member != host.member()) {
+    for (Member member : host.ensemble.members()) {
+      if (member != host.member) {
         Peer peer = new Peer(member);
         peers.put(member.sid(), peer);
         if (peer.isInitiator()) {
@@ -77,7 +77,7 @@ final class ElectionLinks {
 
     /** The server with the larger id keeps the connection up; the other one connects on demand. */
     boolean isInitiator() {
-      return host.member().sid() > member.sid();
+      return host.member.sid() > member.sid();
     }
 
     void send(Notification notification) {
@@ -105,10 +105,10 @@ final class ElectionLinks {
         connecting = false;
         return;
       }
-      Port port = new Port(host.member().sid());
-      host.ensemble()
+      Port port = new Port(host.member.sid());
+      host.ensemble
           .network()
-          .connect(host.member().index(), member.index(), port, this::hasConnected);
+          .connect(host.member.index(), member.index(), port, this::hasConnected);
     }
 
     private Network.@Nullable Handler hasConnected(Network.@Nullable End established) {

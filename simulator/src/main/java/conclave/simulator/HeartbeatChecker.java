@@ -27,8 +27,7 @@ final class HeartbeatChecker {
         throw new Violation(
             "a session whose client sends its heartbeats doesn't expire",
             "session=%s client=%d timeoutMs=%d server=%d"
-                .formatted(
-                    hex(session), client.address(), client.timeoutMs(), host.member().sid()));
+                .formatted(hex(session), client.address(), client.timeoutMs(), host.member.sid()));
       }
     }
   }

@@ -13,7 +13,6 @@ import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
 import conclave.replica.Replica;
-import conclave.replica.Serving;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -86,11 +85,11 @@ final class Invariants {
     LoggedTxn txn = LoggedTxn.read(new JuteReader(entry));
     if (txn.txn() instanceof Txn.CloseSession && txn.header().cxid() == 0) {
       heartbeats.checkExpiry(host, txn.header().clientId());
-      host.activity().checkExpiry(host, txn.header().clientId());
+      host.activity.checkExpiry(host, txn.header().clientId());
     }
     // A leader that has lost its quorum without noticing may continue in its own epoch.
     boolean isUsed = Zxid.epoch(zxid) == Zxid.epoch(log.last()) && zxid <= log.last();
-    check(!isUsed, "a zxid is used once", host.member(), zxid);
+    check(!isUsed, "a zxid is used once", host.member, zxid);
   }
 
   void truncating(Member member, long zxid) {
@@ -229,12 +228,8 @@ final class Invariants {
     state.beforeNewLeader = -1;
   }
 
-  /** A learner writes its current epoch. Elections then prefer it to longer logs (ZK-4643). */
-  void enters(Member member, long epoch) {
-    checkHasBeginning(member, epoch);
-  }
-
-  private void checkHasBeginning(Member member, long epoch) {
+  /** A learner enters an epoch, by writing or acknowledging it. */
+  void checkHasBeginning(Member member, long epoch) {
     check(
         member.log().durableZxid() >= member.state().beforeNewLeader,
         "an epoch is entered when everything before NEWLEADER is durable",
@@ -263,7 +258,7 @@ final class Invariants {
    */
   void finished(SimulatedHost host, boolean served) {
     Replica replica = host.replica();
-    Member member = host.member();
+    Member member = host.member;
     check(
         replica.state().digestMismatches() == 0,
         "every tree has the leader's digest",
@@ -280,14 +275,14 @@ final class Invariants {
         member,
         replica.history().committedZxid());
     Leading leading = replica.leading();
-    boolean leads = leading != null && leading.phase() == Leading.Phase.BROADCAST;
+    boolean leads = host.isLeading();
     if (leading != null && leads) {
       established(host, leading.epoch());
     }
     // A designated leader starts in the batch in which it still served. What it starts with is
     // checked when it leads.
     boolean isStarting = leading != null && !leads;
-    if (leads || served && !isStarting || replica.role().serving() == Serving.ALL) {
+    if (leads || served && !isStarting || host.isServing()) {
       checkApplied(member, replica.state().lastAppliedZxid());
       long version = replica.memberships().current().version();
       check(
@@ -299,7 +294,7 @@ final class Invariants {
   }
 
   private void established(SimulatedHost host, long epoch) {
-    Member member = host.member();
+    Member member = host.member;
     Long other = leaders.putIfAbsent(epoch, member.sid());
     if (other != null && other != member.sid()) {
       throw new Violation(
@@ -307,7 +302,7 @@ final class Invariants {
     }
     if (other == null) {
       host.log(() -> "leads epoch " + epoch);
-      host.activity().leads(host.replica().state().sessions(), host.turnMs());
+      host.activity.leads(host.replica().state().sessions(), host.turnMs());
       checkHasAllBefore(member, epoch);
     }
   }

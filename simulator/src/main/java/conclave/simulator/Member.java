@@ -170,11 +170,6 @@ final class Member implements Network.Listener {
     return host;
   }
 
-  /** The process, if the replica runs; or null. */
-  @Nullable SimulatedHost running() {
-    return host != null && host.isStarted() ? host : null;
-  }
-
   boolean isUp() {
     return host != null;
   }

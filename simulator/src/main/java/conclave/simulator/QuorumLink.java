@@ -84,14 +84,14 @@ final class QuorumLink implements Network.Handler {
     }
     packet.write(out);
     if (number < 0 && packet.is(QuorumPacketType.PING)) {
-      activity = host.activity().takeUnreported();
+      activity = host.activity.takeUnreported();
     }
   }
 
   /** Removes protocol extensions that this member's version doesn't have from an announcement. */
   private QuorumPacket ofThisVersion(QuorumPacket packet) {
     byte[] data = packet.data();
-    int known = host.member().quorumFeatures();
+    int known = host.member.quorumFeatures();
     if (data == null || known == QuorumFeatures.ALL) {
       return packet;
     }
@@ -159,7 +159,7 @@ final class QuorumLink implements Network.Handler {
   private void endSnapshot() {
     if (outgoing != null && image != null) {
       outgoing.close();
-      host.snapshots().endImage(image);
+      host.snapshots.endImage(image);
       outgoing = null;
       image = null;
     }
@@ -171,7 +171,7 @@ final class QuorumLink implements Network.Handler {
   public void received(Object message) {
     Chunk chunk = (Chunk) message;
     byte[] bytes = chunk.bytes();
-    if (host.ensemble().options().torn && bytes.length > 1) {
+    if (host.ensemble.options().torn && bytes.length > 1) {
       int cut = 1 + random.nextInt(bytes.length - 1);
       host.run(() -> decode(bytes, 0, cut));
       host.run(() -> decode(bytes, cut, bytes.length - cut));
@@ -179,7 +179,7 @@ final class QuorumLink implements Network.Handler {
       host.run(() -> decode(bytes, 0, bytes.length));
     }
     if (!chunk.activity().isEmpty()) {
-      host.run(() -> host.input(() -> host.activity().reported(chunk.activity(), host.turnMs())));
+      host.run(() -> host.input(() -> host.activity.reported(chunk.activity(), host.turnMs())));
     }
   }
 
@@ -222,7 +222,7 @@ final class QuorumLink implements Network.Handler {
       return;
     }
     observe(packet);
-    Mutation mutation = host.ensemble().mutation();
+    Mutation mutation = host.ensemble.mutation();
     if (mutation.entersEpochAt(packet)) {
       host.writeCurrent(Zxid.epoch(packet.zxid()));
     }
@@ -236,7 +236,7 @@ final class QuorumLink implements Network.Handler {
   /** Notes what the invariants need to know of a leader's packets. */
   private void observe(QuorumPacket packet) {
     if (packet.is(QuorumPacketType.LEADERINFO)) {
-      host.member().state().proposedEpoch = Zxid.epoch(packet.zxid());
+      host.member.state().proposedEpoch = Zxid.epoch(packet.zxid());
     } else if (packet.is(QuorumPacketType.DIFF)) {
       sentZxid = host.replica().history().lastZxid();
     } else if (packet.is(QuorumPacketType.TRUNC) || packet.is(QuorumPacketType.SNAP)) {
@@ -244,7 +244,7 @@ final class QuorumLink implements Network.Handler {
     } else if (packet.is(QuorumPacketType.PROPOSAL)) {
       sentZxid = Math.max(sentZxid, packet.zxid());
     } else if (packet.is(QuorumPacketType.NEWLEADER)) {
-      host.member().state().beforeNewLeader = sentZxid;
+      host.member.state().beforeNewLeader = sentZxid;
     }
   }
 

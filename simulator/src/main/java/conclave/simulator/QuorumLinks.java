@@ -51,10 +51,10 @@ final class QuorumLinks {
   void connect(long number, long sid, Object port) {
     QuorumLink link = new QuorumLink(this, host, random, number);
     links.put(number, link);
-    host.ensemble()
+    host.ensemble
         .network()
         .connect(
-            host.member().index(),
+            host.member.index(),
             (int) sid - 1,
             port,
             end -> {
@@ -81,7 +81,7 @@ final class QuorumLinks {
   void sendSnapshot(long number, QuorumPacket packet, SnapshotImage image) {
     QuorumLink link = links.get(number);
     if (link == null) {
-      host.snapshots().endImage(image);
+      host.snapshots.endImage(image);
     } else {
       link.sendSnapshot(packet, image);
     }

@@ -1,8 +1,6 @@
 package conclave.simulator;
 
-import conclave.consensus.Leading;
 import conclave.replica.Replica;
-import conclave.replica.Serving;
 import java.util.ArrayDeque;
 
 /** Passes inputs to a replica in batches of random size, and wakes it when it wants. */
@@ -58,10 +56,10 @@ final class ReplicaBatches {
   private void runBatch() {
     Replica replica = host.replica();
     host.effect();
-    nowMs = host.member().monotonicMs();
+    nowMs = host.member.monotonicMs();
     served = false;
     noteRole();
-    replica.begin(nowMs, host.member().wallMs());
+    replica.begin(nowMs, host.member.wallMs());
     int maxInputs = 1 + host.random.nextInt(1 << host.random.nextInt(8));
     for (int i = 0; i < maxInputs && !inputs.isEmpty(); i++) {
       inputs.removeFirst().run();
@@ -70,16 +68,13 @@ final class ReplicaBatches {
       replica.tick();
     }
     replica.finish();
-    host.ensemble().invariants().finished(host, served);
+    host.ensemble.invariants().finished(host, served);
     host.effect();
   }
 
   /** The role may change during the batch. */
   void noteRole() {
-    Leading leading = host.replica().leading();
-    served |=
-        host.replica().role().serving() == Serving.ALL
-            || leading != null && leading.phase() == Leading.Phase.BROADCAST;
+    served |= host.isServing() || host.isLeading();
   }
 
   private void wakeLater() {
@@ -87,7 +82,7 @@ final class ReplicaBatches {
     if (wakeMs >= Long.MAX_VALUE / 4) {
       return;
     }
-    long us = Math.max(host.member().virtualUs(wakeMs), host.scheduler.nowUs() + 1);
+    long us = Math.max(host.member.virtualUs(wakeMs), host.scheduler.nowUs() + 1);
     if (us < wakeAtUs) {
       wakeAtUs = us;
       host.scheduler.at(us, () -> host.run(() -> wake(us)));
@@ -98,7 +93,7 @@ final class ReplicaBatches {
     if (wakeAtUs == us) {
       wakeAtUs = Long.MAX_VALUE;
     }
-    if (host.member().monotonicMs() >= host.replica().nextWakeMs()) {
+    if (host.member.monotonicMs() >= host.replica().nextWakeMs()) {
       scheduleBatch();
     } else {
       wakeLater();

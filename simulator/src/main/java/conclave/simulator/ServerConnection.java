@@ -33,7 +33,7 @@ final class ServerConnection implements ClientLink, Network.Handler {
     this.clients = clients;
     this.end = end;
     List<Id> ids = List.of(new Id("ip", address));
-    this.session = clients.host().ensemble().mutation().newSession(clients, this, ids);
+    this.session = clients.host().ensemble.mutation().newSession(clients, this, ids);
   }
 
   Network.End end() {

@@ -55,7 +55,7 @@ final class SessionActivity {
           "an active session does not expire",
           "session=%s heardMs=%d timeoutMs=%d nowMs=%d server=%d"
               .formatted(
-                  hex(session), last.atMs(), last.timeoutMs(), host.turnMs(), host.member().sid()));
+                  hex(session), last.atMs(), last.timeoutMs(), host.turnMs(), host.member.sid()));
     }
   }
 }

@@ -110,7 +110,7 @@ final class SimulatedClients extends SessionLoop {
   /** Notes that a session is active, so that it must not expire within its timeout. */
   void touched(ClientSession session) {
     if (session.hasSession() && serving == Serving.ALL) {
-      host.activity().heard(session.sessionId(), session.timeoutMs(), host.member().monotonicMs());
+      host.activity.heard(session.sessionId(), session.timeoutMs(), host.member.monotonicMs());
     }
   }
 
@@ -131,7 +131,7 @@ final class SimulatedClients extends SessionLoop {
   }
 
   private void disconnect(List<ServerConnection> ended) {
-    if (host.ensemble().mutation().disconnectsClients()) {
+    if (host.ensemble.mutation().disconnectsClients()) {
       ended.forEach(ServerConnection::close);
     }
     hasLostLeader = serving == Serving.NONE;
@@ -141,12 +141,12 @@ final class SimulatedClients extends SessionLoop {
   void replies() {
     if (hasLostLeader) {
       throw new Violation(
-          "a server without a leader answers no client", "server=" + host.member().sid());
+          "a server without a leader answers no client", "server=" + host.member.sid());
     }
   }
 
   private Scheduler scheduler() {
-    return host.ensemble().scheduler();
+    return host.scheduler;
   }
 
   // --- the event loop
@@ -235,7 +235,7 @@ final class SimulatedClients extends SessionLoop {
 
   @Override
   protected long nowNanos() {
-    return host.member().monotonicMs() * 1_000_000;
+    return host.member.monotonicMs() * 1_000_000;
   }
 
   @Override
@@ -331,7 +331,7 @@ final class SimulatedClients extends SessionLoop {
 
   @Override
   protected WatchTable watches() {
-    return host.watches();
+    return host.watches;
   }
 
   @Override

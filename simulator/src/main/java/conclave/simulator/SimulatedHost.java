@@ -3,6 +3,7 @@ package conclave.simulator;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.consensus.DiskLog;
+import conclave.consensus.Leading;
 import conclave.consensus.Membership;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
@@ -46,15 +47,15 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   /** How long the result of a truncation or an installation takes to the replica. */
   private static final long LONGEST_REPORT_US = 20 * Scheduler.MS;
 
-  private final Ensemble ensemble;
-  private final SessionActivity activity = new SessionActivity();
+  final Ensemble ensemble;
+  final SessionActivity activity = new SessionActivity();
+  final WatchTable watches = new WatchTable();
+  final SimulatedSnapshots snapshots = new SimulatedSnapshots(this);
+  final SimulatedLog log;
 
   private @Nullable Storage storage;
   private @Nullable Replica replica;
-  private final WatchTable watches = new WatchTable();
   private final ReplicaBatches batches = new ReplicaBatches(this);
-  private final SimulatedSnapshots snapshots = new SimulatedSnapshots(this);
-  private final SimulatedLog log;
   private final ElectionLinks electionLinks;
   private final QuorumLinks quorumLinks;
   private final SimulatedClients clients;
@@ -75,28 +76,23 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
 
   // --- the process
 
-  Ensemble ensemble() {
-    return ensemble;
-  }
-
   Replica replica() {
     return Objects.requireNonNull(replica, "not started");
   }
 
-  boolean isStarted() {
-    return replica != null;
+  /** Whether it leads, and has synchronised a quorum. */
+  boolean isLeading() {
+    Leading leading = replica().leading();
+    return leading != null && leading.phase() == Leading.Phase.BROADCAST;
+  }
+
+  /** Whether it serves all requests of clients. */
+  boolean isServing() {
+    return replica().role().serving() == Serving.ALL;
   }
 
   Storage storage() {
     return Objects.requireNonNull(storage, "not started");
-  }
-
-  WatchTable watches() {
-    return watches;
-  }
-
-  SessionActivity activity() {
-    return activity;
   }
 
   /** Monotonic milliseconds at the start of the current batch. */
@@ -113,15 +109,13 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     boolean complete = found.standing() == conclave.storage.Member.Standing.WHOLE;
     log(
         () ->
-            "finds "
-                + hex(recovered.lastZxid())
-                + " accepted="
-                + epochs.accepted()
-                + " current="
-                + epochs.current()
-                + (complete ? "" : " incomplete")
-                + " "
-                + recovered.warnings());
+            "finds %s accepted=%d current=%d%s %s"
+                .formatted(
+                    hex(recovered.lastZxid()),
+                    epochs.accepted(),
+                    epochs.current(),
+                    complete ? "" : " incomplete",
+                    recovered.warnings()));
     ensemble
         .invariants()
         .restarted(member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete);
@@ -179,17 +173,6 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void flushLog() {
     effect();
     log.flush();
-  }
-
-  /** Runs a step when everything that was appended before it is durable. */
-  void executeWhenDurable(Runnable step) {
-    log.execute(step);
-  }
-
-  /** The log has synced everything up to that zxid. */
-  void durable(long zxid) {
-    member.log().durable(zxid);
-    input(() -> replica().durable(zxid));
   }
 
   @Override
@@ -269,7 +252,8 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void writeCurrent(long epoch) {
     effect();
     if (!leads) {
-      ensemble.invariants().enters(member, epoch);
+      // Elections prefer a later current epoch to a longer log (ZK-4643).
+      ensemble.invariants().checkHasBeginning(member, epoch);
     }
     if (ensemble.mutation().writesEpochs()) {
       storage().epochs().writeCurrent(epoch);
@@ -314,10 +298,6 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void beginSnapshot() {
     effect();
     snapshots.begin();
-  }
-
-  SimulatedSnapshots snapshots() {
-    return snapshots;
   }
 
   void snapshotDue() {

@@ -8,7 +8,6 @@ import conclave.keyspace.Keyspace;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.replica.KeyCall;
-import conclave.replica.Serving;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -84,8 +83,8 @@ final class SimulatedKeyClient {
     if (!isWorking) {
       return;
     }
-    SimulatedHost host = members.get(random.nextInt(members.size())).running();
-    if (host != null && host.isAlive()) {
+    SimulatedHost host = members.get(random.nextInt(members.size())).host();
+    if (host != null) {
       watch(host);
       if (!isWaiting) {
         act(host);
@@ -96,7 +95,7 @@ final class SimulatedKeyClient {
 
   /** Continues a watch, possibly on another member. */
   private void watch(SimulatedHost host) {
-    if (host.replica().role().serving() != Serving.ALL) {
+    if (!host.isServing()) {
       return;
     }
     Keyspace keyspace = host.replica().state().keys().keyspace();

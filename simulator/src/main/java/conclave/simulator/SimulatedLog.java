@@ -28,28 +28,28 @@ final class SimulatedLog {
   }
 
   void append(long zxid, byte[] bytes) {
-    if (!host.member().isLogging()) {
+    if (!host.member.isLogging()) {
       unlogged = zxid;
       return;
     }
     queue.addLast(new Entry(zxid, bytes));
-    if (host.ensemble().mutation().durableAtOnce()) {
-      host.input(() -> host.replica().durable(zxid));
+    if (host.ensemble.mutation().durableAtOnce()) {
+      report(zxid);
     }
   }
 
   void flush() {
     if (unlogged > reported) {
-      long zxid = unlogged;
-      reported = zxid;
-      host.durable(zxid);
+      reported = unlogged;
+      host.member.log().durable(reported);
+      report(reported);
     }
     if (!busy && !queue.isEmpty()) {
       busy = true;
       if (queue.peekFirst() instanceof Entry) {
         host.after(5, this::write);
       } else {
-        host.after(host.member().syncUs(), this::step);
+        host.after(host.member.syncUs(), this::step);
       }
     }
   }
@@ -58,6 +58,11 @@ final class SimulatedLog {
   void execute(Runnable step) {
     queue.addLast(step);
     flush();
+  }
+
+  /** Reports to the replica that everything up to that zxid is durable. */
+  private void report(long zxid) {
+    host.input(() -> host.replica().durable(zxid));
   }
 
   private void step() {
@@ -75,16 +80,15 @@ final class SimulatedLog {
       snapshot |= cadence.logged(entry.bytes().length);
     }
     boolean due = snapshot;
-    host.after(host.member().syncUs(), () -> sync(due));
+    host.after(host.member.syncUs(), () -> sync(due));
   }
 
   private void sync(boolean snapshot) {
     TxnLog log = host.storage().log();
     long zxid = log.sync();
-    if (!host.ensemble().mutation().durableAtOnce()) {
-      host.durable(zxid);
-    } else {
-      host.member().log().durable(zxid);
+    host.member.log().durable(zxid);
+    if (!host.ensemble.mutation().durableAtOnce()) {
+      report(zxid);
     }
     if (snapshot) {
       log.roll();

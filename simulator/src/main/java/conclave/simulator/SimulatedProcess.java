@@ -39,10 +39,6 @@ abstract class SimulatedProcess {
     this.random = member.random().split();
   }
 
-  final Member member() {
-    return member;
-  }
-
   final boolean isAlive() {
     return alive;
   }

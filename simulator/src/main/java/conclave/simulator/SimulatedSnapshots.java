@@ -54,7 +54,7 @@ final class SimulatedSnapshots {
       Snapshots.Unnamed written =
           snapshots.writeUnnamed(
               image, new SnapshotLock(host.scheduler, host.random, () -> isAbandoned));
-      host.executeWhenDurable(() -> name(snapshots, written));
+      host.log.execute(() -> name(snapshots, written));
     } catch (IOException e) {
       failed(e);
     } catch (SnapshotLock.Abandoned e) {

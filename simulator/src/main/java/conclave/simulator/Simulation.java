@@ -2,13 +2,11 @@ package conclave.simulator;
 
 import static conclave.protocol.Zxid.hex;
 
-import conclave.consensus.Leading;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.protocol.Zxid;
-import conclave.replica.Serving;
 import conclave.simulator.Fault.Timed;
 import conclave.simulator.Randoms.Purpose;
 import java.util.ArrayList;
@@ -356,7 +354,7 @@ public final class Simulation {
   }
 
   private boolean hasAppliedAll(Member member) {
-    SimulatedHost host = member.running();
+    SimulatedHost host = member.host();
     return host != null && host.replica().state().lastAppliedZxid() == invariants.log().last();
   }
 
@@ -409,14 +407,13 @@ public final class Simulation {
   }
 
   static boolean isLeading(Member member) {
-    SimulatedHost host = member.running();
-    Leading leading = host == null ? null : host.replica().leading();
-    return leading != null && leading.phase() == Leading.Phase.BROADCAST;
+    SimulatedHost host = member.host();
+    return host != null && host.isLeading();
   }
 
   private static boolean isServing(Member member) {
-    SimulatedHost host = member.running();
-    return host != null && host.replica().role().serving() == Serving.ALL;
+    SimulatedHost host = member.host();
+    return host != null && host.isServing();
   }
 
   private String roles() {
@@ -424,7 +421,7 @@ public final class Simulation {
   }
 
   private static String role(Member member) {
-    SimulatedHost host = member.running();
+    SimulatedHost host = member.host();
     if (host == null) {
       return member.sid() + ": down";
     }

@@ -35,7 +35,7 @@ class OracleTest {
     private void ask() {
       for (Member member : simulation.members()) {
         SimulatedHost host = member.host();
-        if (host != null && host.isStarted()) {
+        if (host != null) {
           boolean alone = permitted[member.index()];
           long askedAtMs = member.monotonicMs();
           host.input(() -> host.replica().oracleAnswered(alone, askedAtMs));

@@ -68,7 +68,7 @@ class ScenariosTest {
         simulation.scheduler().runUntil(simulation.scheduler().nowUs() + 20);
         for (Member member : simulation.members()) {
           SimulatedHost host = member.host();
-          Leading leading = host == null || !host.isStarted() ? null : host.replica().leading();
+          Leading leading = host == null ? null : host.replica().leading();
           if (leading != null && leading.phase().ordinal() < Leading.Phase.BROADCAST.ordinal()) {
             return member.index();
           }
