@@ -20,8 +20,8 @@ final class ServerConnection implements ClientLink, Network.Handler {
   private static final int COUNTED_BYTES = 1024;
 
   private final SimulatedClients clients;
-  private final Network.End end;
-  private final ClientSession session;
+  final Network.End end;
+  final ClientSession session;
 
   /** Frames that the session doesn't take yet. */
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
@@ -33,15 +33,7 @@ final class ServerConnection implements ClientLink, Network.Handler {
     this.clients = clients;
     this.end = end;
     List<Id> ids = List.of(new Id("ip", address));
-    this.session = clients.host().ensemble.mutation().newSession(clients, this, ids);
-  }
-
-  Network.End end() {
-    return end;
-  }
-
-  ClientSession session() {
-    return session;
+    this.session = clients.host.ensemble.mutation().newSession(clients, this, ids);
   }
 
   // --- from the client
@@ -92,12 +84,11 @@ final class ServerConnection implements ClientLink, Network.Handler {
 
   @Override
   public void closeAfterClient() {
-    clients.run(this::disconnected);
-  }
-
-  private void disconnected() {
-    session.disconnected();
-    clients.remove(this);
+    clients.run(
+        () -> {
+          session.disconnected();
+          clients.remove(this);
+        });
   }
 
   // --- to the client
@@ -108,7 +99,7 @@ final class ServerConnection implements ClientLink, Network.Handler {
       isEstablished = true;
       clients.touched(session);
     }
-    clients.replies();
+    clients.checkMayReply();
     end.send(Arrays.copyOf(frame, length), PACKET_HEADER_BYTES + length);
   }
 

@@ -4,6 +4,7 @@ import conclave.protocol.ClientInfo;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
 import conclave.replica.Delivery;
 import conclave.replica.Serving;
@@ -42,7 +43,7 @@ final class SimulatedClients extends SessionLoop {
   private static final List<List<String>> QUOTAS_OF =
       List.of(List.of(), List.of("ip:127.0.0.1"), List.of("default"), List.of("ip:127.0.0.0/24"));
 
-  private final SimulatedHost host;
+  final SimulatedHost host;
   private final SplittableRandom random;
   private final SessionSettings settings;
   private final Set<ServerConnection> connections = new LinkedHashSet<>();
@@ -91,10 +92,6 @@ final class SimulatedClients extends SessionLoop {
         new ConcurrentHashMap<>());
   }
 
-  SimulatedHost host() {
-    return host;
-  }
-
   Network.Handler accepted(Network.End end) {
     // Some clients share their turns.
     String address = "127.0.0." + (1 + connections.size() % 3);
@@ -116,7 +113,7 @@ final class SimulatedClients extends SessionLoop {
 
   void end(boolean silently) {
     for (ServerConnection connection : connections) {
-      connection.end().end(silently);
+      connection.end.end(silently);
     }
   }
 
@@ -126,7 +123,7 @@ final class SimulatedClients extends SessionLoop {
     if (accepted != Serving.ALL) {
       // The event loop is notified a moment later.
       List<ServerConnection> ended = new ArrayList<>(connections);
-      scheduler().after(random.nextLong(200), () -> run(() -> disconnect(ended)));
+      runAfter(random.nextLong(200), () -> disconnect(ended));
     }
   }
 
@@ -138,15 +135,11 @@ final class SimulatedClients extends SessionLoop {
   }
 
   /** A client is sent a reply. */
-  void replies() {
+  void checkMayReply() {
     if (hasLostLeader) {
       throw new Violation(
           "a server without a leader answers no client", "server=" + host.member.sid());
     }
-  }
-
-  private Scheduler scheduler() {
-    return host.scheduler;
   }
 
   // --- the event loop
@@ -175,14 +168,14 @@ final class SimulatedClients extends SessionLoop {
   }
 
   void runAfter(long us, Runnable task) {
-    scheduler().after(us, () -> run(task));
+    host.scheduler.after(us, () -> run(task));
   }
 
   /** The replica has delivered something, or a session has something to continue with. */
   void settleSoon() {
     if (!settleScheduled) {
       settleScheduled = true;
-      scheduler().after(delayUs(), () -> run(this::turn));
+      runAfter(delayUs(), this::turn);
     }
   }
 
@@ -207,22 +200,19 @@ final class SimulatedClients extends SessionLoop {
       updateQuotas(
           QUOTAS_OF.get(turns / 20 % QUOTAS_OF.size()).stream()
               .collect(Collectors.toMap(name -> name, name -> quota)));
-      List.copyOf(connections).forEach(connection -> connection.session().updateTenant());
+      List.copyOf(connections).forEach(connection -> connection.session.updateTenant());
     }
   }
 
   private void releaseLater() {
     if (hasOverQuota() && !releaseScheduled) {
       releaseScheduled = true;
-      scheduler()
-          .after(
-              10 * Scheduler.MS,
-              () ->
-                  run(
-                      () -> {
-                        releaseScheduled = false;
-                        releaseWithinQuota();
-                      }));
+      runAfter(
+          10 * Scheduler.MS,
+          () -> {
+            releaseScheduled = false;
+            releaseWithinQuota();
+          });
     }
   }
 
@@ -295,10 +285,8 @@ final class SimulatedClients extends SessionLoop {
   @Override
   protected ErrorCode reply(int xid, Request request, Caller caller, JuteWriter out) {
     letReplicaRun();
-    out.writeInt(xid);
-    out.writeLong(lastAppliedZxid());
-    int errorAt = out.length();
-    out.writeInt(0);
+    ReplyHeader.write(out, xid, lastAppliedZxid(), 0);
+    int errorAt = out.length() - Integer.BYTES;
     ErrorCode error = state().read(request, caller, out);
     if (error != ErrorCode.OK) {
       out.truncate(errorAt + Integer.BYTES);
@@ -311,7 +299,7 @@ final class SimulatedClients extends SessionLoop {
   /** The replica may apply changes before and after a read, until the session looks for events. */
   private void letReplicaRun() {
     if (!looking && random.nextInt(8) == 0) {
-      scheduler().advance(random.nextLong(500));
+      host.scheduler.advance(random.nextLong(500));
       host.endIfCrashed();
     }
   }
