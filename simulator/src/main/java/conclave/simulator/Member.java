@@ -9,7 +9,6 @@ import conclave.storage.simulated.Faults;
 import conclave.storage.simulated.PowerCut;
 import conclave.storage.simulated.SimulatedDisk;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -371,12 +370,8 @@ final class Member implements Network.Listener {
    */
   boolean damage(long choice, int mask) {
     disk.writeBack();
-    List<Map.Entry<Path, byte[]>> files = new ArrayList<>();
-    for (Map.Entry<Path, byte[]> file : disk.files().entrySet()) {
-      if (file.getValue().length > 0) {
-        files.add(file);
-      }
-    }
+    List<Map.Entry<Path, byte[]>> files =
+        disk.files().entrySet().stream().filter(each -> each.getValue().length > 0).toList();
     if (files.isEmpty()) {
       return false;
     }

@@ -38,7 +38,7 @@ final class QuorumLink implements Network.Handler {
   private final QuorumLinks links;
   private final SimulatedHost host;
   private final SplittableRandom random;
-  private final long number;
+  final long number;
   private Network.@Nullable End end;
   private final JuteWriter out = new JuteWriter(512);
   private final QuorumPacketDecoder decoder = new QuorumPacketDecoder(MAX_DATA);
@@ -63,10 +63,6 @@ final class QuorumLink implements Network.Handler {
     this.host = host;
     this.random = random;
     this.number = number;
-  }
-
-  long number() {
-    return number;
   }
 
   void connected(Network.End established) {
@@ -208,10 +204,15 @@ final class QuorumLink implements Network.Handler {
               StateMachine.restore(host.stateConfig(), Notices.NONE), MAX_DATA);
       incomingZxid = packet.zxid();
     }
+    inputIfOpen(() -> deliver(packet));
+  }
+
+  /** Adds an input that is dropped if the link is closed before its batch. */
+  private void inputIfOpen(Runnable input) {
     host.input(
         () -> {
           if (links.isOpen(this)) {
-            deliver(packet);
+            input.run();
           }
         });
   }
@@ -259,12 +260,7 @@ final class QuorumLink implements Network.Handler {
     StateMachine state = snapshot.finish(incomingZxid);
     incoming = null;
     decoder.resume();
-    host.input(
-        () -> {
-          if (links.isOpen(this)) {
-            host.replica().leaderSnapshot(number, state);
-          }
-        });
+    inputIfOpen(() -> host.replica().leaderSnapshot(number, state));
     return true;
   }
 

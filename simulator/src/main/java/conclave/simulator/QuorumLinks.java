@@ -103,11 +103,11 @@ final class QuorumLinks {
   // --- for the links
 
   boolean isOpen(QuorumLink link) {
-    return links.get(link.number()) == link;
+    return links.get(link.number) == link;
   }
 
   boolean remove(QuorumLink link) {
-    return links.remove(link.number(), link);
+    return links.remove(link.number, link);
   }
 
   void mustFlush(QuorumLink link) {

@@ -6,14 +6,8 @@ import java.util.SplittableRandom;
  * Independent sources of randomness from one seed, one for each purpose. So a different number of
  * draws for one purpose, for example without a fault, doesn't change the others.
  */
-final class Randoms {
+record Randoms(long seed) {
   private static final long GOLDEN = 0x9e3779b97f4a7c15L;
-
-  private final long seed;
-
-  Randoms(long seed) {
-    this.seed = seed;
-  }
 
   SplittableRandom of(Purpose purpose, long number) {
     return new SplittableRandom(mix(mix(seed + GOLDEN * (purpose.ordinal() + 1)) + number));

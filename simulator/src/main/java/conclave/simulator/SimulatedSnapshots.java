@@ -4,11 +4,35 @@ import conclave.state.SnapshotImage;
 import conclave.storage.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The snapshot thread of a server, and the images that it and learners read. */
 final class SimulatedSnapshots {
   private static final int SNAPSHOTS_KEPT = 3;
+  private static final long MAX_LOCK_WAIT_US = 30 * Scheduler.MS;
+
+  /** The snapshot isn't needed any more. */
+  private static final class Abandoned extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  /**
+   * The lock that the snapshot thread takes for each piece of a snapshot. There is only one thread,
+   * so the lock is always free; but virtual time passes, and other events run meanwhile.
+   */
+  private final class SnapshotLock extends ReentrantLock {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public void lock() {
+      host.scheduler.advance(host.random.nextLong(MAX_LOCK_WAIT_US));
+      if (isAbandoned) {
+        throw new Abandoned();
+      }
+      super.lock();
+    }
+  }
 
   private final SimulatedHost host;
   private boolean imageOpen;
@@ -51,13 +75,11 @@ final class SimulatedSnapshots {
   private void write(SnapshotImage image) {
     Snapshots snapshots = host.storage().snapshots();
     try {
-      Snapshots.Unnamed written =
-          snapshots.writeUnnamed(
-              image, new SnapshotLock(host.scheduler, host.random, () -> isAbandoned));
+      Snapshots.Unnamed written = snapshots.writeUnnamed(image, new SnapshotLock());
       host.log.execute(() -> name(snapshots, written));
     } catch (IOException e) {
       failed(e);
-    } catch (SnapshotLock.Abandoned e) {
+    } catch (Abandoned e) {
       isWriting = false;
       host.log(() -> "abandons a snapshot");
     } finally {

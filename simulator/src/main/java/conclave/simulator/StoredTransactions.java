@@ -7,12 +7,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads older transactions from a member's log, as in production. */
-final class StoredTransactions implements DiskLog {
-  private final SimulatedHost host;
-
-  StoredTransactions(SimulatedHost host) {
-    this.host = host;
-  }
+record StoredTransactions(SimulatedHost host) implements DiskLog {
 
   @Override
   public @Nullable Transactions read(long afterZxid, long upToZxid) {
