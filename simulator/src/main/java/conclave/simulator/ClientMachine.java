@@ -57,14 +57,13 @@ public final class ClientMachine implements Network.Listener {
   private boolean resuming;
   private long pausedUntilUs;
 
-  ClientMachine(
-      Scheduler scheduler, Network network, Randoms randoms, Workload workload, int number) {
-    this.scheduler = scheduler;
-    this.network = network;
+  ClientMachine(Ensemble ensemble, Workload workload, int number) {
+    this.scheduler = ensemble.scheduler();
+    this.network = ensemble.network();
     this.workload = workload;
     this.number = number;
     this.address = network.add(this);
-    this.random = randoms.of(Purpose.MACHINE, number);
+    this.random = ensemble.randoms().of(Purpose.MACHINE, number);
     this.clockOffsetNanos = random.nextLong(1L << 50);
   }
 

@@ -28,7 +28,7 @@ final class CommittedLog extends ZxidTable {
   private final List<Origin> origins = new ArrayList<>();
   private final TreeModel model = new TreeModel();
   private final KeyModel keys = new KeyModel();
-  private final boolean withLocalSessions;
+  final boolean withLocalSessions;
 
   /** The newest committed request of each session. */
   private final Map<Long, Integer> lastCxid = new HashMap<>();

@@ -122,7 +122,7 @@ final class HistoryChecker {
     }
 
     private void checkWrite(Call call, long zxid, ErrorCode error, Reply reply) {
-      if (withLocalSessions && call.request() instanceof Request.CloseSession) {
+      if (log.withLocalSessions && call.request() instanceof Request.CloseSession) {
         // A local session ends without a transaction.
         log.closed(id);
         return;
@@ -205,7 +205,6 @@ final class HistoryChecker {
 
   private final CommittedLog log;
   private final Servers servers;
-  private final boolean withLocalSessions;
 
   /** Sequential znodes, with the czxid of their parents. */
   private final Set<String> sequential = new HashSet<>();
@@ -213,10 +212,9 @@ final class HistoryChecker {
   /** The newest write that any client has a reply to. */
   private long answeredZxid;
 
-  HistoryChecker(CommittedLog log, Servers servers, boolean withLocalSessions) {
+  HistoryChecker(CommittedLog log, Servers servers) {
     this.log = log;
     this.servers = servers;
-    this.withLocalSessions = withLocalSessions;
   }
 
   Session session() {

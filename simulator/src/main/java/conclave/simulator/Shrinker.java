@@ -3,7 +3,9 @@ package conclave.simulator;
 import conclave.simulator.Fault.Timed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,26 +13,13 @@ import org.jspecify.annotations.Nullable;
  * of the list, first halves and finally single faults, as long as the guarantee is still broken.
  */
 public final class Shrinker {
-  private final Options options;
-  private final long seed;
-  private final Mutation mutation;
-  private final String guarantee;
-  private final Consumer<String> progress;
+  private final Predicate<List<Timed>> breaks;
   private final int maxRuns;
   private int runs;
 
-  private Shrinker(
-      Verdict failed, Options options, Mutation mutation, int maxRuns, Consumer<String> progress) {
-    Violation violation = failed.violation();
-    if (violation == null) {
-      throw new IllegalArgumentException("no guarantee was broken: seed=" + failed.seed());
-    }
-    this.seed = failed.seed();
-    this.options = options;
-    this.mutation = mutation;
-    this.guarantee = violation.guarantee();
+  private Shrinker(Predicate<List<Timed>> breaks, int maxRuns) {
+    this.breaks = breaks;
     this.maxRuns = maxRuns;
-    this.progress = progress;
   }
 
   /**
@@ -46,10 +35,18 @@ public final class Shrinker {
 
   static List<Timed> shrink(
       Verdict failed, Options options, Mutation mutation, int maxRuns, Consumer<String> progress) {
-    return new Shrinker(failed, options, mutation, maxRuns, progress).shrink(failed.faults());
+    String guarantee =
+        Objects.requireNonNull(failed.violation(), "no guarantee was broken").guarantee();
+    Predicate<List<Timed>> breaks =
+        faults -> {
+          Violation found =
+              Simulation.run(failed.seed(), options, faults, mutation, null).violation();
+          return found != null && found.guarantee().equals(guarantee);
+        };
+    return new Shrinker(breaks, maxRuns).shrink(failed.faults(), progress);
   }
 
-  private List<Timed> shrink(List<Timed> faults) {
+  private List<Timed> shrink(List<Timed> faults, Consumer<String> progress) {
     List<Timed> smallest = faults;
     int parts = 2;
     while (!smallest.isEmpty() && runs < maxRuns) {
@@ -75,17 +72,12 @@ public final class Shrinker {
       if (from < to) {
         List<Timed> rest = new ArrayList<>(faults.subList(0, from));
         rest.addAll(faults.subList(to, size));
-        if (breaks(rest)) {
+        runs++;
+        if (breaks.test(rest)) {
           return rest;
         }
       }
     }
     return null;
-  }
-
-  private boolean breaks(List<Timed> faults) {
-    runs++;
-    Violation violation = Simulation.run(seed, options, faults, mutation, null).violation();
-    return violation != null && violation.guarantee().equals(guarantee);
   }
 }

@@ -14,6 +14,7 @@ import conclave.protocol.SessionPassword;
 import conclave.protocol.WatcherEvent;
 import conclave.protocol.Xid;
 import conclave.simulator.HistoryChecker.Call;
+import conclave.simulator.Randoms.Purpose;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -63,29 +64,27 @@ final class SimulatedClient implements Network.Listener {
   private @Nullable Request inFlight;
 
   /**
+   * @param number selects its randomness; in read-only mode, every third client also connects to
+   *     servers without a leader
    * @param servers the members that it connects to
    * @param thinkMs the mean time between two requests
-   * @param readOnly whether it also connects to servers without a leader
    */
   SimulatedClient(
-      Scheduler scheduler,
-      Network network,
+      Ensemble ensemble,
       HistoryChecker checker,
-      SplittableRandom random,
+      int number,
       List<Integer> servers,
       long thinkMs,
-      int pipelined,
-      boolean persistentWatches,
-      boolean readOnly) {
-    this.scheduler = scheduler;
-    this.network = network;
+      int pipelined) {
+    this.scheduler = ensemble.scheduler();
+    this.network = ensemble.network();
     this.checker = checker;
-    this.random = random;
-    this.requests = new RandomRequests(random, persistentWatches);
+    this.random = ensemble.randoms().of(Purpose.CLIENT, number);
+    this.requests = new RandomRequests(random, ensemble.options().persistentWatches);
     this.servers = servers;
     this.thinkUs = thinkMs * Scheduler.MS;
     this.pipelined = pipelined;
-    this.readOnly = readOnly;
+    this.readOnly = ensemble.options().readOnlyMode && number % 3 == 0;
     this.address = network.add(this);
     this.session = checker.session();
     this.timeoutMs = drawTimeout();

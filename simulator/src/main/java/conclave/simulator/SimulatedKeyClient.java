@@ -8,6 +8,7 @@ import conclave.keyspace.Keyspace;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.replica.KeyCall;
+import conclave.simulator.Randoms.Purpose;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -41,19 +42,13 @@ final class SimulatedKeyClient {
   private long watchedRevision = 2;
   private long answers;
 
-  SimulatedKeyClient(
-      Scheduler scheduler,
-      List<Member> members,
-      KeyModel model,
-      SplittableRandom random,
-      int number,
-      long thinkMs) {
-    this.scheduler = scheduler;
-    this.members = members;
-    this.model = model;
-    this.random = random;
+  SimulatedKeyClient(Ensemble ensemble, int number) {
+    this.scheduler = ensemble.scheduler();
+    this.members = ensemble.members();
+    this.model = ensemble.invariants().log().keys();
+    this.random = ensemble.randoms().of(Purpose.KEY_CLIENTS, number);
     this.number = number;
-    this.thinkUs = thinkMs * Scheduler.MS;
+    this.thinkUs = ensemble.options().thinkMs * Scheduler.MS;
   }
 
   void start() {

@@ -45,6 +45,7 @@ public final class Simulation {
   private final Randoms randoms;
   private final Scheduler scheduler;
   private final Network network;
+  private final Ensemble ensemble;
   private final Invariants invariants;
   private final HistoryChecker checker;
   private final List<Member> members = new ArrayList<>();
@@ -80,11 +81,10 @@ public final class Simulation {
         2 * options.members() + options.clients + SPARE_MACHINES + workload.machines() + 1;
     this.network = new Network(scheduler, randoms, addresses, options.delayUs);
     InitialConfiguration configuration = new InitialConfiguration(options);
-    boolean withLocalSessions = options.sessions != Options.Sessions.GLOBAL;
-    CommittedLog log = new CommittedLog(withLocalSessions);
+    CommittedLog log = new CommittedLog(options.sessions != Options.Sessions.GLOBAL);
     this.invariants = new Invariants(scheduler, members, configuration.quorums(members), log);
-    this.checker = new HistoryChecker(log, invariants::isCommitted, withLocalSessions);
-    Ensemble ensemble =
+    this.checker = new HistoryChecker(log, invariants::isCommitted);
+    this.ensemble =
         new Ensemble(scheduler, randoms, options, network, invariants, mutation, members);
     for (int i = 0; i < options.members(); i++) {
       Member member = new Member(ensemble, i, configuration.of(i));
@@ -96,15 +96,13 @@ public final class Simulation {
       clients.add(client(i, all, options.thinkMs, options.pipelined));
     }
     for (int i = 0; i < options.keyClients; i++) {
-      SplittableRandom random = randoms.of(Purpose.KEY_CLIENTS, i);
-      keyClients.add(
-          new SimulatedKeyClient(scheduler, members, log.keys(), random, i, options.thinkMs));
+      keyClients.add(new SimulatedKeyClient(ensemble, i));
     }
     for (int i = 0; i < options.members(); i++) {
       probes.add(client(1000 + i, List.of(i), 1, 1));
     }
     for (int i = 0; i < workload.machines(); i++) {
-      machines.add(new ClientMachine(scheduler, network, randoms, workload, i));
+      machines.add(new ClientMachine(ensemble, workload, i));
     }
     if (options.reconfigs) {
       invariants.quorums().inForce(configuration.of(0));
@@ -116,16 +114,7 @@ public final class Simulation {
   }
 
   SimulatedClient client(int number, List<Integer> servers, long thinkMs, int pipelined) {
-    return new SimulatedClient(
-        scheduler,
-        network,
-        checker,
-        randoms.of(Purpose.CLIENT, number),
-        servers,
-        thinkMs,
-        pipelined,
-        options.persistentWatches,
-        options.readOnlyMode && number % 3 == 0);
+    return new SimulatedClient(ensemble, checker, number, servers, thinkMs, pipelined);
   }
 
   // --- running
@@ -139,13 +128,7 @@ public final class Simulation {
   public static Verdict run(
       long seed, Options options, long maxSteps, @Nullable Consumer<String> trace) {
     return new Simulation(seed, options, Mutation.NONE, trace)
-        .run(seed, FaultPlan.draw(seed, options), maxSteps);
-  }
-
-  /** Runs one seed with these faults. */
-  public static Verdict run(
-      long seed, Options options, List<Timed> faults, @Nullable Consumer<String> trace) {
-    return run(seed, options, faults, Mutation.NONE, trace);
+        .run(FaultPlan.draw(seed, options), maxSteps);
   }
 
   /**
@@ -159,22 +142,23 @@ public final class Simulation {
       Workload workload,
       long faultEveryMs,
       @Nullable Consumer<String> trace) {
-    List<Timed> faults = new ArrayList<>(FaultPlan.draw(seed, options));
+    List<Timed> faults = FaultPlan.draw(seed, options);
     faults.addAll(FaultPlan.drawForMachines(seed, options, workload.machines(), faultEveryMs));
     return new Simulation(seed, options, Mutation.NONE, workload, trace)
-        .run(seed, faults, Long.MAX_VALUE);
+        .run(faults, Long.MAX_VALUE);
   }
 
+  /** Runs one seed with these faults. */
   static Verdict run(
       long seed,
       Options options,
       List<Timed> faults,
       Mutation mutation,
       @Nullable Consumer<String> trace) {
-    return new Simulation(seed, options, mutation, trace).run(seed, faults, Long.MAX_VALUE);
+    return new Simulation(seed, options, mutation, trace).run(faults, Long.MAX_VALUE);
   }
 
-  private Verdict run(long seed, List<Timed> planned, long maxSteps) {
+  private Verdict run(List<Timed> planned, long maxSteps) {
     scheduler.stopAfter(maxSteps);
     Violation violation = null;
     try {
@@ -190,7 +174,7 @@ public final class Simulation {
       scheduler.log(() -> "VIOLATION " + e.getMessage());
     }
     return new Verdict(
-        seed,
+        randoms.seed(),
         violation,
         planned,
         scheduler.nowUs() / Scheduler.MS,
@@ -389,7 +373,7 @@ public final class Simulation {
       if (scheduler.nowUs() >= deadlineUs) {
         throw new Violation(guarantee, "withinMs=" + withinMs + " " + details.get());
       }
-      scheduler.runUntil(scheduler.nowUs() + STEP_MS * Scheduler.MS);
+      scheduler.advance(STEP_MS * Scheduler.MS);
     }
   }
 

@@ -26,7 +26,7 @@ class HistoryCheckerTest {
   private static final long EPOCH = 1L << 32;
 
   private final CommittedLog log = new CommittedLog(false);
-  private final HistoryChecker checker = new HistoryChecker(log, (server, zxid) -> true, false);
+  private final HistoryChecker checker = new HistoryChecker(log, (server, zxid) -> true);
   private final HistoryChecker.Session alice = checker.session();
   private final HistoryChecker.Session bob = checker.session();
 
