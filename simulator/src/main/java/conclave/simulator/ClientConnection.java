@@ -77,6 +77,13 @@ final class ClientConnection implements Network.Handler {
         });
   }
 
+  /** See {@link Network.End#end(boolean)}. Does nothing to an attempt to connect. */
+  void end(boolean silently) {
+    if (end != null) {
+      end.end(silently);
+    }
+  }
+
   void ping() {
     pingsUs.addLast(scheduler.nowUs());
     send(Xid.PING, new Request.Ping());

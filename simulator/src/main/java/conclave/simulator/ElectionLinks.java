@@ -81,15 +81,13 @@ final class ElectionLinks {
     }
 
     void send(Notification notification) {
-      Network.End to = end;
-      if (to == null) {
+      if (end == null) {
         waiting = notification;
         connectLater();
       } else {
         JuteWriter out = new JuteWriter(128);
         notification.write(out);
-        byte[] bytes = out.toByteArray();
-        to.send(bytes, bytes.length);
+        end.send(out.toByteArray(), out.length());
       }
     }
 
@@ -127,9 +125,8 @@ final class ElectionLinks {
     }
 
     Network.Handler connected(Network.End established) {
-      Network.End replaced = end;
-      if (replaced != null) {
-        replaced.close();
+      if (end != null) {
+        end.close();
       }
       end = established;
       retryUs = FIRST_RETRY_US;

@@ -32,7 +32,7 @@ final class FaultPlan {
     if (options.reconfigs) {
       SplittableRandom random = new Randoms(seed).of(Purpose.RECONFIGS, 1);
       long everyMs = 2_000L << random.nextInt(5);
-      add(faults, options, 0, () -> gapMs(random, everyMs), () -> reconfig(random, options));
+      add(faults, options, 0, () -> Randoms.gap(random, everyMs), () -> reconfig(random, options));
     }
     if (options.faultEveryMs > 0 && options.kinds.contains(Kind.DAMAGE)) {
       SplittableRandom random = new Randoms(seed).of(Purpose.RENAMES, 0);
@@ -42,7 +42,7 @@ final class FaultPlan {
     if (options.overload) {
       faults.removeIf(timed -> timed.atMs() < options.durationMs() / 3 && !timed.fault().isLoad());
       SplittableRandom random = new Randoms(seed).of(Purpose.OVERLOAD, 0);
-      add(faults, options, 0, () -> gapMs(random, 20_000), () -> load(random, options));
+      add(faults, options, 0, () -> Randoms.gap(random, 20_000), () -> load(random, options));
     }
     faults.sort(Comparator.comparingLong(Timed::atMs));
     return faults;
@@ -56,10 +56,6 @@ final class FaultPlan {
       faults.add(new Timed(atMs, next.get()));
       atMs += gapMs.getAsLong();
     }
-  }
-
-  private static long gapMs(SplittableRandom random, long meanMs) {
-    return (long) (-Math.log(1 - random.nextDouble()) * meanMs) + 1;
   }
 
   private static Fault load(SplittableRandom random, Options options) {
@@ -96,7 +92,7 @@ final class FaultPlan {
     List<Timed> faults = new ArrayList<>();
     if (machines > 0 && everyMs > 0) {
       Supplier<Fault> next = () -> ofMachine(random, options, random.nextInt(machines));
-      add(faults, options, 1_000, () -> gapMs(random, everyMs), next);
+      add(faults, options, 1_000, () -> Randoms.gap(random, everyMs), next);
     }
     return faults;
   }
@@ -115,20 +111,17 @@ final class FaultPlan {
 
   private List<Timed> draw() {
     List<Timed> faults = new ArrayList<>();
-    long atMs = 0;
-    while (true) {
-      atMs += gapMs(random, options.faultEveryMs);
-      if (atMs >= options.durationMs()) {
-        return faults;
-      }
+    long atMs = Randoms.gap(random, options.faultEveryMs);
+    while (atMs < options.durationMs()) {
       faults.add(new Timed(atMs, one()));
       // Other faults follow closely, because bugs often need several at a time.
-      for (long near = atMs; random.nextInt(3) == 0; ) {
-        near += random.nextLong(1_500);
-        faults.add(new Timed(Math.min(near, options.durationMs() - 1), one()));
-        atMs = Math.max(atMs, near);
+      while (random.nextInt(3) == 0) {
+        atMs += random.nextLong(1_500);
+        faults.add(new Timed(Math.min(atMs, options.durationMs() - 1), one()));
       }
+      atMs += Randoms.gap(random, options.faultEveryMs);
     }
+    return faults;
   }
 
   private Fault one() {

@@ -1,5 +1,6 @@
 package conclave.simulator;
 
+import conclave.protocol.BigEndian;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.EventType;
 import conclave.protocol.JuteReader;
@@ -77,7 +78,7 @@ final class MachineConnection implements ClientMachine.Connection, Network.Handl
     System.arraycopy(bytes, 0, all, unread.length, bytes.length);
     int start = 0;
     while (all.length - start >= INT) {
-      int length = new JuteReader(all, start, INT).readInt();
+      int length = BigEndian.getInt(all, start);
       if (all.length - start - INT < length) {
         break;
       }
@@ -122,9 +123,8 @@ final class MachineConnection implements ClientMachine.Connection, Network.Handl
    */
   void end(boolean silently) {
     closed = true;
-    Network.End current = end;
-    if (current != null) {
-      current.end(silently);
+    if (end != null) {
+      end.end(silently);
     }
   }
 

@@ -34,6 +34,11 @@ record Randoms(long seed) {
     OVERLOAD
   }
 
+  /** Draws the time until the next of some independent events; at least 1. */
+  static long gap(SplittableRandom random, long mean) {
+    return (long) (-Math.log(1 - random.nextDouble()) * mean) + 1;
+  }
+
   static long mix(long value) {
     long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

@@ -88,9 +88,8 @@ final class Scheduler {
       steps++;
       mix(timeUs ^ queue.nextNumber() << 40);
       queue.poll().run();
-      Violation broken = failure;
-      if (broken != null) {
-        throw broken;
+      if (failure != null) {
+        throw failure;
       }
     }
   }

@@ -119,11 +119,10 @@ final class SimulatedClient implements Network.Listener {
   void vanish() {
     working = false;
     ended = true;
-    ClientConnection current = connection;
-    connection = null;
-    if (current != null && current.end != null) {
-      current.end.vanish();
+    if (connection != null) {
+      connection.end(true);
     }
+    connection = null;
   }
 
   /** Closes its session, and ends. */
@@ -145,9 +144,8 @@ final class SimulatedClient implements Network.Listener {
   }
 
   void breakConnection() {
-    ClientConnection current = connection;
-    if (current != null && current.end != null) {
-      close(current);
+    if (connection != null && connection.end != null) {
+      close(connection);
     }
   }
 
@@ -246,9 +244,7 @@ final class SimulatedClient implements Network.Listener {
   }
 
   private void close(ClientConnection current) {
-    if (current.end != null) {
-      current.end.close();
-    }
+    current.end(false);
     disconnected();
   }
 
@@ -410,22 +406,19 @@ final class SimulatedClient implements Network.Listener {
   // --- requests
 
   private void thinkLater() {
-    long us = (long) (-Math.log(1 - random.nextDouble()) * thinkUs) + 1;
-    scheduler.after(us, this::think);
+    scheduler.after(Randoms.gap(random, thinkUs), this::think);
   }
 
   private void think() {
     if (!working) {
       return;
     }
-    if (!ended) {
-      int burst = 1 + random.nextInt(pipelined);
-      for (int i = 0; i < burst; i++) {
-        act();
-      }
-      if (isConnected() && random.nextInt(8) == 0) {
-        Objects.requireNonNull(connection).ping();
-      }
+    int burst = 1 + random.nextInt(pipelined);
+    for (int i = 0; i < burst; i++) {
+      act();
+    }
+    if (isConnected() && random.nextInt(8) == 0) {
+      Objects.requireNonNull(connection).ping();
     }
     thinkLater();
   }
@@ -443,9 +436,7 @@ final class SimulatedClient implements Network.Listener {
     if (action < 3) {
       // As when the client's machine fails, and another one takes over its work.
       log(() -> "leaves its session " + hex(session.id()));
-      if (current.end != null) {
-        current.end.vanish();
-      }
+      current.end(true);
       beginSession();
       disconnected();
     } else if (action < 8) {
@@ -480,9 +471,8 @@ final class SimulatedClient implements Network.Listener {
   }
 
   private void send(Request request) {
-    ClientConnection current = connection;
-    if (current != null && current.established) {
-      send(current, ++xid, request);
+    if (connection != null && connection.established) {
+      send(connection, ++xid, request);
     }
   }
 

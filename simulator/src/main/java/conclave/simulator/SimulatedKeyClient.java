@@ -118,7 +118,10 @@ final class SimulatedKeyClient {
       long sentUs = scheduler.nowUs();
       execute(host, new Request.LeaseGrant(id, TTL_SECONDS), "", () -> holds(id, sentUs));
     } else {
-      change(host);
+      String value = "c" + number + "." + requests;
+      Request change = change(value.getBytes(StandardCharsets.ISO_8859_1));
+      boolean writes = change instanceof Request.Put || change instanceof Request.Txn;
+      execute(host, change, writes ? value : "", () -> {});
     }
   }
 
@@ -143,40 +146,31 @@ final class SimulatedKeyClient {
     model.holdsLease(id, sentUs + TTL_SECONDS * Scheduler.SECOND * 99 / 100);
   }
 
-  private void change(SimulatedHost host) {
+  /** Draws a change. A put or a transaction writes that value. */
+  private Request change(byte[] value) {
     byte[] key = {'k', (byte) ('0' + random.nextInt(KEYS))};
-    String value = "c" + number + "." + requests;
-    byte[] bytes = value.getBytes(StandardCharsets.ISO_8859_1);
     int action = random.nextInt(10);
     if (action == 0) {
-      execute(host, new Request.DeleteRange(KeyRange.of(key), true), "", () -> {});
+      return new Request.DeleteRange(KeyRange.of(key), true);
     } else if (action == 1 && random.nextInt(4) == 0) {
-      execute(host, new Request.Compact(model.seenRevision() - random.nextInt(4)), "", () -> {});
+      return new Request.Compact(model.seenRevision() - random.nextInt(4));
     } else if (action == 1 && random.nextInt(4) == 0) {
       // The digests of the members contain the roles, too.
       AuthChange.Kind kind =
           random.nextBoolean() ? AuthChange.Kind.ADD_ROLE : AuthChange.Kind.DELETE_ROLE;
-      AuthChange role = AuthChange.of(kind, "", "role" + random.nextInt(4));
-      execute(host, new Request.ChangeAuth(role), "", () -> {});
+      return new Request.ChangeAuth(AuthChange.of(kind, "", "role" + random.nextInt(4)));
     } else if (action < 4) {
       long expected = random.nextBoolean() ? 0 : model.seenRevision();
-      Request.Put put = Request.Put.of(key, bytes);
+      Request.Put put = Request.Put.of(key, value);
       Compare compare = Compare.number(key, Compare.Target.MOD, Compare.Result.EQUAL, expected);
       // The revision may be compacted before the transaction is executed.
       long revision = random.nextInt(4) == 0 ? model.seenRevision() - random.nextInt(4) : 0;
       Request.Range get =
           new Request.Range(
               KeyModel.ALL, 0, revision, Request.Sort.NONE, Request.Filter.NONE, false, false);
-      execute(
-          host,
-          new Request.Txn(List.of(compare), List.of(get, put), List.of(get)),
-          value,
-          () -> {});
-    } else {
-      long attached = action < 6 ? lease : 0;
-      Request put = new Request.Put(key, bytes, attached, true, false, false);
-      execute(host, put, value, () -> {});
+      return new Request.Txn(List.of(compare), List.of(get, put), List.of(get));
     }
+    return new Request.Put(key, value, action < 6 ? lease : 0, true, false, false);
   }
 
   private void execute(SimulatedHost host, Request request, String value, Runnable onSuccess) {
@@ -186,20 +180,11 @@ final class SimulatedKeyClient {
         (CompletableFuture<Reply> answer) -> new KeyCall.Execute(request, answer),
         reply -> {
           if (!(reply instanceof Reply.Refused)) {
-            model.replied(request, value, revision(reply), reply, seen);
+            long revision = reply instanceof Reply.Done ? 0 : reply.revision();
+            model.replied(request, value, revision, reply, seen);
             onSuccess.run();
           }
         });
-  }
-
-  private static long revision(Reply reply) {
-    return reply instanceof Reply.Put put
-        ? put.revision()
-        : reply instanceof Reply.DeleteRange delete
-            ? delete.revision()
-            : reply instanceof Reply.Txn txn
-                ? txn.revision()
-                : reply instanceof Reply.LeaseGrant grant ? grant.revision() : 0;
   }
 
   private <T> void send(
