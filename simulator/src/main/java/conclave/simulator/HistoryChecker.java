@@ -4,6 +4,7 @@ import static conclave.protocol.Zxid.hex;
 
 import conclave.protocol.ErrorCode;
 import conclave.protocol.EventType;
+import conclave.protocol.Paths;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.protocol.Stat;
@@ -154,7 +155,7 @@ final class HistoryChecker {
           throw violation("create returns the created path", path, call, zxid);
         }
         // A parent that was created anew starts counting again.
-        TreeModel.Node parent = log.model().at(TreeModel.parent(path), zxid);
+        TreeModel.Node parent = log.model().at(Paths.parent(path), zxid);
         String number = path + " " + (parent == null ? -1 : parent.czxid);
         if (!path.equals(create.path()) && !sequential.add(number)) {
           throw violation("a sequence number is used once", path, call, zxid);

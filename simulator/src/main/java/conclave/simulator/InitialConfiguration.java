@@ -3,9 +3,10 @@ package conclave.simulator;
 import conclave.consensus.Membership;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.MembershipText;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 
 /** The members' configuration files at the start of a simulation. */
@@ -36,24 +37,18 @@ final class InitialConfiguration {
   }
 
   private String text() {
-    StringBuilder text = new StringBuilder();
-    List<List<String>> members = new ArrayList<>();
-    for (int i = 0; i < groups; i++) {
-      members.add(new ArrayList<>());
-    }
+    StringJoiner text = new StringJoiner("\n");
+    Map<Integer, StringJoiner> byGroup = new TreeMap<>();
     for (int i = 0; i < options.members(); i++) {
       boolean voter = i < options.voters;
-      text.append(server(i + 1, voter)).append('\n');
+      text.add(server(i + 1, voter));
       if (voter && options.weights) {
-        members.get(i % groups).add(Integer.toString(i + 1));
-        text.append("weight.").append(i + 1).append('=').append(weights[i]).append('\n');
+        byGroup.computeIfAbsent(i % groups + 1, group -> new StringJoiner(":")).add("" + (i + 1));
+        text.add("weight." + (i + 1) + "=" + weights[i]);
       }
     }
-    for (int i = 0; i < groups && options.weights; i++) {
-      text.append("group.").append(i + 1).append('=');
-      text.append(String.join(":", members.get(i))).append('\n');
-    }
-    return text.append("version=0").toString();
+    byGroup.forEach((group, sids) -> text.add("group." + group + "=" + sids));
+    return text.add("version=0").toString();
   }
 
   static String server(long sid, boolean voter) {

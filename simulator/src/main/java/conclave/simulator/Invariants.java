@@ -34,7 +34,6 @@ final class Invariants {
   private final Map<Long, byte[]> uncommitted = new HashMap<>();
 
   private final HeartbeatChecker heartbeats = new HeartbeatChecker();
-  private final CRC32 crc = new CRC32();
 
   Invariants(Scheduler scheduler, List<Member> members, Quorums quorums, CommittedLog log) {
     this.scheduler = scheduler;
@@ -71,7 +70,7 @@ final class Invariants {
 
   void appended(Member member, long zxid, byte[] entry) {
     long hash = hash(entry);
-    member.log().appended(zxid, hash);
+    member.log().entries().add(zxid, hash);
     if (!log.has(zxid)) {
       uncommitted.put(key(zxid, hash), entry);
     } else if (!log.has(zxid, hash)) {
@@ -163,11 +162,7 @@ final class Invariants {
         "durable and acknowledged transactions survive a restart",
         member,
         lastZxid);
-    check(
-        lastZxid <= own.base() || own.entries().has(lastZxid),
-        "a server finds what it has logged",
-        member,
-        lastZxid);
+    check(own.has(lastZxid), "a server finds what it has logged", member, lastZxid);
     own.recovered(lastZxid);
     if (member.wasHosted()) {
       // It may have served transactions that weren't on its own disk yet.
@@ -309,12 +304,11 @@ final class Invariants {
 
   /** After a pause, a leader may begin when later epochs exist. It needs nothing of those. */
   private void checkHasAllBefore(Member member, long epoch) {
-    MemberLog own = member.log();
     int index = log.indexBehind(Zxid.beginOf(epoch)) - 1;
     if (index >= 0) {
       long last = log.zxid(index);
       check(
-          last <= own.base() || own.entries().has(last, log.hash(index)),
+          member.log().has(last, log.hash(index)),
           "a new leader has all committed transactions",
           member,
           last);
@@ -330,19 +324,13 @@ final class Invariants {
     check(applied > checked, "a server never goes back in time", member, applied);
     MemberLog own = member.log();
     ZxidTable entries = own.entries();
-    check(
-        applied <= own.base() || entries.has(applied),
-        "a server applies what it has logged",
-        member,
-        applied);
+    check(own.has(applied), "a server applies what it has logged", member, applied);
     if (own.base() > log.last()) {
       commitSnapshot(member);
     }
-    for (int i = entries.indexBehind(checked); i < entries.size(); i++) {
+    int end = entries.indexBehind(applied);
+    for (int i = entries.indexBehind(checked); i < end; i++) {
       long zxid = entries.zxid(i);
-      if (zxid > applied) {
-        break;
-      }
       if (zxid > log.last()) {
         commit(member, zxid, entries.hash(i));
       } else {
@@ -402,12 +390,11 @@ final class Invariants {
   /** Whether a member's transaction with that zxid is committed. */
   boolean isCommitted(int server, long zxid) {
     int index = log.indexOf(zxid);
-    MemberLog own = members.get(server).log();
-    return index >= 0 && (zxid <= own.base() || own.entries().has(zxid, log.hash(index)));
+    return index >= 0 && members.get(server).log().has(zxid, log.hash(index));
   }
 
-  private long hash(byte[] entry) {
-    crc.reset();
+  private static long hash(byte[] entry) {
+    CRC32 crc = new CRC32();
     crc.update(entry);
     return Randoms.mix(crc.getValue() << 32 ^ Arrays.hashCode(entry));
   }

@@ -174,12 +174,8 @@ final class KeyModel {
       expected.addAll(events.getOrDefault(revision, List.of()));
     }
     List<Event> actual = batch.events();
-    boolean isEqual = expected.size() == actual.size();
-    for (int i = 0; isEqual && i < expected.size(); i++) {
-      isEqual = expected.get(i).kv().equals(actual.get(i).kv());
-    }
     check(
-        isEqual,
+        actual.stream().map(Event::kv).toList().equals(expected.stream().map(Event::kv).toList()),
         "a watch gets every event once, in order",
         "from=" + fromRevision + " events=" + actual + " expected=" + expected);
   }

@@ -43,12 +43,17 @@ final class MemberLog {
     return everAcknowledged;
   }
 
-  boolean hasDurably(long zxid, long hash) {
-    return zxid <= durable && (zxid <= base || entries.has(zxid, hash));
+  /** Whether it has a transaction with that zxid, in its log or in the installed snapshot. */
+  boolean has(long zxid) {
+    return zxid <= base || entries.has(zxid);
   }
 
-  void appended(long zxid, long hash) {
-    entries.add(zxid, hash);
+  boolean has(long zxid, long hash) {
+    return zxid <= base || entries.has(zxid, hash);
+  }
+
+  boolean hasDurably(long zxid, long hash) {
+    return zxid <= durable && has(zxid, hash);
   }
 
   void durable(long zxid) {

@@ -6,6 +6,7 @@ import conclave.protocol.EphemeralOwner;
 import conclave.protocol.EventType;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
+import conclave.protocol.Paths;
 import conclave.protocol.Txn;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,10 +14,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeModel {
 
-  /** A znode between two changes. Not changed after {@link #with}. */
+  /** A znode between two changes. A change replaces it by a copy. */
   static final class Node implements Cloneable {
     long czxid;
     long mzxid;
@@ -46,11 +47,9 @@ final class TreeModel {
     /** The sum of the hashes of the children's names. */
     int childrenHash;
 
-    Node with(Consumer<Node> change) {
+    Node copy() {
       try {
-        Node copy = (Node) clone();
-        change.accept(copy);
-        return copy;
+        return (Node) clone();
       } catch (CloneNotSupportedException e) {
         throw new IllegalStateException(e);
       }
@@ -116,17 +115,12 @@ final class TreeModel {
 
   /** The next transaction after which a data watch fires; {@code Long.MAX_VALUE} if none. */
   long dataChangeAfter(String path, long zxid) {
-    return firstAfter(zxid, history(path).dataChanges);
+    return Objects.requireNonNullElse(history(path).dataChanges.higher(zxid), Long.MAX_VALUE);
   }
 
   /** The next transaction after which a child watch fires; {@code Long.MAX_VALUE} if none. */
   long childChangeAfter(String path, long zxid) {
-    return firstAfter(zxid, history(path).childChanges);
-  }
-
-  private static long firstAfter(long zxid, TreeSet<Long> changes) {
-    Long next = changes.higher(zxid);
-    return next == null ? Long.MAX_VALUE : next;
+    return Objects.requireNonNullElse(history(path).childChanges.higher(zxid), Long.MAX_VALUE);
   }
 
   int changeCount() {
@@ -179,23 +173,22 @@ final class TreeModel {
     } else if (txn instanceof Txn.Delete delete) {
       delete(delete.path(), zxid);
     } else if (txn instanceof Txn.SetData set) {
-      History history = history(set.path());
-      history.nodes.put(
-          zxid,
-          existing(set.path())
-              .with(
-                  node -> {
-                    node.setData(set.data());
-                    node.version = set.version();
-                    node.mzxid = zxid;
-                  }));
-      history.dataChanges.add(zxid);
+      Node node = nextVersion(set.path(), zxid);
+      node.setData(set.data());
+      node.version = set.version();
+      node.mzxid = zxid;
+      history(set.path()).dataChanges.add(zxid);
       changes.add(new Change(zxid, EventType.NODE_DATA_CHANGED, set.path()));
     } else if (txn instanceof Txn.SetAcl set) {
-      history(set.path())
-          .nodes
-          .put(zxid, existing(set.path()).with(node -> node.aversion = set.version()));
+      nextVersion(set.path(), zxid).aversion = set.version();
     }
+  }
+
+  /** Adds a copy of the znode to its history, and returns it for that transaction to change. */
+  private Node nextVersion(String path, long zxid) {
+    Node node = existing(path).copy();
+    history(path).nodes.put(zxid, node);
+    return node;
   }
 
   private void create(Txn.CreateNode create, long client, long zxid) {
@@ -221,10 +214,8 @@ final class TreeModel {
     History history = history(path);
     history.nodes.put(zxid, node);
     history.dataChanges.add(zxid);
-    String parent = parent(path);
-    childrenChange(parent, zxid, 1, name(path), create.parentCVersion());
     changes.add(new Change(zxid, EventType.NODE_CREATED, path));
-    changes.add(new Change(zxid, EventType.NODE_CHILDREN_CHANGED, parent));
+    changeParent(path, zxid, 1).creates = create.parentCVersion();
   }
 
   private void delete(String path, long zxid) {
@@ -237,26 +228,20 @@ final class TreeModel {
     history.nodes.put(zxid, null);
     history.dataChanges.add(zxid);
     history.childChanges.add(zxid);
-    String parent = parent(path);
-    childrenChange(parent, zxid, -1, name(path), existing(parent).creates);
     changes.add(new Change(zxid, EventType.NODE_DELETED, path));
-    changes.add(new Change(zxid, EventType.NODE_CHILDREN_CHANGED, parent));
+    changeParent(path, zxid, -1);
   }
 
-  private void childrenChange(String parent, long zxid, int by, String name, int creates) {
-    history(parent)
-        .nodes
-        .put(
-            zxid,
-            existing(parent)
-                .with(
-                    node -> {
-                      node.pzxid = zxid;
-                      node.creates = creates;
-                      node.children += by;
-                      node.childrenHash += by * name.hashCode();
-                    }));
+  /** Counts a created (1) or deleted (-1) znode in its parent, and returns the changed parent. */
+  private Node changeParent(String path, long zxid, int by) {
+    String parent = Paths.parent(path);
+    Node node = nextVersion(parent, zxid);
+    node.pzxid = zxid;
+    node.children += by;
+    node.childrenHash += by * Paths.name(path).hashCode();
     history(parent).childChanges.add(zxid);
+    changes.add(new Change(zxid, EventType.NODE_CHILDREN_CHANGED, parent));
+    return node;
   }
 
   private void close(long client, long zxid) {
@@ -273,14 +258,5 @@ final class TreeModel {
       throw new Violation("a transaction changes existing znodes", path);
     }
     return node;
-  }
-
-  static String parent(String path) {
-    int slash = path.lastIndexOf('/');
-    return slash == 0 ? "/" : path.substring(0, slash);
-  }
-
-  private static String name(String path) {
-    return path.substring(path.lastIndexOf('/') + 1);
   }
 }

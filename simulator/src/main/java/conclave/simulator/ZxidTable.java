@@ -1,5 +1,7 @@
 package conclave.simulator;
 
+import static conclave.protocol.Zxid.hex;
+
 import java.util.Arrays;
 
 /** Zxids in order, each with a hash of its transaction. */
@@ -32,8 +34,7 @@ class ZxidTable {
 
   void add(long zxid, long hash) {
     if (size > 0 && zxid <= zxids[size - 1]) {
-      throw new IllegalArgumentException(
-          "zxid=0x" + Long.toHexString(zxid) + " last=0x" + Long.toHexString(last()));
+      throw new IllegalArgumentException("zxid=" + hex(zxid) + " last=" + hex(last()));
     }
     if (size == zxids.length) {
       zxids = Arrays.copyOf(zxids, 2 * size);
@@ -46,16 +47,6 @@ class ZxidTable {
 
   /** The index of that zxid; negative if it is missing, as in {@link Arrays#binarySearch}. */
   int indexOf(long zxid) {
-    // Fast for the newest zxids, which mostly grow by one.
-    if (size > 0) {
-      long behind = zxids[size - 1] - zxid;
-      if (behind < 0) {
-        return -size - 1;
-      }
-      if (behind < size && zxids[size - 1 - (int) behind] == zxid) {
-        return size - 1 - (int) behind;
-      }
-    }
     return Arrays.binarySearch(zxids, 0, size, zxid);
   }
 
