@@ -1,6 +1,7 @@
 package conclave.simulator;
 
 import conclave.simulator.Randoms.Purpose;
+import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -26,7 +27,21 @@ final class Scheduler {
     }
   }
 
-  private final EventQueue queue = new EventQueue();
+  /** Events are ordered by time, then by a random tie-break, then by number. */
+  private record Event(long timeUs, int tie, long number, Runnable action)
+      implements Comparable<Event> {
+    @Override
+    public int compareTo(Event other) {
+      if (timeUs != other.timeUs) {
+        return Long.compare(timeUs, other.timeUs);
+      }
+      return tie != other.tie
+          ? Integer.compare(tie, other.tie)
+          : Long.compare(number, other.number);
+    }
+  }
+
+  private final PriorityQueue<Event> queue = new PriorityQueue<>();
   private final SplittableRandom ties;
   private final @Nullable Consumer<String> trace;
   private long hash = 1;
@@ -66,7 +81,7 @@ final class Scheduler {
   }
 
   void at(long timeUs, Runnable event) {
-    queue.add(Math.max(timeUs, nowUs), ties.nextInt(), scheduled++, event);
+    queue.add(new Event(Math.max(timeUs, nowUs), ties.nextInt(), scheduled++, event));
   }
 
   void after(long delayUs, Runnable event) {
@@ -75,23 +90,20 @@ final class Scheduler {
 
   /** Runs all events up to that time. */
   void runUntil(long endUs) {
-    while (true) {
-      long timeUs = queue.nextUs();
-      if (timeUs > endUs) {
-        nowUs = Math.max(nowUs, endUs);
-        return;
-      }
+    while (!queue.isEmpty() && queue.element().timeUs() <= endUs) {
       if (steps == maxSteps) {
         throw new Stopped();
       }
-      nowUs = timeUs;
+      Event event = queue.remove();
+      nowUs = event.timeUs();
       steps++;
-      mix(timeUs ^ queue.nextNumber() << 40);
-      queue.poll().run();
+      mix(nowUs ^ event.number() << 40);
+      event.action().run();
       if (failure != null) {
         throw failure;
       }
     }
+    nowUs = Math.max(nowUs, endUs);
   }
 
   /** Lets time pass; also inside of an event. */
