@@ -33,7 +33,7 @@ final class ElectionLinks {
   void start() {
     for (Member member : host.ensemble.members()) {
       if (member != host.member) {
-        Peer peer = new Peer(member);
+        Peer peer = new Peer(member.sid());
         peers.put(member.sid(), peer);
         if (peer.isInitiator()) {
           peer.connectLater();
@@ -62,7 +62,7 @@ final class ElectionLinks {
   }
 
   private final class Peer {
-    final Member member;
+    final long sid;
     Network.@Nullable End end;
 
     /** Is sent when there is a connection. */
@@ -71,13 +71,13 @@ final class ElectionLinks {
     boolean connecting;
     long retryUs = FIRST_RETRY_US;
 
-    Peer(Member member) {
-      this.member = member;
+    Peer(long sid) {
+      this.sid = sid;
     }
 
     /** The server with the larger id keeps the connection up; the other one connects on demand. */
     boolean isInitiator() {
-      return host.member.sid() > member.sid();
+      return host.member.sid() > sid;
     }
 
     void send(Notification notification) {
@@ -103,17 +103,12 @@ final class ElectionLinks {
         connecting = false;
         return;
       }
-      Port port = new Port(host.member.sid());
-      host.ensemble
-          .network()
-          .connect(host.member.index(), member.index(), port, this::hasConnected);
+      host.connectTo(sid, new Port(host.member.sid()), this::hasConnected);
     }
 
     private Network.@Nullable Handler hasConnected(Network.@Nullable End established) {
       connecting = false;
-      if (!host.isAlive()) {
-        return null;
-      }
+
       if (established == null) {
         retryUs = Math.min(MAX_RETRY_US, 2 * retryUs);
         if (isInitiator() || waiting != null) {
@@ -132,7 +127,7 @@ final class ElectionLinks {
       retryUs = FIRST_RETRY_US;
       host.run(
           () -> {
-            host.input(() -> host.replica().peerLinkUp(member.sid()));
+            host.input(() -> host.replica().peerLinkUp(sid));
             Notification next = waiting;
             if (next != null && end == established) {
               waiting = null;
@@ -154,13 +149,13 @@ final class ElectionLinks {
 
     private void received(byte[] bytes) {
       Notification notification = Notification.read(new JuteReader(bytes));
-      host.input(() -> host.replica().notified(member.sid(), notification));
+      host.input(() -> host.replica().notified(sid, notification));
     }
 
     private void closed(Network.End which) {
       if (end == which) {
         end = null;
-        host.input(() -> host.replica().peerLinkDown(member.sid()));
+        host.input(() -> host.replica().peerLinkDown(sid));
         if (isInitiator()) {
           connectLater();
         }

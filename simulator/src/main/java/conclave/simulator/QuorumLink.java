@@ -124,8 +124,8 @@ final class QuorumLink implements Network.Handler {
     }
   }
 
-  void sendSnapshot(QuorumPacket packet, SnapshotImage snapshot) {
-    send(packet);
+  void sendSnapshot(SnapshotImage snapshot) {
+    send(new QuorumPacket(QuorumPacketType.SNAP, snapshot.zxid()));
     flush();
     image = snapshot;
     outgoing = new SnapshotStreamWriter(snapshot);

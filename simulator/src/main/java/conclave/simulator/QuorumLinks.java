@@ -51,24 +51,21 @@ final class QuorumLinks {
   void connect(long number, long sid, Object port) {
     QuorumLink link = new QuorumLink(this, host, random, number);
     links.put(number, link);
-    host.ensemble
-        .network()
-        .connect(
-            host.member.index(),
-            (int) sid - 1,
-            port,
-            end -> {
-              if (!host.isAlive() || !isOpen(link)) {
-                return null;
-              }
-              if (end == null) {
-                host.run(() -> link.closed("can't connect"));
-                return null;
-              }
-              link.connected(end);
-              host.run(() -> host.input(() -> host.replica().leaderConnected(number)));
-              return link;
-            });
+    host.connectTo(
+        sid,
+        port,
+        end -> {
+          if (!isOpen(link)) {
+            return null;
+          }
+          if (end == null) {
+            host.run(() -> link.closed("can't connect"));
+            return null;
+          }
+          link.connected(end);
+          host.run(() -> host.input(() -> host.replica().leaderConnected(number)));
+          return link;
+        });
   }
 
   void send(long number, QuorumPacket packet) {
@@ -78,12 +75,12 @@ final class QuorumLinks {
     }
   }
 
-  void sendSnapshot(long number, QuorumPacket packet, SnapshotImage image) {
+  void sendSnapshot(long number, SnapshotImage image) {
     QuorumLink link = links.get(number);
     if (link == null) {
       host.snapshots.endImage(image);
     } else {
-      link.sendSnapshot(packet, image);
+      link.sendSnapshot(image);
     }
   }
 

@@ -9,7 +9,6 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Notification;
 import conclave.protocol.QuorumPacket;
-import conclave.protocol.QuorumPacketType;
 import conclave.replica.Host;
 import conclave.replica.Peers;
 import conclave.replica.Replica;
@@ -373,7 +372,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     if (image == null) {
       return false;
     }
-    quorumLinks.sendSnapshot(link, new QuorumPacket(QuorumPacketType.SNAP, image.zxid()), image);
+    quorumLinks.sendSnapshot(link, image);
     return true;
   }
 
@@ -392,6 +391,14 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     effect();
     log(() -> "closes link " + link + ": " + why);
     quorumLinks.close(link);
+  }
+
+  /** Connects to a port of another member. The result is dropped if this process has ended. */
+  void connectTo(long sid, Object port, Network.Connected result) {
+    ensemble
+        .network()
+        .connect(
+            member.index(), (int) sid - 1, port, end -> isAlive() ? result.connected(end) : null);
   }
 
   Network.@Nullable Handler accepted(Network.End end, Object port) {
