@@ -145,10 +145,8 @@ class KeysTest extends OneMember {
   @Test
   void leaseExpiresUnlessItIsKeptAlive() {
     Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
-    execute(leader, new Request.LeaseGrant(7, 4));
-    long zxid = Zxid.beginOf(1) + 1;
-    leader.durable(zxid);
-    ack(leader, LINK, zxid);
+    commit(leader, new Request.LeaseGrant(7, 4));
+    long zxid = leader.history().lastZxid();
     for (int i = 0; i < 12; i++) {
       pass(leader, 1000);
       CompletableFuture<Long> answer = new CompletableFuture<>();
@@ -166,10 +164,8 @@ class KeysTest extends OneMember {
   @Test
   void shortestLeaseOutlastsAPauseOfTheLeader() {
     Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
-    execute(leader, new Request.LeaseGrant(7, 2));
-    long zxid = Zxid.beginOf(1) + 1;
-    leader.durable(zxid);
-    ack(leader, LINK, zxid);
+    commit(leader, new Request.LeaseGrant(7, 2));
+    long zxid = leader.history().lastZxid();
     pass(leader, 500);
     ack(leader, LINK, zxid);
     pass(leader, 1900);
