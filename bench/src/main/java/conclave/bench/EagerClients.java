@@ -55,7 +55,7 @@ final class EagerClients implements AutoCloseable {
   private final Histogram latency = new Histogram(HIGHEST_LATENCY_NANOS, 3);
   private int expired;
 
-  /** When the sessions were last served; 0 while there are none. */
+  /** When the sessions were last served; 0 before the first time. */
   private long lastStepNanos;
 
   private long longestPauseNanos;
@@ -79,17 +79,6 @@ final class EagerClients implements AutoCloseable {
       all.clients.add(all.new Client(i));
     }
     return all;
-  }
-
-  /** Closes all connections. The next {@link #pump} continues in new sessions. */
-  void abandonSessions() throws IOException {
-    lastStepNanos = 0;
-    for (Client client : clients) {
-      client.closeConnection();
-      Client next = new Client(client.index);
-      next.nextWrite = client.nextWrite;
-      clients.set(client.index, next);
-    }
   }
 
   static String folder(int client) {

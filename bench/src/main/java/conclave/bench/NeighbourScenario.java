@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -18,6 +19,11 @@ final class NeighbourScenario implements OneByOne {
    */
   private static final Habits CALM =
       new Habits("127.0.0.2", 2 * MemberConfig.TICK_MS, 40, 2 * MemberConfig.TICK_MS / 3);
+
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Conclave lets a tenant have more in flight once no other one has written for so long. */
+  private static final long ALONE_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Size size;
 
@@ -34,20 +40,12 @@ final class NeighbourScenario implements OneByOne {
       try (UnderLoad server = bench.startFresh(size);
           ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())));
           EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-        long nanos = Bench.nanos(bench.settings().measured());
-        long warmUpNanos = Bench.nanos(size.warmUp(bench.settings()));
         // Together, or the server would compile its code again when the calm client arrives.
-        runTogether(load, calm, warmUpNanos * 7 / 8);
-        calm.pumpUntilAllWrite();
-        calm.abandonSessions();
-        // Half before and half after, because the server's speed drifts.
-        long alone = noise.isSteady() ? load.run(nanos / 2) : 0;
-        runTogether(load, calm, warmUpNanos / 8);
+        runTogether(load, calm, Bench.nanos(size.warmUp(bench.settings())));
         calm.latency().reset();
-        long beside = runTogether(load, calm, nanos);
+        runTogether(load, calm, Bench.nanos(bench.settings().measured()));
         double p99Ms = p99Ms(calm);
         calm.pumpUntilAllWrite();
-        calm.abandonSessions();
         // Not earlier: output can block on a busy disk, and the client would be silent meanwhile.
         bench.record(noise.calm(), p99Ms);
         if (calm.expired() > 0) {
@@ -57,14 +55,31 @@ final class NeighbourScenario implements OneByOne {
         }
         expired += calm.expired();
         if (noise.isSteady()) {
-          alone += load.run(nanos / 2);
-          bench.note("%s: %,d operations alone, %,d beside the calm client", noise, alone, beside);
-          lowestShare = Math.min(lowestShare, 100.0 * beside / alone);
+          lowestShare = Math.min(lowestShare, measureSharePercent(bench, noise, load, calm));
         }
       }
     }
     bench.record(Metric.CALM_EXPIRED, expired);
     bench.record(Metric.NOISE_KEPT, lowestShare);
+  }
+
+  /**
+   * Returns the noisy client's rate beside the calm one, in percent of its rate alone. The calm
+   * client writes and pauses in short turns, because the machine's speed drifts. Its sessions may
+   * expire in these pauses.
+   */
+  private static double measureSharePercent(
+      Bench bench, Noise noise, ParallelLoads load, EagerClients calm) throws IOException {
+    long alone = 0;
+    long beside = 0;
+    long turns = 2 * Bench.nanos(bench.settings().measured()) / TURN_NANOS;
+    for (long turn = 0; turn < turns; turn++) {
+      beside += runTogether(load, calm, TURN_NANOS);
+      load.run(ALONE_AFTER_NANOS);
+      alone += load.run(TURN_NANOS);
+    }
+    bench.note("%s: %,d operations alone, %,d beside the calm client", noise, alone, beside);
+    return 100.0 * beside / alone;
   }
 
   /**
