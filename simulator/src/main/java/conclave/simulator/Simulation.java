@@ -7,6 +7,7 @@ import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.protocol.Zxid;
+import conclave.replica.RoleView;
 import conclave.simulator.Fault.Timed;
 import conclave.simulator.Randoms.Purpose;
 import java.util.ArrayList;
@@ -271,6 +272,10 @@ public final class Simulation {
     // A member that has lost its accepted epoch waits for initLimit before it votes.
     boolean allVote = members.stream().allMatch(member -> member.state().isComplete);
     int ticks = options.syncLimitTicks + (allVote ? 0 : options.initLimitTicks);
+    // A synchronising learner sends nothing, so it notices a broken link only after initLimit.
+    if (members.stream().anyMatch(Simulation::isSynchronising)) {
+      ticks = Math.max(ticks, options.initLimitTicks);
+    }
     await(
         "the ensemble is available within a bounded time after faults",
         electionMs((long) ticks * options.tickTimeMs + ELECTION_MS),
@@ -398,6 +403,15 @@ public final class Simulation {
   private static boolean isServing(Member member) {
     SimulatedHost host = member.host();
     return host != null && host.isServing();
+  }
+
+  private static boolean isSynchronising(Member member) {
+    SimulatedHost host = member.host();
+    if (host == null || host.isServing()) {
+      return false;
+    }
+    RoleView.Kind role = host.replica().role().role();
+    return role == RoleView.Kind.FOLLOWING || role == RoleView.Kind.OBSERVING;
   }
 
   private String roles() {
