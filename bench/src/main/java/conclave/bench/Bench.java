@@ -82,6 +82,10 @@ final class Bench {
     return data;
   }
 
+  Implementation implementation() {
+    return implementation;
+  }
+
   Path freshDirectory() throws IOException {
     return Files.createTempDirectory(
         workDirectory, implementation.title().toLowerCase(Locale.ROOT) + "-");

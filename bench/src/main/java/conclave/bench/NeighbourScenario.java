@@ -35,6 +35,8 @@ final class NeighbourScenario implements OneByOne {
   public void measure(Bench bench) throws IOException {
     measureAlone(bench);
     int expired = 0;
+    // The share takes minutes to measure, and shows what Conclave's turns cost.
+    boolean measuresShare = bench.implementation() != Implementation.APACHE;
     double lowestShare = Double.POSITIVE_INFINITY;
     for (Noise noise : Noise.values()) {
       try (UnderLoad server = bench.startFresh(size);
@@ -54,13 +56,15 @@ final class NeighbourScenario implements OneByOne {
               noise, calm.expired(), calm.longestPauseNanos() / 1_000_000);
         }
         expired += calm.expired();
-        if (noise.isSteady()) {
+        if (measuresShare && noise.isSteady()) {
           lowestShare = Math.min(lowestShare, measureSharePercent(bench, noise, load, calm));
         }
       }
     }
     bench.record(Metric.CALM_EXPIRED, expired);
-    bench.record(Metric.NOISE_KEPT, lowestShare);
+    if (measuresShare) {
+      bench.record(Metric.NOISE_KEPT, lowestShare);
+    }
   }
 
   /**
