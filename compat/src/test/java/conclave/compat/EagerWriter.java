@@ -24,6 +24,8 @@ final class EagerWriter implements AutoCloseable {
   private volatile long lastNanos = System.nanoTime();
   private volatile long gapNanos;
   private volatile boolean ending;
+  private volatile boolean hasEnded;
+  private volatile boolean closed;
   private volatile @Nullable String failure;
 
   private EagerWriter(List<ServerProcess> servers, Session session) {
@@ -65,9 +67,13 @@ final class EagerWriter implements AutoCloseable {
         });
   }
 
-  /** Stops writing and returns the acknowledged paths, including the session's ephemeral. */
-  List<String> end() throws InterruptedException {
-    close();
+  /**
+   * Stops writing and returns the acknowledged paths, including the session's ephemeral. The
+   * session sends pings until {@link #close}, because comparing large trees can take minutes.
+   */
+  List<String> end() {
+    ending = true;
+    Ensemble.await("the last write", () -> hasEnded || failure != null);
     if (failure != null) {
       throw new AssertionError(failure);
     }
@@ -77,19 +83,20 @@ final class EagerWriter implements AutoCloseable {
 
   @Override
   public void close() throws InterruptedException {
-    ending = true;
+    closed = true;
     thread.join(Ensemble.LIMIT.toMillis());
   }
 
   private void work() {
     int next = 0;
-    for (int server = 0; !ending && failure == null; server++) {
+    for (int server = 0; !closed && failure == null; server++) {
+      hasEnded = ending;
       try (Wire wire = Wire.open(servers.get(server % servers.size()))) {
         wire.readLimitMs(PATIENCE_MS);
         if (wire.shake(Handshake.resume(session)).id() != session.id()) {
           failure = "the session has expired";
         }
-        while (!ending) {
+        while (!ending && !closed) {
           String path = FOLDER + "/e" + next++;
           wire.ok(Requests.create(path));
           acknowledged.add(path);
@@ -97,6 +104,11 @@ final class EagerWriter implements AutoCloseable {
           gapNanos = Math.max(gapNanos, now - lastNanos);
           lastNanos = now;
           LockSupport.parkNanos(8_000_000);
+        }
+        hasEnded = true;
+        while (!closed) {
+          wire.call(new Request(Requests.PING, new byte[0], "ping"));
+          LockSupport.parkNanos(100_000_000);
         }
       } catch (IOException e) {
         // Tries the next server after a short pause.

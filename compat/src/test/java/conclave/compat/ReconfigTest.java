@@ -96,6 +96,7 @@ final class ReconfigTest extends ThreeOfFive {
         .doesNotContain("server.");
 
     List<String> written = writer.end();
+    writer.close();
     for (int sid : three) {
       try (Wire wire = Wire.session(ensemble.server(sid))) {
         wire.ok(Requests.sync("/"));
