@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.protocol.Request;
 import conclave.replica.fairness.FairQueue;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * clients. A tenant that is alone may have more in flight, which uses the disks better.
  */
 final class WriteQueue {
-  /** A request's share of the work, in addition to its length. */
-  private static final int BYTES_PER_REQUEST = 256;
+  /** The work for a request, or for each operation of a multi, in addition to its length. */
+  private static final long BYTES_PER_OPERATION = 256;
 
   /** For so many bytes of the limit, one small request may exceed it. */
   private static final int BYTES_PER_EXCEPTION = 64 * 1024;
@@ -86,7 +87,7 @@ final class WriteQueue {
 
   /** A client's request is being executed. */
   void started(Submission submission) {
-    int bytes = bytes(submission);
+    long bytes = bytes(submission);
     bytesInFlight += bytes;
     Object tenant = submission.client().tenant();
     if (!tenant.equals(lastTenant)) {
@@ -129,8 +130,10 @@ final class WriteQueue {
     return undelivered.isEmpty() || waiting.isEmpty() ? Long.MAX_VALUE : clockMs.getAsLong() + 1;
   }
 
-  private static int bytes(Submission submission) {
-    return submission.requestBytes() + BYTES_PER_REQUEST;
+  private static long bytes(Submission submission) {
+    int operations =
+        submission.request() instanceof Request.Multi multi ? Math.max(1, multi.ops().size()) : 1;
+    return submission.requestBytes() + operations * BYTES_PER_OPERATION;
   }
 
   /** Processes the inputs that have their turn. Returns whether there were any. */

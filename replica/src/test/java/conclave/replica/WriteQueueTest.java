@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.protocol.Request;
 import conclave.state.Caller;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class WriteQueueTest {
   private static final int MEGABYTE = 1_000_000;
+  private static final Request SET = new Request.SetData("/a", null, -1);
 
   private long nowMs;
   private final WriteQueue queue = new WriteQueue(2 * MEGABYTE, MEGABYTE / 4, () -> nowMs);
@@ -108,8 +110,24 @@ final class WriteQueueTest {
     assertThat(executed).hasSize(20);
   }
 
+  @Test
+  void everyOperationOfAMultiCounts() {
+    Request multi = new Request.Multi(Collections.nCopies(1000, SET));
+    queue.share();
+    for (int xid = 1; xid <= 10; xid++) {
+      write(noisy, xid, multi, 30_000);
+    }
+    assertThat(executed).hasSize(1);
+    answer(0);
+    queue.proceed();
+    assertThat(executed).hasSize(2);
+  }
+
   private Submission write(RecordingClient client, int xid, int bytes) {
-    Request request = new Request.SetData("/a", null, -1);
+    return write(client, xid, SET, bytes);
+  }
+
+  private Submission write(RecordingClient client, int xid, Request request, int bytes) {
     Submission submission =
         new Submission(client, new Caller(client.sessionId(), xid, List.of()), request, 0, bytes);
     if (queue.admit(submission)) {
