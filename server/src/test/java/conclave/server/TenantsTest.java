@@ -225,6 +225,21 @@ class TenantsTest {
   }
 
   @Test
+  void ephemeralsOfARenewedSessionCountAgain() throws Exception {
+    long sessionId;
+    try (WireClient first = WireClient.to(server.clientPort()).withSession()) {
+      sessionId = first.sessionId();
+      assertThat(create(first, "/a", "", CreateMode.EPHEMERAL)).isZero();
+      awaitInTenants("\"ephemerals\":1");
+    }
+    awaitInTenants("\"ephemerals\":0");
+    try (WireClient second = WireClient.to(server.clientPort()).withSession(sessionId)) {
+      assertThat(second.sessionId()).isEqualTo(sessionId);
+      awaitInTenants("\"ephemerals\":1");
+    }
+  }
+
+  @Test
   void tenantWithFewWatchesSetsMoreWhenAnotherHasUsedUpTheMemory() throws Exception {
     server.close();
     server = Servers.start(dir, "maxWatchBytes=100000");

@@ -43,8 +43,17 @@ final class WireClient implements AutoCloseable {
 
   /** Connects and creates a session. */
   WireClient withSession() throws IOException {
+    return connect(0, new byte[SessionPassword.LENGTH]);
+  }
+
+  /** Connects and renews a session. */
+  WireClient withSession(long id) throws IOException {
+    return connect(id, SessionPassword.of(id));
+  }
+
+  private WireClient connect(long id, byte[] password) throws IOException {
     JuteWriter writer = new JuteWriter();
-    new ConnectRequest(0, 0, 10_000, 0, new byte[SessionPassword.LENGTH], false).write(writer);
+    new ConnectRequest(0, 0, 10_000, id, password, false).write(writer);
     sendFrame(writer);
     ConnectResponse response = ConnectResponse.read(new JuteReader(frame()));
     if (response.sessionId() == 0) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FairQueue<T, E> {
   /** Idle tenants that are remembered although they have used no more than the others. */
-  private static final int MOST_IDLE = 64;
+  private static final int MOST_IDLE = 1000;
 
   /** Limits for how long a tenant waits that has used much without a turn, in units of cost. */
   private static final long MOST_AHEAD = 4 << 20;

@@ -264,7 +264,7 @@ final class RequestQueue {
 
   void submit(Submission submission) {
     writesSubmitted++;
-    session.tenancy().submitted(submission.request());
+    session.tenancy().submitted(submission);
     loop.countInFlight(session.use(), 1, submission.requestBytes());
     loop.submit(submission);
   }

@@ -2,6 +2,7 @@ package conclave.replica.session;
 
 import conclave.protocol.CreateMode;
 import conclave.protocol.Request;
+import conclave.replica.Submission;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,8 +85,10 @@ final class Tenancy {
   }
 
   /** A request was passed to the replica. */
-  void submitted(Request request) {
-    hasWritten = true;
+  void submitted(Submission submission) {
+    Request request = submission.request();
+    // A new session has no ephemerals, but a renewed one may have.
+    hasWritten |= submission.isRenewal() || !(request instanceof Request.CreateSession);
     if (tenant.quota().ephemerals() >= 0 && !hasEnded) {
       addEphemerals(ephemeralsIn(request));
     }

@@ -64,7 +64,7 @@ final class FairQueueTest {
       queue.charge("noisy", 1);
     }
 
-    assertThat(queue.knownTenants()).isLessThan(100);
+    assertThat(queue.knownTenants()).isLessThan(1100);
   }
 
   @Property
@@ -163,6 +163,6 @@ final class FairQueueTest {
     for (int i = 0; i < 20_000; i++) {
       idle.charge(i / 2, 10_000);
     }
-    assertThat(idle.knownTenants()).isLessThan(100);
+    assertThat(idle.knownTenants()).isLessThan(1100);
   }
 }

@@ -246,7 +246,7 @@ public final class ClientPort implements AutoCloseable {
   private void checkDeadlines(IoLoop loop) {
     loop.updateTime();
     loop.updateQuotas(parts.tree().clientQuotas());
-    List.copyOf(loop.connections()).forEach(ClientConnection::checkDeadlines);
+    loop.connections().forEach(ClientConnection::checkDeadlines);
     loop.flushOutput();
   }
 
@@ -275,7 +275,7 @@ public final class ClientPort implements AutoCloseable {
     for (ChannelFuture closed : closing) {
       closed.awaitUninterruptibly(Math.max(0, deadlineNanos - parts.clock().nanos()), NANOSECONDS);
     }
-    onEveryLoop(loop -> List.copyOf(loop.connections()).forEach(ClientConnection::close));
+    onEveryLoop(loop -> loop.connections().forEach(ClientConnection::close));
   }
 
   private void onEveryLoop(Consumer<IoLoop> action) {

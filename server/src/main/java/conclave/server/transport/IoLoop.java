@@ -105,6 +105,7 @@ final class IoLoop extends SessionLoop {
     return eventLoop;
   }
 
+  /** Connections may come and go during an iteration. */
   Set<ClientConnection> connections() {
     return connections;
   }
@@ -226,7 +227,7 @@ final class IoLoop extends SessionLoop {
     while (!drain()) {
       flushOutput();
     }
-    for (ClientConnection connection : List.copyOf(connections)) {
+    for (ClientConnection connection : connections) {
       if (!connection.session().isNew()) {
         connection.close();
       }
