@@ -100,6 +100,7 @@
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <conclave.compat.target>${conclave.compat.target}</conclave.compat.target>
+            <conclave.compat.excluded>${excluded.tests}</conclave.compat.excluded>
             <conclave.compat.archives>${project.build.directory}/archives</conclave.compat.archives>
             <conclave.compat.testJar>${project.build.directory}/${project.build.finalName}-tests.jar</conclave.compat.testJar>
             <conclave.compat.oldClient>${project.build.directory}/old-client</conclave.compat.oldClient>

@@ -132,4 +132,11 @@ public enum Target {
     }
     return List.of(valueOf(choice.toUpperCase(Locale.ROOT)));
   }
+
+  /** Like {@link #selected}, but of both only Conclave while slow tests are excluded. */
+  static List<Target> selectedForRecipes() {
+    List<Target> selected = selected();
+    boolean skipsSlow = System.getProperty("conclave.compat.excluded", "").contains("slow");
+    return skipsSlow && selected.size() > 1 ? List.of(CONCLAVE) : selected;
+  }
 }

@@ -7,7 +7,6 @@ import conclave.client.Children;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.Refusal;
-import conclave.compat.AgainstServer;
 import conclave.compat.ServerProcess;
 import conclave.compat.Target;
 import conclave.compat.recipes.FrameRelay.Fault;
@@ -26,17 +25,23 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A test of recipes under faults. It shares a server process of either kind with other tests, and
- * has an unused path for each test. Everything that it starts ends with the test.
+ * has an unused path for each test. Everything that it starts ends with the test. The run with
+ * ZooKeeper's server counts as a slow test.
  *
  * <p>Session timeouts are long, so that slow machines don't end sessions. To end the session of a
  * killed or paused process, use {@link #expire}.
  */
-@AgainstServer
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ParameterizedClass(name = "{0}")
+@MethodSource("conclave.compat.Target#selectedForRecipes")
 @Timeout(300)
 public abstract class FaultTest {
   /** The session timeout of clients and actors, long enough for a busy machine. */
