@@ -64,9 +64,11 @@ final class ReplicaContext {
             ensemble == null ? 0 : ensemble.commitLogBytes());
     this.epochs = new Epochs(acceptedEpoch, currentEpoch, host);
     this.memberships = memberships(ensemble, host);
-    // In an ensemble, a small write also waits for the links and for the other members' writes.
+    // In an ensemble, a small write also waits for the links and for the other members' writes,
+    // and while the leader and then the followers execute each operation of a multi.
     long sharedBytes = config.maxBytesInFlight() / (ensemble == null ? 4 : 8);
-    this.writes = new WriteQueue(config.maxBytesInFlight(), sharedBytes, this::nowMs);
+    this.writes =
+        new WriteQueue(config.maxBytesInFlight(), sharedBytes, ensemble != null, this::nowMs);
     this.backlog = new LogBacklog(config.maxBytesInFlight());
     this.sessions = new SessionTable(config, this::nowMs, this::isInTree, writes::answered);
     this.commits = new CommitProcessor(this);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * clients. A tenant that is alone may have more in flight, which uses the disks better.
  */
 final class WriteQueue {
-  /** The work for a request, or for each operation of a multi, in addition to its length. */
+  /** An operation's share of the work, in addition to its length. */
   private static final long BYTES_PER_OPERATION = 256;
 
   /** For so many bytes of the limit, one small request may exceed it. */
@@ -29,6 +29,7 @@ final class WriteQueue {
 
   private final long maxBytes;
   private final long sharedBytes;
+  private final boolean countsEachOperation;
   private final LongSupplier clockMs;
   private final FairQueue<Object, Runnable> waiting = new FairQueue<>();
   private final Set<Submission> beyondLimit = new HashSet<>();
@@ -43,11 +44,13 @@ final class WriteQueue {
   /**
    * @param maxBytes in flight; exceeded by one request, and by a few small ones
    * @param sharedBytes the same while several tenants write
+   * @param countsEachOperation of a multi; otherwise the multi counts as one operation
    * @param clockMs monotonic milliseconds
    */
-  WriteQueue(long maxBytes, long sharedBytes, LongSupplier clockMs) {
+  WriteQueue(long maxBytes, long sharedBytes, boolean countsEachOperation, LongSupplier clockMs) {
     this.maxBytes = maxBytes;
     this.sharedBytes = sharedBytes;
+    this.countsEachOperation = countsEachOperation;
     this.clockMs = clockMs;
   }
 
@@ -130,9 +133,11 @@ final class WriteQueue {
     return undelivered.isEmpty() || waiting.isEmpty() ? Long.MAX_VALUE : clockMs.getAsLong() + 1;
   }
 
-  private static long bytes(Submission submission) {
+  private long bytes(Submission submission) {
     int operations =
-        submission.request() instanceof Request.Multi multi ? Math.max(1, multi.ops().size()) : 1;
+        countsEachOperation && submission.request() instanceof Request.Multi multi
+            ? Math.max(1, multi.ops().size())
+            : 1;
     return submission.requestBytes() + operations * BYTES_PER_OPERATION;
   }
 

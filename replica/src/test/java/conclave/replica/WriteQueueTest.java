@@ -14,7 +14,7 @@ final class WriteQueueTest {
   private static final Request SET = new Request.SetData("/a", null, -1);
 
   private long nowMs;
-  private final WriteQueue queue = new WriteQueue(2 * MEGABYTE, MEGABYTE / 4, () -> nowMs);
+  private WriteQueue queue = new WriteQueue(2 * MEGABYTE, MEGABYTE / 4, true, () -> nowMs);
   private final RecordingClient noisy = new RecordingClient(1);
   private final RecordingClient calm = new RecordingClient(2);
   private final List<Submission> executed = new ArrayList<>();
@@ -121,6 +121,17 @@ final class WriteQueueTest {
     answer(0);
     queue.proceed();
     assertThat(executed).hasSize(2);
+  }
+
+  @Test
+  void aMultiCanCountAsOneOperation() {
+    queue = new WriteQueue(2 * MEGABYTE, MEGABYTE / 4, false, () -> nowMs);
+    Request multi = new Request.Multi(Collections.nCopies(1000, SET));
+    queue.share();
+    for (int xid = 1; xid <= 10; xid++) {
+      write(noisy, xid, multi, 30_000);
+    }
+    assertThat(executed).hasSize(9);
   }
 
   private Submission write(RecordingClient client, int xid, int bytes) {
