@@ -56,7 +56,10 @@ final class SimulatedClient implements Network.Listener {
 
   private boolean closing;
   private boolean ended;
-  private boolean checksSilence;
+
+  /** When {@link #checkSilence} is due. */
+  private long silenceCheckUs = Long.MAX_VALUE;
+
   private long answeredWrites;
   private @Nullable Request wanted;
 
@@ -253,16 +256,21 @@ final class SimulatedClient implements Network.Listener {
     scheduler.after(random.nextLong(Scheduler.SECOND), this::connect);
   }
 
+  /** A new session can have a shorter timeout, for which the scheduled check comes too late. */
   private void checkSilenceLater() {
-    if (!checksSilence) {
-      checksSilence = true;
-      scheduler.after(timeoutMs * Scheduler.MS / 6, this::checkSilence);
+    long dueUs = scheduler.nowUs() + timeoutMs * Scheduler.MS / 6;
+    if (dueUs < silenceCheckUs) {
+      silenceCheckUs = dueUs;
+      scheduler.at(dueUs, this::checkSilence);
     }
   }
 
   /** Sends a ping after a sixth of the timeout, and disconnects from a silent server. */
   private void checkSilence() {
-    checksSilence = false;
+    if (scheduler.nowUs() < silenceCheckUs) {
+      return;
+    }
+    silenceCheckUs = Long.MAX_VALUE;
     ClientConnection current = connection;
     if (current == null || ended) {
       return;
