@@ -123,10 +123,11 @@ public final class Replica implements PeerListener {
   private static long firstSessionId(int serverId, StateMachine state, long wallMs) {
     long zxid = state.lastAppliedZxid();
     long offset = (31 * Zxid.epoch(zxid) + Zxid.counter(zxid)) & 0xffff;
-    long id = (long) serverId << 56 | wallMs << 24 >>> 8 | offset;
+    long byCalendar = (long) serverId << 56 | wallMs << 24 >>> 8 | offset;
+    long id = byCalendar;
     for (long known : state.sessions().keySet()) {
       if (known >>> 56 == (serverId & 0xff) && known >= id) {
-        id = known + MAX_SESSIONS_OF_A_PROCESS + (wallMs << 16 & MAX_SESSIONS_OF_A_PROCESS - 1);
+        id = known + MAX_SESSIONS_OF_A_PROCESS + (byCalendar & MAX_SESSIONS_OF_A_PROCESS - 1);
       }
     }
     return id;

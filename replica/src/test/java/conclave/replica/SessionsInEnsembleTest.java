@@ -193,19 +193,28 @@ class SessionsInEnsembleTest extends OneMember {
   @Test
   void startsInTheSameMillisecondCreateDifferentSessionIds() {
     long before = start(1).newSessionId();
-    state.apply(
-        state.prepare(
-            new Request.CreateSession(TIMEOUT_MS), new Caller(SESSION, 0, List.of()), 1, 0),
-        EventSink.NONE);
+    applyCreateSession(SESSION);
     assertThat(start(1).newSessionId()).isNotEqualTo(before);
   }
 
   @Test
+  void startsAfterTheCalendarWasSetBackCreateDifferentSessionIds() {
+    long fromTheFuture = start(1).newSessionId() + (1L << 40);
+    applyCreateSession(fromTheFuture);
+    long before = start(1).newSessionId();
+    applyCreateSession(SESSION);
+    assertThat(start(1).newSessionId()).isGreaterThan(fromTheFuture).isNotEqualTo(before);
+  }
+
+  private void applyCreateSession(long id) {
+    Request request = new Request.CreateSession(TIMEOUT_MS);
+    long zxid = state.lastAppliedZxid() + 1;
+    state.apply(state.prepare(request, new Caller(id, 0, List.of()), zxid, 0), EventSink.NONE);
+  }
+
+  @Test
   void withoutAQuorumNoSessionIsRenewed() {
-    state.apply(
-        state.prepare(
-            new Request.CreateSession(TIMEOUT_MS), new Caller(SESSION, 0, List.of()), 1, 0),
-        EventSink.NONE);
+    applyCreateSession(SESSION);
     Replica member = start(1);
     pass(member, 2_000);
     assertThat(served).containsExactly(Serving.READ_ONLY);
