@@ -45,19 +45,18 @@
     <project.repository>file:.</project.repository>
     <!-- Where the profile "dist" puts what bin/conclave runs. -->
     <dist.directory>${maven.multiModuleProjectDirectory}/target/dist</dist.directory>
-    <!-- Tests have tasks of CompletableFuture wait for each other: since JDK 25 these get no threads of their own where there are two cores. -->
+    <!-- Tasks of CompletableFuture wait for each other in tests. On two cores, JDK 25 gives them too few threads by default. -->
     <test.jvm.args>-XX:+UseSerialGC -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -Dfile.encoding=UTF-8 -Djdk.net.hosts.file=${maven.multiModuleProjectDirectory}/.mvn/test-hosts -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jit}</test.jvm.args>
-    <!-- Most JVMs of tests end before the second compiler's work pays; rooms whose tests calculate have it nevertheless. -->
+    <!-- Most test JVMs end before the optimizing compiler pays off. Modules with CPU-bound tests enable it. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <excluded.tests>slow</excluded.tests>
     <!-- Only the libraries for other projects have Javadoc: it takes seconds a module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- JVMs that share the test classes of a module between them. More than one where tests wait for other processes, and for time. -->
+    <!-- The number of JVMs for the tests of a module. More than one where tests wait for processes or timeouts. -->
     <test.forks>1</test.forks>
     <!-- What "all" means on JDK 17 less "processing", "serial" and "try", by name: so a newer JDK's new warnings don't break the build. -->
     <javac.lint>auxiliaryclass,cast,deprecation,dep-ann,divzero,empty,exports,fallthrough,finally,module,opens,options,overloads,overrides,path,preview,rawtypes,removal,requires-automatic,requires-transitive-automatic,static,strictfp,synchronization,text-blocks,unchecked,varargs</javac.lint>
-    <!-- Error Prone's errors, and those of its warnings that have found real bugs elsewhere, as errors. Everything else is off:
-         a build with warnings that nobody reads teaches not to read. -->
+    <!-- Error Prone's errors and selected warnings fail the build. All other checks are off. -->
     <errorprone.checks>-XepExcludedPaths:.*/generated-sources/.* -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:ReferenceEquality:ERROR -Xep:DefaultCharset:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:BigDecimalEquals:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:InputStreamSlowMultibyteRead:ERROR -Xep:EmptyCatch:ERROR</errorprone.checks>
     <!-- Every package says @NullMarked in its package-info; then null goes only where @Nullable lets it. -->
     <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:RequireExplicitNullMarking:ERROR</nullaway.checks>
@@ -167,7 +166,7 @@
       <dependency>
         <groupId>org.apache.kerby</groupId><artifactId>kerb-simplekdc</artifactId><version>${kerby.version}</version>
         <exclusions>
-          <!-- What its own command line and its remote administration stand on. -->
+          <!-- Dependencies of its command line and remote administration. -->
           <exclusion><groupId>org.jline</groupId><artifactId>jline</artifactId></exclusion>
           <exclusion><groupId>com.jcraft</groupId><artifactId>jsch</artifactId></exclusion>
           <exclusion><groupId>org.jboss.xnio</groupId><artifactId>xnio-api</artifactId></exclusion>
@@ -212,7 +211,7 @@
           <configuration>
             <archive>
               <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
-              <!-- The server tells both to its operators. -->
+              <!-- The server reports both to operators. -->
               <manifestEntries>
                 <Implementation-Vendor>${maven.build.timestamp}</Implementation-Vendor>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
@@ -253,7 +252,7 @@
             <argLine>${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
-            <!-- What takes minutes: run with -Dexcluded.tests= -->
+            <!-- Tests that take minutes; run them with -Dexcluded.tests= -->
             <excludedGroups>${excluded.tests}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
@@ -264,7 +263,7 @@
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <java.io.tmpdir>${project.build.directory}</java.io.tmpdir>
-              <!-- So that JVMs that run at the same time can give out ports from ranges of their own. It needs the letters: alone, Maven would put nothing in its place. -->
+              <!-- Gives each concurrent JVM its own range of ports. Without the prefix, Maven would substitute an empty string. -->
               <conclave.test.jvm>jvm${surefire.forkNumber}</conclave.test.jvm>
             </systemPropertyVariables>
           </configuration>
@@ -316,7 +315,7 @@
             </java>
           </configuration>
           <executions>
-            <!-- Off-format code fails "mvn verify"; "mvn spotless:apply" puts it right. -->
+            <!-- Unformatted code fails "mvn verify"; "mvn spotless:apply" formats it. -->
             <execution>
               <id>format-check</id>
               <phase>verify</phase>

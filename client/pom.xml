@@ -11,7 +11,7 @@
   <description>The Java client</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- The build adds to this jar: a second one must begin with a new one. -->
+    <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.client</module.name>
     <test.forks>3</test.forks>

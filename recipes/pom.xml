@@ -11,7 +11,7 @@
   <description>Locks, elections, barriers, queues, groups, naming, configuration: what applications build on znodes</description>
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- The build adds to this jar: a second one must begin with a new one. -->
+    <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.recipes</module.name>
     <test.forks>5</test.forks>

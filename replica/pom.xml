@@ -8,7 +8,7 @@
   </parent>
   <artifactId>conclave-replica</artifactId>
   <name>Conclave replica</name>
-  <description>One member's mind: the tree, the sessions and the consensus role, deterministic, without threads</description>
+  <description>The tree, sessions and consensus role of one member: deterministic, without threads</description>
   <properties>
     <module.name>conclave.replica</module.name>
   </properties>
