@@ -52,7 +52,7 @@ final class NeighbourScenario implements OneByOne {
         bench.record(noise.calm(), p99Ms);
         if (calm.expired() > 0) {
           bench.note(
-              "%s: %d sessions expired; the calm client itself stood still for up to %,d ms",
+              "%s: %d sessions expired; the calm client itself paused for up to %,d ms",
               noise, calm.expired(), calm.longestPauseNanos() / 1_000_000);
         }
         expired += calm.expired();

@@ -33,7 +33,7 @@ final class ServerSearch {
   private static final long MAX_PROBE_INTERVAL_MS = 60_000;
 
   /** The session that needs a server. */
-  interface Seeker {
+  interface Owner {
     /** Whether it has no connection and no attempt in progress. */
     boolean needsServer();
 
@@ -47,7 +47,7 @@ final class ServerSearch {
     boolean roundFailed();
   }
 
-  private final Seeker seeker;
+  private final Owner owner;
   private final ConnectString target;
   private final ClientOptions options;
   private final ClientPorts ports;
@@ -69,8 +69,8 @@ final class ServerSearch {
   /** The number of consecutive connections that ended soon after they began. */
   private int shortLived;
 
-  ServerSearch(Seeker seeker, ConnectString target, ClientOptions options, ClientPorts ports) {
-    this.seeker = seeker;
+  ServerSearch(Owner owner, ConnectString target, ClientOptions options, ClientPorts ports) {
+    this.owner = owner;
     this.target = target;
     this.options = options;
     this.ports = ports;
@@ -80,7 +80,7 @@ final class ServerSearch {
 
   /** Tries the next server. After any failure another attempt follows. */
   void next() {
-    if (!seeker.needsServer() || lookUpTimer != null) {
+    if (!owner.needsServer() || lookUpTimer != null) {
       return;
     }
     try {
@@ -89,7 +89,7 @@ final class ServerSearch {
       }
       InetSocketAddress server = servers.next();
       if (server != null) {
-        seeker.connectTo(server);
+        owner.connectTo(server);
         return;
       }
     } catch (Throwable e) {
@@ -100,7 +100,7 @@ final class ServerSearch {
   }
 
   private void nextRound() {
-    if (!seeker.roundFailed()) {
+    if (!owner.roundFailed()) {
       return;
     }
     int ceiling = Math.min(MAX_BACKOFF_MS, MIN_BACKOFF_MS << Math.min(rounds, 8));

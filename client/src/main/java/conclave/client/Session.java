@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * connections, restores credentials, and holds requests while there is no connection. Methods run
  * on the event loop unless they say otherwise.
  */
-final class Session implements ServerSearch.Seeker {
+final class Session implements ServerSearch.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
   /** The minimum time for one connection attempt, since the server may be busy. */

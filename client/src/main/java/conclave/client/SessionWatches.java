@@ -83,12 +83,12 @@ final class SessionWatches {
     lastZxid = Math.max(lastZxid, zxid);
     // More events of the same transaction may follow.
     completeTo(Math.max(lastCompleteZxid, zxid - 1));
-    for (WatchTable.Concerned concerned : table.fired(type, path)) {
-      WatchEvent event = new WatchEvent(concerned.type(), target.toClient(concerned.path()), zxid);
-      concerned.once().forEach(once -> once.complete(event));
-      concerned.listeners().forEach(listener -> UserCode.run(() -> listener.changed(event)));
-      if (table.isLeftOver(concerned.path())) {
-        forgetAtServer(concerned.path());
+    for (WatchTable.TriggeredWatches triggered : table.fired(type, path)) {
+      WatchEvent event = new WatchEvent(triggered.type(), target.toClient(triggered.path()), zxid);
+      triggered.once().forEach(once -> once.complete(event));
+      triggered.listeners().forEach(listener -> UserCode.run(() -> listener.changed(event)));
+      if (table.isLeftOver(triggered.path())) {
+        forgetAtServer(triggered.path());
       }
     }
   }

@@ -177,7 +177,7 @@ final class WatchTable {
   }
 
   /** An event with its listeners. One-shot watches are removed from the table. */
-  record Concerned(
+  record TriggeredWatches(
       EventType type,
       String path,
       List<CompletableFuture<WatchEvent>> once,
@@ -187,7 +187,7 @@ final class WatchTable {
    * Returns the event with its listeners. If only a recursive watch reports the change, also
    * returns the implied event for the parent's children.
    */
-  List<Concerned> fired(EventType type, String path) {
+  List<TriggeredWatches> fired(EventType type, String path) {
     List<CompletableFuture<WatchEvent>> once = new ArrayList<>();
     switch (type) {
       case NODE_CREATED, NODE_DATA_CHANGED -> {
@@ -205,8 +205,9 @@ final class WatchTable {
       }
     }
     boolean isDerived = type == EventType.NODE_CHILDREN_CHANGED && isRecursiveAtServer(path);
-    Concerned itself =
-        new Concerned(type, path, once, isDerived ? List.of() : persistentListenersFor(type, path));
+    TriggeredWatches itself =
+        new TriggeredWatches(
+            type, path, once, isDerived ? List.of() : persistentListenersFor(type, path));
     String parent = parent(path);
     boolean changesChildren = type == EventType.NODE_CREATED || type == EventType.NODE_DELETED;
     if (!changesChildren || parent == null || !isRecursiveAtServer(parent)) {
@@ -216,7 +217,7 @@ final class WatchTable {
     take(child, parent, ofParent);
     return List.of(
         itself,
-        new Concerned(
+        new TriggeredWatches(
             EventType.NODE_CHILDREN_CHANGED,
             parent,
             ofParent,

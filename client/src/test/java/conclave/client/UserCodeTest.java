@@ -56,27 +56,27 @@ class UserCodeTest {
 
   /** Registers a callback in one of the places where the client accepts one. */
   @FunctionalInterface
-  interface Place {
+  interface CallbackSite {
     void register(ConclaveClient client, String path, Runnable callback);
   }
 
-  static List<Named<Place>> places() {
+  static List<Named<CallbackSite>> sites() {
     return List.of(
-        place("onSession", (c, p, callback) -> c.onSession(event -> callback.run())),
-        place("schedule", (c, p, callback) -> c.schedule(callback, Duration.ofMillis(1))),
-        place("executor", (c, p, callback) -> c.executor().execute(callback)),
-        place("future", (c, p, callback) -> c.exists(p).thenRunAsync(callback, c.executor())),
-        place(
+        site("onSession", (c, p, callback) -> c.onSession(event -> callback.run())),
+        site("schedule", (c, p, callback) -> c.schedule(callback, Duration.ofMillis(1))),
+        site("executor", (c, p, callback) -> c.executor().execute(callback)),
+        site("future", (c, p, callback) -> c.exists(p).thenRunAsync(callback, c.executor())),
+        site(
             "one-shot watch",
             (c, p, callback) ->
                 c.getDataAndWatch(p)
                     .thenCompose(outcome -> outcome.orThrow().event())
                     .thenRun(callback)),
-        place(
+        site(
             "addWatch",
             (c, p, callback) -> c.addWatch(p, WatchMode.PERSISTENT, event -> callback.run())),
-        place("watch", (c, p, callback) -> c.watch(p).forEach(state -> callback.run())),
-        place(
+        site("watch", (c, p, callback) -> c.watch(p).forEach(state -> callback.run())),
+        site(
             "cache",
             (c, p, callback) -> {
               Cache cache = c.cache(p, Cache.Depth.TREE);
@@ -85,11 +85,11 @@ class UserCodeTest {
             }));
   }
 
-  private static Named<Place> place(String name, Place place) {
-    return Named.of(name, place);
+  private static Named<CallbackSite> site(String name, CallbackSite site) {
+    return Named.of(name, site);
   }
 
-  static Stream<Arguments> placesAndFaults() {
+  static Stream<Arguments> sitesAndFaults() {
     List<Named<Runnable>> faults =
         List.of(
             Named.of(
@@ -103,26 +103,26 @@ class UserCodeTest {
                   throw new AssertionError("expected by the test");
                 }),
             Named.of("interrupt", () -> Thread.currentThread().interrupt()));
-    return places().stream()
-        .flatMap(place -> faults.stream().map(fault -> Arguments.of(place, fault)));
+    return sites().stream()
+        .flatMap(site -> faults.stream().map(fault -> Arguments.of(site, fault)));
   }
 
   /** The connection breaks right after the callback fails, to test reconnecting as well. */
   @ParameterizedTest
-  @MethodSource("placesAndFaults")
-  void failingCallbackStopsNeitherTheClientNorOtherCallbacks(Place place, Runnable fault)
+  @MethodSource("sitesAndFaults")
+  void failingCallbackStopsNeitherTheClientNorOtherCallbacks(CallbackSite site, Runnable fault)
       throws Exception {
     CompletableFuture<Void> failed = new CompletableFuture<>();
     CompletableFuture<Void> other = new CompletableFuture<>();
     long session = client.sessionId();
-    place.register(
+    site.register(
         client,
         path,
         () -> {
           failed.complete(null);
           fault.run();
         });
-    place.register(client, path, () -> other.complete(null));
+    site.register(client, path, () -> other.complete(null));
     client.blocking().setData(path, new byte[] {1}, ConclaveClient.ANY_VERSION);
 
     failed.get(60, TimeUnit.SECONDS);

@@ -31,9 +31,9 @@ class WatchTableTest {
     watches.answered(asked(new Request.GetData("/a", true), true), ErrorCode.OK);
     watches.answered(asked(new Request.AddWatch("/a", 1), true), ErrorCode.OK);
     assertThat(watches.fired(EventType.NODE_CHILDREN_CHANGED, "/a").get(0).once()).hasSize(1);
-    WatchTable.Concerned concerned = watches.fired(EventType.NODE_DATA_CHANGED, "/a").get(0);
-    assertThat(concerned.once()).hasSize(1);
-    assertThat(concerned.listeners()).hasSize(1);
+    WatchTable.TriggeredWatches triggered = watches.fired(EventType.NODE_DATA_CHANGED, "/a").get(0);
+    assertThat(triggered.once()).hasSize(1);
+    assertThat(triggered.listeners()).hasSize(1);
     assertThat(watches.fired(EventType.NODE_CREATED, "/a/b/c").get(0).listeners()).hasSize(1);
     assertThat(watches.fired(EventType.NODE_CREATED, "/ab").get(0).listeners()).isEmpty();
     assertThat(watches.restore(7))

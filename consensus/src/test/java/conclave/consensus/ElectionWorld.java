@@ -20,7 +20,7 @@ import java.util.TreeMap;
  */
 final class ElectionWorld {
   private static final long CHECK_MS = 50;
-  private static final Oracle NOBODY = new Oracle(2000, 5, () -> 0);
+  private static final Oracle NO_ORACLE = new Oracle(2000, 5, () -> 0);
 
   /** How long a server tries to follow a leader, and a leader waits for a quorum. */
   private static final long PATIENCE_MS = 2000;
@@ -76,7 +76,7 @@ final class ElectionWorld {
     }
 
     private Election newElection() {
-      return new Election(id, membership, ElectionSettings.DEFAULT, NOBODY, this);
+      return new Election(id, membership, ElectionSettings.DEFAULT, NO_ORACLE, this);
     }
 
     void start() {

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 final class ControlServer implements AutoCloseable {
   /** Passes requests to the controller's thread. */
-  interface Desk {
+  interface RequestHandler {
     /**
      * @param failover identifies the failover; empty for requests from version 0.1.0
      */
@@ -65,12 +65,12 @@ final class ControlServer implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads;
   private final String secret;
-  private final Desk desk;
+  private final RequestHandler requestHandler;
 
-  private ControlServer(HttpServer server, String secret, Desk desk) {
+  private ControlServer(HttpServer server, String secret, RequestHandler requestHandler) {
     this.server = server;
     this.secret = secret;
-    this.desk = desk;
+    this.requestHandler = requestHandler;
     threads =
         Executors.newFixedThreadPool(
             THREADS,
@@ -82,7 +82,11 @@ final class ControlServer implements AutoCloseable {
   }
 
   static ControlServer start(
-      String listen, String secret, Desk desk, Supplier<String> status, Supplier<String> metrics)
+      String listen,
+      String secret,
+      RequestHandler requestHandler,
+      Supplier<String> status,
+      Supplier<String> metrics)
       throws IOException {
     int colon = listen.lastIndexOf(':');
     int port = Integer.parseInt(listen.substring(colon + 1));
@@ -95,14 +99,14 @@ final class ControlServer implements AutoCloseable {
       told.initCause(e);
       throw told;
     }
-    ControlServer server = new ControlServer(http, secret, desk);
+    ControlServer server = new ControlServer(http, secret, requestHandler);
     http.setExecutor(server.threads);
     http.createContext("/status", exchange -> show(exchange, "application/json", status));
     http.createContext(
         "/metrics", exchange -> show(exchange, "text/plain; version=0.0.4", metrics));
-    http.createContext("/yield", exchange -> server.forMs(exchange, desk::yield));
+    http.createContext("/yield", exchange -> server.forMs(exchange, requestHandler::yield));
     http.createContext(
-        "/take", exchange -> server.forMs(exchange, (failover, ms) -> desk.take(ms)));
+        "/take", exchange -> server.forMs(exchange, (failover, ms) -> requestHandler.take(ms)));
     http.createContext("/standdown", server::standDown);
     http.start();
     return server;
@@ -140,7 +144,7 @@ final class ControlServer implements AutoCloseable {
         answer(
             exchange,
             query,
-            desk.standDown(
+            requestHandler.standDown(
                 token,
                 query.getOrDefault("node", "an unnamed node"),
                 query.getOrDefault("breadcrumb", "")));

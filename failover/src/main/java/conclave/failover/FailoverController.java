@@ -337,7 +337,7 @@ public final class FailoverController implements AutoCloseable {
 
   // --- requests
 
-  private final class Requests implements ControlServer.Desk {
+  private final class Requests implements ControlServer.RequestHandler {
     @Override
     public CompletableFuture<ControlClient.Answer> yield(String failover, long forMs) {
       return ask(id -> new Input.Yield(id, failover, forMs));

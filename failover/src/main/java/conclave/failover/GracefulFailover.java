@@ -86,7 +86,7 @@ public final class GracefulFailover {
     take(target);
     awaitStandby(target);
     if (active == null) {
-      awaitActive(target, new Away());
+      awaitActive(target, new PausedCandidates());
       progress.accept(target.name() + " is active.");
       return;
     }
@@ -114,19 +114,19 @@ public final class GracefulFailover {
   private void replace(
       NodeConfig active, NodeConfig target, ClusterStatus all, Consumer<String> progress)
       throws ControlException, InterruptedException {
-    Away away = new Away();
+    PausedCandidates paused = new PausedCandidates();
     try {
       // The active node is asked last, so that only the target can take its lock.
       for (ClusterStatus.Row row : all.rows()) {
         if (!row.node().equals(target) && !row.node().equals(active)) {
-          askOther(row, away, progress);
+          askOther(row, paused, progress);
         }
       }
-      askActive(active, away, progress);
-      awaitActive(target, away);
+      askActive(active, paused, progress);
+      awaitActive(target, paused);
       progress.accept(target.name() + " is active.");
     } finally {
-      away.release();
+      paused.release();
     }
   }
 
@@ -134,7 +134,7 @@ public final class GracefulFailover {
    * The nodes that are asked to stay out of the election, each time for a short period. The request
    * is renewed until the failover ends, so they rejoin soon if this process dies.
    */
-  private final class Away {
+  private final class PausedCandidates {
     private final List<String> nodes = new ArrayList<>();
     private final List<String> silent = new ArrayList<>();
     private long askedAtMs = controllers.nowMs();
@@ -206,12 +206,13 @@ public final class GracefulFailover {
     throw new ControlException("Can't ask the active node to yield. " + problem);
   }
 
-  private static void askOther(ClusterStatus.Row row, Away away, Consumer<String> progress)
+  private static void askOther(
+      ClusterStatus.Row row, PausedCandidates paused, Consumer<String> progress)
       throws InterruptedException {
     String problem = row.problem();
     if (problem == null) {
       try {
-        ControlClient.Answer answer = away.ask(row.node());
+        ControlClient.Answer answer = paused.ask(row.node());
         problem = answer.granted() || answer.pending() ? null : answer.text();
       } catch (ControlException e) {
         problem = String.valueOf(e.getMessage());
@@ -225,13 +226,13 @@ public final class GracefulFailover {
                 : " can't be asked to stay out of the election: " + problem));
   }
 
-  private void askActive(NodeConfig active, Away away, Consumer<String> progress)
+  private void askActive(NodeConfig active, PausedCandidates paused, Consumer<String> progress)
       throws ControlException, InterruptedException {
     long deadlineMs = controllers.nowMs() + config.election().stopMs();
-    ControlClient.Answer answer = away.ask(active);
+    ControlClient.Answer answer = paused.ask(active);
     while (answer.pending() && controllers.nowMs() < deadlineMs) {
-      away.askAgain();
-      answer = away.ask(active);
+      paused.askAgain();
+      answer = paused.ask(active);
     }
     if (!answer.granted()) {
       throw new ControlException(
@@ -251,7 +252,7 @@ public final class GracefulFailover {
    * Waits until the target is active. Fails as soon as it leaves the election, so that the other
    * nodes can rejoin immediately.
    */
-  private void awaitActive(NodeConfig target, Away away)
+  private void awaitActive(NodeConfig target, PausedCandidates paused)
       throws ControlException, InterruptedException {
     long deadline = deadline();
     while (true) {
@@ -269,9 +270,9 @@ public final class GracefulFailover {
       }
       if (status.token() != 0) {
         // The target holds the lock. The other nodes rejoin now, in case the target fails later.
-        away.release();
+        paused.release();
       }
-      away.askAgain();
+      paused.askAgain();
       pause(target, deadline);
     }
   }

@@ -74,7 +74,7 @@ public final class Barrier {
 
   /** Completes when the barrier isn't raised. Cancelling the future removes the watch. */
   public CompletableFuture<Void> awaitRemoval() {
-    return Attempts.start(
+    return AttemptLoop.start(
             client, () -> DeletionWait.awaitSynced(client, path, true), gone -> (Void) null)
         .call();
   }
@@ -82,7 +82,7 @@ public final class Barrier {
   /** Waits at most {@code within}; false if the barrier is still raised. */
   public CompletableFuture<Boolean> awaitRemoval(Duration within) {
     boolean waits = !RecipeCalls.isZero(within);
-    return Attempts.startWithin(
+    return AttemptLoop.startWithin(
             client,
             () -> DeletionWait.awaitSynced(client, path, waits),
             gone -> true,

@@ -29,7 +29,7 @@ final class Candidate {
 
   private volatile @Nullable Held term;
   private volatile boolean resigning;
-  private @Nullable Attempts<Held, Held> standing;
+  private @Nullable AttemptLoop<Held, Held> standing;
   private @Nullable CompletionStage<?> work;
 
   /**
@@ -69,7 +69,7 @@ final class Candidate {
     if (resigning) {
       return;
     }
-    Attempts<Held, Held> next = queue.acquire(client);
+    AttemptLoop<Held, Held> next = queue.acquire(client);
     standing = next;
     next.call()
         .whenComplete(
@@ -130,7 +130,7 @@ final class Candidate {
         .execute(
             () -> {
               retries.cancel();
-              Attempts<Held, Held> last = standing;
+              AttemptLoop<Held, Held> last = standing;
               CompletionStage<?> current = work;
               if (current != null) {
                 RecipeCalls.follow(ended, resigned);

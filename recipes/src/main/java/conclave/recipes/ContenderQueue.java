@@ -124,16 +124,16 @@ record ContenderQueue(
     return client.createGuarded(Paths.child(path, named), data, mode, Acl.OPEN);
   }
 
-  Attempts<Held, Held> acquire(ConclaveClient client) {
-    return Attempts.start(
-        client, () -> Place.enter(RecipeCalls.inOneSession(client), this), held -> held);
+  AttemptLoop<Held, Held> acquire(ConclaveClient client) {
+    return AttemptLoop.start(
+        client, () -> ContenderNode.enter(RecipeCalls.inOneSession(client), this), held -> held);
   }
 
   CompletableFuture<Optional<Held>> tryAcquire(ConclaveClient client, Duration within) {
     boolean waits = !RecipeCalls.isZero(within);
-    return Attempts.startWithin(
+    return AttemptLoop.startWithin(
             client,
-            () -> new Place(RecipeCalls.inOneSession(client), this, waits).enter(),
+            () -> new ContenderNode(RecipeCalls.inOneSession(client), this, waits).enter(),
             Optional::of,
             Optional.<Held>empty(),
             within)

@@ -39,7 +39,7 @@ public final class DoubleBarrier {
   private final int members;
 
   /** The entries that {@link #leave} deletes; guarded by this object. */
-  private final List<Attempts<BarrierEntry, ?>> entered = new ArrayList<>();
+  private final List<AttemptLoop<BarrierEntry, ?>> entered = new ArrayList<>();
 
   /**
    * @param members the number of members that have to enter
@@ -57,7 +57,7 @@ public final class DoubleBarrier {
    * Enters; completes when all members have entered. Cancelling the future withdraws this member.
    */
   public CompletableFuture<Void> enter() {
-    return enter(Attempts.start(client, attempts(true), passed -> null));
+    return enter(AttemptLoop.start(client, attempts(true), passed -> null));
   }
 
   /**
@@ -66,7 +66,7 @@ public final class DoubleBarrier {
    */
   public CompletableFuture<Boolean> enter(Duration within) {
     return enter(
-        Attempts.startWithin(
+        AttemptLoop.startWithin(
             client, attempts(!RecipeCalls.isZero(within)), passed -> true, false, within));
   }
 
@@ -75,8 +75,8 @@ public final class DoubleBarrier {
     return () -> new BarrierEntry(client, path, members, waits, firstZxid).enter();
   }
 
-  private synchronized <T> CompletableFuture<T> enter(Attempts<BarrierEntry, T> next) {
-    entered.removeIf(Attempts::hasFailed);
+  private synchronized <T> CompletableFuture<T> enter(AttemptLoop<BarrierEntry, T> next) {
+    entered.removeIf(AttemptLoop::hasFailed);
     entered.add(next);
     return next.call();
   }
@@ -84,14 +84,15 @@ public final class DoubleBarrier {
   /** Leaves; completes when all members have begun to leave. */
   public CompletableFuture<Void> leave() {
     Entries own = takeBack();
-    return Attempts.start(client, () -> new Leaving(own, true).begin(), left -> (Void) null).call();
+    return AttemptLoop.start(client, () -> new Leaving(own, true).begin(), left -> (Void) null)
+        .call();
   }
 
   /** Leaves, and waits at most {@code within} for the other members; false after a timeout. */
   public CompletableFuture<Boolean> leave(Duration within) {
     Entries own = takeBack();
     boolean waits = !RecipeCalls.isZero(within);
-    return Attempts.startWithin(
+    return AttemptLoop.startWithin(
             client, () -> new Leaving(own, waits).begin(), left -> true, false, within)
         .call();
   }
@@ -101,14 +102,14 @@ public final class DoubleBarrier {
    *
    * @param gone completes when their znodes are deleted
    */
-  private record Entries(List<Attempts<BarrierEntry, ?>> all, CompletableFuture<Void> gone) {
+  private record Entries(List<AttemptLoop<BarrierEntry, ?>> all, CompletableFuture<Void> gone) {
     /**
      * The transaction that created the {@code ready} znode of the latest round that this member has
      * passed, or 0.
      */
     long round() {
       return all.stream()
-          .map(Attempts::granted)
+          .map(AttemptLoop::granted)
           .filter(Objects::nonNull)
           .mapToLong(BarrierEntry::readyZxid)
           .max()
@@ -124,7 +125,7 @@ public final class DoubleBarrier {
     if (entered.isEmpty()) {
       throw new IllegalStateException("leave() was called without enter()");
     }
-    List<Attempts<BarrierEntry, ?>> all = List.copyOf(entered);
+    List<AttemptLoop<BarrierEntry, ?>> all = List.copyOf(entered);
     entered.clear();
     return new Entries(
         all,
@@ -132,7 +133,7 @@ public final class DoubleBarrier {
             client,
             () ->
                 CompletableFuture.allOf(
-                    all.stream().map(Attempts::leave).toArray(CompletableFuture<?>[]::new))));
+                    all.stream().map(AttemptLoop::leave).toArray(CompletableFuture<?>[]::new))));
   }
 
   static List<String> membersOf(List<String> children) {

@@ -70,7 +70,7 @@ public final class GatheringQueue {
   /** Joins and waits for the start. Cancelling the future withdraws this member. */
   public CompletableFuture<Start> join(byte[] data) {
     String member = Paths.child(path, MEMBER + client.runtime().newUuid());
-    return Attempts.start(client, () -> new Joining(member, data).look(), start -> start).call();
+    return AttemptLoop.start(client, () -> new Joining(member, data).look(), start -> start).call();
   }
 
   private final class Joining implements Attempt<Start> {

@@ -34,12 +34,12 @@ final class ItemTaker {
   private static final int MAX_BATCH = 50;
 
   /** The condition under which a call ends without an item. */
-  private enum Patience {
+  private enum WaitPolicy {
     NO_LIMIT,
     /** The call ends when there is no item that may be taken. */
     UNTIL_EMPTY,
     /** The call ends immediately, unless its item is being deleted. */
-    OVER
+    TIMED_OUT
   }
 
   private static final class Call {
@@ -48,7 +48,7 @@ final class ItemTaker {
 
     final Predicate<byte[]> give;
     final Runnable giveNothing;
-    Patience patience = Patience.NO_LIMIT;
+    WaitPolicy waitPolicy = WaitPolicy.NO_LIMIT;
 
     Call(CompletableFuture<?> future, Predicate<byte[]> give, Runnable giveNothing) {
       this.future = future;
@@ -134,8 +134,8 @@ final class ItemTaker {
     sync(
         future,
         () -> {
-          if (call.patience == Patience.NO_LIMIT) {
-            call.patience = Patience.UNTIL_EMPTY;
+          if (call.waitPolicy == WaitPolicy.NO_LIMIT) {
+            call.waitPolicy = WaitPolicy.UNTIL_EMPTY;
             takeNext();
           }
         });
@@ -197,7 +197,7 @@ final class ItemTaker {
 
   /** Ends a call that has timed out, unless its item is being deleted. */
   private void giveUp(Call call) {
-    call.patience = Patience.OVER;
+    call.waitPolicy = WaitPolicy.TIMED_OUT;
     if (!served.contains(call)) {
       call.giveNothing.run();
       return;
@@ -287,7 +287,7 @@ final class ItemTaker {
     List<String> chosen = names.choose(Math.min(waiting.size(), MAX_BATCH), name -> true);
     if (chosen.isEmpty()) {
       List<Call> content =
-          waiting.stream().filter(call -> call.patience == Patience.UNTIL_EMPTY).toList();
+          waiting.stream().filter(call -> call.waitPolicy == WaitPolicy.UNTIL_EMPTY).toList();
       waiting.removeAll(content);
       content.forEach(call -> call.giveNothing.run());
       return;
@@ -385,7 +385,7 @@ final class ItemTaker {
   private void takeBackCalls() {
     while (!served.isEmpty()) {
       Call call = served.removeLast();
-      if (call.patience == Patience.OVER) {
+      if (call.waitPolicy == WaitPolicy.TIMED_OUT) {
         call.giveNothing.run();
       } else {
         waiting.addFirst(call);

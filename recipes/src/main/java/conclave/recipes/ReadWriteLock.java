@@ -82,7 +82,7 @@ public final class ReadWriteLock {
    * @param writing a lock from {@link #write}; this call releases it
    */
   public CompletableFuture<Held> downgrade(Held writing) {
-    if (!(writing instanceof Place writer)
+    if (!(writing instanceof ContenderNode writer)
         || !writer.isIn(readers.path())
         || !writer.znode().contains(WRITE)) {
       throw new IllegalArgumentException("not held by this lock's writing side: " + writing);
@@ -101,7 +101,7 @@ public final class ReadWriteLock {
                       session,
                       readers.path(),
                       () -> readers.create(session, name, CreateMode.EPHEMERAL));
-              new Place(session, readers, true)
+              new ContenderNode(session, readers, true)
                   .withToken(writer.token())
                   .enter(creation)
                   .granted()
@@ -111,11 +111,11 @@ public final class ReadWriteLock {
   }
 
   private static void downgraded(
-      Place writer,
+      ContenderNode writer,
       @Nullable Held reading,
       @Nullable Throwable failure,
       CompletableFuture<Held> result) {
-    boolean lost = writer.isGone();
+    boolean lost = writer.hasEnded();
     writer.release();
     if (reading == null) {
       result.completeExceptionally(ConclaveException.causeOf(failure));

@@ -57,13 +57,13 @@ public final class Semaphore {
 
   /** Acquires a lease, like {@link Lock#acquire}. */
   public CompletableFuture<Held> acquire() {
-    return Attempts.start(client, () -> new LeaseAttempt(true).begin(), held -> held).call();
+    return AttemptLoop.start(client, () -> new LeaseAttempt(true).begin(), held -> held).call();
   }
 
   /** Acquires a lease within a limited time, like {@link Lock#tryAcquire}. */
   public CompletableFuture<Optional<Held>> tryAcquire(Duration within) {
     boolean waits = !RecipeCalls.isZero(within);
-    return Attempts.startWithin(
+    return AttemptLoop.startWithin(
             client,
             () -> new LeaseAttempt(waits).begin(),
             Optional::of,
@@ -87,12 +87,12 @@ public final class Semaphore {
     private final boolean waits;
     private final ConclaveClient session = RecipeCalls.inOneSession(client);
     private final CompletableFuture<Held> granted = new CompletableFuture<>();
-    private final Place atGate;
-    private @Nullable Place lease;
+    private final ContenderNode atGate;
+    private @Nullable ContenderNode lease;
 
     LeaseAttempt(boolean waits) {
       this.waits = waits;
-      this.atGate = new Place(session, gate, waits);
+      this.atGate = new ContenderNode(session, gate, waits);
     }
 
     LeaseAttempt begin() {
@@ -105,7 +105,7 @@ public final class Semaphore {
         granted.completeExceptionally(ConclaveException.causeOf(failure));
         return;
       }
-      Place next = new Place(session, leases, waits);
+      ContenderNode next = new ContenderNode(session, leases, waits);
       lease = next;
       next.enter().granted().whenComplete((given, refusal) -> leased(given, refusal));
     }
@@ -126,7 +126,7 @@ public final class Semaphore {
 
     @Override
     public CompletableFuture<Void> leave() {
-      Place waiting = lease;
+      ContenderNode waiting = lease;
       CompletableFuture<Void> left = atGate.leave();
       return waiting == null ? left : CompletableFuture.allOf(left, waiting.leave());
     }

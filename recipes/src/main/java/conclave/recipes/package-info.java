@@ -4,8 +4,8 @@
  * examples of all, which the tests run.
  *
  * <p>{@code RecipeCalls}, {@code Failure} and {@code Retries} hold the rules that all recipes
- * share. {@code Attempts} repeats acquisitions and waits across lost sessions, up to a time limit.
- * {@code Place} is one contender in a queue.
+ * share. {@code AttemptLoop} repeats acquisitions and waits across lost sessions, up to a time
+ * limit. {@code ContenderNode} is one contender in a queue.
  */
 @NullMarked
 package conclave.recipes;

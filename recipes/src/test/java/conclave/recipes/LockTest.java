@@ -474,13 +474,13 @@ class LockTest extends RecipeTest {
     Created made = client.create(path + "/" + name, null, CreateMode.EPHEMERAL).join().orThrow();
     return CompletableFuture.supplyAsync(
             () ->
-                new Place(
+                new ContenderNode(
                         RecipeCalls.inOneSession(client),
                         ContenderQueue.oneAtATime(path, "lock-", null),
                         true)
                     .enter(CompletableFuture.completedFuture(made)),
             client.executor())
-        .thenCompose(Place::granted);
+        .thenCompose(ContenderNode::granted);
   }
 
   /** The znode of the first attempt is deleted before the second attempt reads the children. */

@@ -59,7 +59,7 @@ class WrongCoordinationTest {
                 USERS,
                 members,
                 (client, path) ->
-                    Attempts.start(
+                    AttemptLoop.start(
                             client,
                             () -> DeletionWait.await(client, path, true),
                             gone -> (Void) null)

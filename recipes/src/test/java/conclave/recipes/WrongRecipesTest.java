@@ -97,11 +97,11 @@ class WrongRecipesTest {
                     machine ->
                         Acquisition.of(
                             false,
-                            Attempts.start(
+                            AttemptLoop.start(
                                     client,
                                     () -> {
                                       ConclaveClient bound = RecipeCalls.inOneSession(client);
-                                      return new Place(bound, plain(), true)
+                                      return new ContenderNode(bound, plain(), true)
                                           .enter(makeBlindly(bound));
                                     },
                                     held -> held)
@@ -123,10 +123,10 @@ class WrongRecipesTest {
                           if (!granted.isDone() || granted.isCompletedExceptionally()) {
                             return CompletableFuture.completedFuture(null);
                           }
-                          Place place = (Place) granted.join();
-                          return place
+                          ContenderNode contender = (ContenderNode) granted.join();
+                          return contender
                               .client()
-                              .delete(Paths.child(LockWorkload.PATH, place.znode()), -1)
+                              .delete(Paths.child(LockWorkload.PATH, contender.znode()), -1)
                               .handle((gone, failure) -> null);
                         });
                   };

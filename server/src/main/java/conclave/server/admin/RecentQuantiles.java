@@ -16,18 +16,18 @@ public final class RecentQuantiles {
   private static final long STEP_MS = 60_000;
 
   /** The histogram of each summary from the start to a moment. */
-  private record Moment(long atMs, Map<String, long[]> buckets) {}
+  private record Sample(long atMs, Map<String, long[]> buckets) {}
 
   private final ServerMetrics metrics;
   private final LongSupplier monotonicMs;
-  private final Deque<Moment> moments = new ArrayDeque<>();
-  private Moment now;
+  private final Deque<Sample> samples = new ArrayDeque<>();
+  private Sample now;
 
   public RecentQuantiles(ServerMetrics metrics, LongSupplier monotonicMs) {
     this.metrics = metrics;
     this.monotonicMs = monotonicMs;
-    this.now = new Moment(monotonicMs.getAsLong(), Map.of());
-    moments.add(now);
+    this.now = new Sample(monotonicMs.getAsLong(), Map.of());
+    samples.add(now);
   }
 
   /** Includes all measurements up to now. */
@@ -39,18 +39,18 @@ public final class RecentQuantiles {
         buckets.put(summary.key(), counts);
       }
     }
-    now = new Moment(monotonicMs.getAsLong(), buckets);
-    if (now.atMs() - moments.getLast().atMs() >= STEP_MS) {
-      moments.add(now);
+    now = new Sample(monotonicMs.getAsLong(), buckets);
+    if (now.atMs() - samples.getLast().atMs() >= STEP_MS) {
+      samples.add(now);
     }
-    // Keeps the oldest moment until the next one is old enough to start the window.
-    while (moments.size() > 1 && now.atMs() - second().atMs() >= WINDOW_MS) {
-      moments.remove();
+    // Keeps the oldest sample until the next one is old enough to start the window.
+    while (samples.size() > 1 && now.atMs() - second().atMs() >= WINDOW_MS) {
+      samples.remove();
     }
   }
 
-  private Moment second() {
-    return moments.stream().skip(1).findFirst().orElseThrow();
+  private Sample second() {
+    return samples.stream().skip(1).findFirst().orElseThrow();
   }
 
   /**
@@ -63,7 +63,7 @@ public final class RecentQuantiles {
     if (counts == null) {
       return Double.NaN;
     }
-    long[] before = moments.element().buckets().get(key);
+    long[] before = samples.element().buckets().get(key);
     // Fewer values than before mean that the statistics were reset.
     long[] recent =
         before == null || Buckets.sum(before) > Buckets.sum(counts)

@@ -21,12 +21,12 @@ final class ReloadedContext {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedContext.class);
 
   /** Creates a context from the current files. */
-  interface Maker {
-    SslContext make() throws TlsException;
+  interface Factory {
+    SslContext create() throws TlsException;
   }
 
   private final Tls tls;
-  private final Maker maker;
+  private final Factory factory;
   private volatile SslContext context;
 
   /**
@@ -34,11 +34,11 @@ final class ReloadedContext {
    */
   private List<FileTime> changes;
 
-  ReloadedContext(Tls tls, Maker maker) throws TlsException {
+  ReloadedContext(Tls tls, Factory factory) throws TlsException {
     this.tls = tls;
-    this.maker = maker;
+    this.factory = factory;
     this.changes = changes();
-    this.context = maker.make();
+    this.context = factory.create();
   }
 
   SslContext get() {
@@ -53,7 +53,7 @@ final class ReloadedContext {
     }
     changes = now;
     try {
-      context = maker.make();
+      context = factory.create();
       LOG.info("Reloaded the TLS key and trust stores");
     } catch (TlsException e) {
       LOG.warn(

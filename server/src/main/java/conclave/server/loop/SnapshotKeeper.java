@@ -102,19 +102,19 @@ public final class SnapshotKeeper {
           new IllegalStateException("a snapshot is being sent to a learner"));
       return;
     }
-    Writing writing = new Writing(snapshots, history, log, done);
+    PendingSnapshot writing = new PendingSnapshot(snapshots, history, log, done);
     worker.execute(() -> writing.write(image));
   }
 
   /** A snapshot that is being taken. */
-  private final class Writing {
+  private final class PendingSnapshot {
     private final Snapshots target;
     private final Interruptible shared;
     private final Executor log;
     private final CompletableFuture<Path> done;
     private final long beganMs = clock.monotonicMs();
 
-    Writing(Snapshots target, int begunIn, Executor log, CompletableFuture<Path> done) {
+    PendingSnapshot(Snapshots target, int begunIn, Executor log, CompletableFuture<Path> done) {
       this.target = target;
       this.shared = new Interruptible(tree.sharedLock(), begunIn);
       this.log = log;

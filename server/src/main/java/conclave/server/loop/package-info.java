@@ -1,14 +1,14 @@
 /**
- * The threads behind the sockets: the replica's, which orders and applies every change, and the
- * log's, which makes them durable.
+ * The replica's thread, which orders and applies transactions, and the log thread, which makes them
+ * durable.
  *
- * <p>The front door is {@link conclave.server.loop.ReplicaLoop}: connections hand it {@link
- * conclave.replica.Submission}s and get {@link conclave.replica.Delivery}s back on their event
- * loop; everybody else hands it {@link conclave.server.loop.Input}s. {@link
- * conclave.server.loop.SharedTree} is how event loops read the tree without a hop.
+ * <p>The entry point is {@link conclave.server.loop.ReplicaLoop}. Connections pass it {@link
+ * conclave.replica.Submission}s and receive a {@link conclave.replica.Delivery} for each on their
+ * event loop. Other threads pass it {@link conclave.server.loop.Input}s. Event loops read the tree
+ * on their own thread, through {@link conclave.server.loop.SharedTree}.
  *
  * <pre>
- * event loop ──Submission──▶ replica: prepare ──▶ log: append, one fdatasync for all that waited
+ * event loop ──Submission──▶ replica: prepare ──▶ log: append, one fdatasync for the batch
  *     ▲                         │   ◀── durable up to zxid ──┘
  *     └────────Delivery───── apply
  * </pre>

@@ -34,7 +34,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   /** A learner's first packet is small. */
   private static final int MOST_BYTES_BEFORE_FIRST = 4096;
 
-  private static final long NOBODY = Long.MIN_VALUE;
+  private static final long UNKNOWN_SID = Long.MIN_VALUE;
 
   private static final long PROGRESS_NANOS = 100_000_000;
 
@@ -49,7 +49,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
 
   // Input.
   private boolean introduced;
-  private long sid = NOBODY;
+  private long sid = UNKNOWN_SID;
   private boolean held;
   private long heardNanos;
   private int bytesBeforeFirst;
@@ -120,7 +120,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     ByteBuf in = (ByteBuf) message;
     heardNanos = context.nanos();
     try {
-      if (!introduced && sid == NOBODY && bytesBeforeFirst == 0) {
+      if (!introduced && sid == UNKNOWN_SID && bytesBeforeFirst == 0) {
         String wrongPort = WrongPort.atQuorumPort(in, context.settings().sid());
         if (wrongPort != null) {
           refuse(wrongPort);
@@ -132,7 +132,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
         in.readBytes(shared, 0, length);
         decoder.feed(shared, 0, length);
         takePackets();
-        if (!introduced && sid == NOBODY) {
+        if (!introduced && sid == UNKNOWN_SID) {
           bytesBeforeFirst += length;
           if (bytesBeforeFirst > MOST_BYTES_BEFORE_FIRST) {
             throw new MalformedRecordException("bytes=" + bytesBeforeFirst + " without a packet");
@@ -154,7 +154,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   }
 
   private void take(QuorumPacket packet) {
-    if (!introduced && sid == NOBODY) {
+    if (!introduced && sid == UNKNOWN_SID) {
       introduce(packet);
       if (closed) {
         return;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> what an attempt is granted
  * @param <T> the result for the caller
  */
-final class Attempts<R, T> {
+final class AttemptLoop<R, T> {
   private final ConclaveClient client;
   private final Supplier<? extends Attempt<R>> attempts;
   private final Function<R, T> result;
@@ -25,7 +25,7 @@ final class Attempts<R, T> {
   private @Nullable Attempt<R> current;
   private volatile @Nullable R granted;
 
-  private Attempts(
+  private AttemptLoop(
       ConclaveClient client,
       Supplier<? extends Attempt<R>> attempts,
       Function<R, T> result,
@@ -44,9 +44,9 @@ final class Attempts<R, T> {
    *
    * @param attempts begins an attempt, on the client's thread
    */
-  static <R, T> Attempts<R, T> start(
+  static <R, T> AttemptLoop<R, T> start(
       ConclaveClient client, Supplier<? extends Attempt<R>> attempts, Function<R, T> result) {
-    return new Attempts<>(client, attempts, result, null);
+    return new AttemptLoop<>(client, attempts, result, null);
   }
 
   /**
@@ -54,13 +54,13 @@ final class Attempts<R, T> {
    *
    * @param nothing the result when the time limit ends first
    */
-  static <R, T> Attempts<R, T> startWithin(
+  static <R, T> AttemptLoop<R, T> startWithin(
       ConclaveClient client,
       Supplier<? extends Attempt<R>> attempts,
       Function<R, T> result,
       T nothing,
       Duration within) {
-    Attempts<R, T> started = new Attempts<>(client, attempts, result, nothing);
+    AttemptLoop<R, T> started = new AttemptLoop<>(client, attempts, result, nothing);
     RecipeCalls.limit(client, started.call, within, nothing);
     return started;
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * deletion anyway, and has lost only its place. Confined to the client's thread, except for the
  * methods of {@link Held}.
  */
-final class Place implements Attempt<Held>, Held {
+final class ContenderNode implements Attempt<Held>, Held {
   private static final Duration HOLDER_WATCHES_ITSELF_AFTER = Duration.ofMillis(250);
   private static final Duration WAITER_WATCHES_ITSELF_AFTER = Duration.ofSeconds(2);
 
@@ -42,7 +42,7 @@ final class Place implements Attempt<Held>, Held {
   private final ReadOnlyFuture<Loss> lost;
   private final CompletableFuture<Void> left;
   private final Watching itself = new Watching(this::failed);
-  private final Watching before = new Watching(this::failed);
+  private final Watching predecessor = new Watching(this::failed);
 
   private volatile @Nullable Created node;
   private volatile long token;
@@ -54,16 +54,16 @@ final class Place implements Attempt<Held>, Held {
   private boolean watchesItself;
 
   /** Whether it has left or is leaving, or its znode is deleted. */
-  private volatile boolean over;
+  private volatile boolean finished;
 
-  /** Set by the thread that releases it; {@link #over} follows on the client's thread. */
+  /** Set by the thread that releases it; {@link #finished} follows on the client's thread. */
   private volatile boolean released;
 
   /**
    * @param client bound to its session
    * @param waits false to give up instead of waiting
    */
-  Place(ConclaveClient client, ContenderQueue queue, boolean waits) {
+  ContenderNode(ConclaveClient client, ContenderQueue queue, boolean waits) {
     this.client = client;
     this.queue = queue;
     this.waits = waits;
@@ -72,24 +72,24 @@ final class Place implements Attempt<Held>, Held {
   }
 
   /** Queues up and waits for its turn. */
-  static Place enter(ConclaveClient client, ContenderQueue queue) {
-    return new Place(client, queue, true).enter();
+  static ContenderNode enter(ConclaveClient client, ContenderQueue queue) {
+    return new ContenderNode(client, queue, true).enter();
   }
 
-  Place enter() {
+  ContenderNode enter() {
     CompletableFuture<Created> creation = queue.add(client);
     // Sent together with the creation, to save a round trip.
     return enter(creation, client.getChildren(queue.path()));
   }
 
   /** Enters with a znode that is created in another way. */
-  Place enter(CompletableFuture<Created> creation) {
+  ContenderNode enter(CompletableFuture<Created> creation) {
     return enter(creation, CompletableFuture.completedFuture(null));
   }
 
-  private Place enter(
+  private ContenderNode enter(
       CompletableFuture<Created> creation,
-      CompletableFuture<? extends @Nullable Outcome<Children>> firstLook) {
+      CompletableFuture<? extends @Nullable Outcome<Children>> firstListing) {
     creation.whenComplete(
         (made, failure) -> {
           if (made == null) {
@@ -98,17 +98,17 @@ final class Place implements Attempt<Held>, Held {
           }
           node = made;
           token = token == 0 ? made.stat().czxid() : token;
-          if (over) {
+          if (finished) {
             RecipeCalls.remove(client, made.path(), left);
             return;
           }
           sessionId = client.sessionId();
-          firstLook.whenComplete(
+          firstListing.whenComplete(
               (children, problem) -> {
                 // The list may be from before the creation, which had to be repeated.
                 Verdict verdict = children == null ? null : judge(made, children);
                 if (verdict == null) {
-                  look(made);
+                  checkTurn(made);
                 } else {
                   act(made, verdict);
                 }
@@ -117,8 +117,8 @@ final class Place implements Attempt<Held>, Held {
     return this;
   }
 
-  /** Continues another place, whose fencing token it keeps. */
-  Place withToken(long continued) {
+  /** Replaces another contender, whose fencing token it keeps. */
+  ContenderNode withToken(long continued) {
     token = continued;
     return this;
   }
@@ -130,13 +130,13 @@ final class Place implements Attempt<Held>, Held {
   }
 
   /** Reads the queue and checks whether it is this contender's turn. */
-  private void look(Created own) {
-    before.read(
+  private void checkTurn(Created own) {
+    predecessor.read(
         client, () -> client.getChildren(queue.path()), children -> act(own, judge(own, children)));
   }
 
   private void act(Created own, @Nullable Verdict verdict) {
-    if (over) {
+    if (finished) {
       return;
     }
     if (verdict == null) {
@@ -147,7 +147,7 @@ final class Place implements Attempt<Held>, Held {
       failed(new SetbackException(Setback.WOULD_WAIT));
     } else if (verdict instanceof Verdict.Behind behind) {
       String path = Paths.child(queue.path(), behind.contender());
-      before.read(
+      predecessor.read(
           client,
           () -> client.getDataAndWatch(path),
           read ->
@@ -155,9 +155,9 @@ final class Place implements Attempt<Held>, Held {
                   .ifPresentOrElse(
                       watched -> await(own, watched),
                       // That znode was deleted after the children were read.
-                      () -> look(own)));
+                      () -> checkTurn(own)));
     } else {
-      before.read(
+      predecessor.read(
           client,
           () -> client.getChildrenAndWatch(queue.path()),
           read -> awaitAnyChange(own, read));
@@ -166,7 +166,7 @@ final class Place implements Attempt<Held>, Held {
 
   private void awaitAnyChange(Created own, Outcome<Watched<Children>> read) {
     Verdict verdict = judge(own, read.map(Watched::value));
-    if (over || verdict instanceof Verdict.AnyChange) {
+    if (finished || verdict instanceof Verdict.AnyChange) {
       read.value().ifPresent(watched -> await(own, watched));
     } else {
       read.value().ifPresent(watched -> watched.event().cancel(false));
@@ -175,8 +175,8 @@ final class Place implements Attempt<Held>, Held {
   }
 
   private void await(Created own, Watched<?> watched) {
-    before.await(watched, event -> look(own));
-    if (!over && !watchesItself && untilWatched == null) {
+    predecessor.await(watched, event -> checkTurn(own));
+    if (!finished && !watchesItself && untilWatched == null) {
       untilWatched = client.schedule(() -> watchItself(own), WAITER_WATCHES_ITSELF_AFTER);
     }
   }
@@ -187,7 +187,7 @@ final class Place implements Attempt<Held>, Held {
       leave();
       return;
     }
-    if (over) {
+    if (finished) {
       // The owner has released the lock immediately.
       return;
     }
@@ -204,7 +204,7 @@ final class Place implements Attempt<Held>, Held {
           case LOST, AUTH_FAILED, CLOSED -> true;
           case CONNECTED, CONNECTED_READ_ONLY, SUSPENDED -> false;
         };
-    if (!over && (ended || event.sessionId() != sessionId)) {
+    if (!finished && (ended || event.sessionId() != sessionId)) {
       // This request fails with the reason why the session has ended.
       watchItself(own);
     }
@@ -231,7 +231,7 @@ final class Place implements Attempt<Held>, Held {
   }
 
   private void deleted() {
-    if (over) {
+    if (finished) {
       return;
     }
     end();
@@ -256,7 +256,7 @@ final class Place implements Attempt<Held>, Held {
       }
       return;
     }
-    boolean known = over;
+    boolean known = finished;
     end();
     left.complete(null);
     if (!granted.completeExceptionally(ended) && !known) {
@@ -266,11 +266,11 @@ final class Place implements Attempt<Held>, Held {
 
   /** Removes all watches. */
   private void end() {
-    over = true;
+    finished = true;
     RecipeCalls.close(session);
     RecipeCalls.close(untilWatched);
     itself.close();
-    before.close();
+    predecessor.close();
   }
 
   ConclaveClient client() {
@@ -289,8 +289,8 @@ final class Place implements Attempt<Held>, Held {
     return Paths.name(own.path());
   }
 
-  boolean isGone() {
-    return over || released;
+  boolean hasEnded() {
+    return finished || released;
   }
 
   @Override
@@ -301,7 +301,7 @@ final class Place implements Attempt<Held>, Held {
   @Override
   public CompletableFuture<Void> leave() {
     Created own = node;
-    if (!over) {
+    if (!finished) {
       end();
       if (own != null) {
         // Otherwise the creation is in flight, and its answer leads to the deletion.
@@ -318,12 +318,12 @@ final class Place implements Attempt<Held>, Held {
 
   @Override
   public boolean isHeld() {
-    return !isGone() && client.state() == SessionState.CONNECTED && !client.certainFor().isZero();
+    return !hasEnded() && client.state() == SessionState.CONNECTED && !client.certainFor().isZero();
   }
 
   @Override
   public Duration certainFor() {
-    return isGone() ? Duration.ZERO : client.certainFor();
+    return hasEnded() ? Duration.ZERO : client.certainFor();
   }
 
   @Override
