@@ -8,7 +8,10 @@ public sealed interface Fault {
 
   /** Whether it only makes servers slow, so that no session may expire because of it. */
   default boolean isLoad() {
-    return this instanceof Flood || this instanceof SlowDisk || this instanceof Snapshot;
+    return this instanceof Flood
+        || this instanceof SlowDisk
+        || this instanceof HangingDisk
+        || this instanceof Snapshot;
   }
 
   /** How a process crashes. */
@@ -72,6 +75,9 @@ public sealed interface Fault {
 
   /** Syncs take long. */
   record SlowDisk(int member, int syncMs, long forMs) implements Fault {}
+
+  /** No sync that begins during that time completes before its end. */
+  record HangingDisk(int member, long forMs) implements Fault {}
 
   /** The disk has no free space. */
   record FullDisk(int member, long forMs) implements Fault {}

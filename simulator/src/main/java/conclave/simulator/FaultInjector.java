@@ -86,6 +86,8 @@ final class FaultInjector {
   private boolean injectIntoDisk(Fault fault) {
     if (fault instanceof Fault.SlowDisk slow) {
       member(slow.member()).slowDisk(slow.syncMs(), slow.forMs());
+    } else if (fault instanceof Fault.HangingDisk hanging) {
+      member(hanging.member()).hangDisk(hanging.forMs());
     } else if (fault instanceof Fault.FullDisk full) {
       member(full.member()).fullDisk(full.forMs());
     } else if (fault instanceof Fault.DiskError error) {

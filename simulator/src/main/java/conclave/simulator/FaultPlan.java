@@ -43,6 +43,7 @@ final class FaultPlan {
       faults.removeIf(timed -> timed.atMs() < options.durationMs() / 3 && !timed.fault().isLoad());
       SplittableRandom random = new Randoms(seed).of(Purpose.OVERLOAD, 0);
       add(faults, options, 0, () -> Randoms.gap(random, 20_000), () -> load(random, options));
+      addHangingDisks(faults, random, options);
     }
     faults.sort(Comparator.comparingLong(Timed::atMs));
     return faults;
@@ -63,6 +64,18 @@ final class FaultPlan {
         ? new Fault.SlowDisk(
             random.nextInt(options.members()), 20 << random.nextInt(7), random.nextLong(60_000))
         : new Fault.Flood(random.nextInt(options.clients), 10 << random.nextInt(6));
+  }
+
+  /** One disk at a time hangs for longer than syncLimit. All recover before the run ends. */
+  private static void addHangingDisks(
+      List<Timed> faults, SplittableRandom random, Options options) {
+    long syncLimitMs = (long) options.syncLimitTicks * options.tickTimeMs;
+    long atMs = Randoms.gap(random, 60_000);
+    while (atMs + 3 * syncLimitMs < options.durationMs()) {
+      long forMs = random.nextLong(syncLimitMs, 3 * syncLimitMs);
+      faults.add(new Timed(atMs, new Fault.HangingDisk(random.nextInt(options.members()), forMs)));
+      atMs += forMs + Randoms.gap(random, 60_000);
+    }
   }
 
   private static Fault rename(SplittableRandom random, Options options) {

@@ -44,6 +44,7 @@ final class Member implements Network.Listener {
   private long wallOffsetMs;
 
   private long slowSyncUs;
+  private long diskHangsUntilUs;
 
   /** The number of current faults of that kind. */
   private int slowSyncs;
@@ -257,6 +258,10 @@ final class Member implements Network.Listener {
     scheduler.after(forMs * Scheduler.MS, () -> slowSyncs = Math.max(0, slowSyncs - 1));
   }
 
+  void hangDisk(long forMs) {
+    diskHangsUntilUs = scheduler.nowUs() + forMs * Scheduler.MS;
+  }
+
   void fullDisk(long forMs) {
     fullDisk++;
     scheduler.after(forMs * Scheduler.MS, () -> fullDisk = Math.max(0, fullDisk - 1));
@@ -281,6 +286,7 @@ final class Member implements Network.Listener {
   /** Ends all faults. */
   void heal() {
     pausedUntilUs = Math.min(pausedUntilUs, scheduler.nowUs());
+    diskHangsUntilUs = 0;
     slowSyncs = 0;
     fullDisk = 0;
     errorIn = -1;
@@ -294,7 +300,8 @@ final class Member implements Network.Listener {
   /** Draws the duration of a sync. */
   long syncUs() {
     long minimum = ensemble.options().syncUs;
-    long us = minimum + random.nextLong(minimum + 1);
+    long hangUs = Math.max(0, diskHangsUntilUs - scheduler.nowUs());
+    long us = hangUs + minimum + random.nextLong(minimum + 1);
     return slowSyncs > 0 ? us + random.nextLong(slowSyncUs + 1) : us;
   }
 
