@@ -568,6 +568,15 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       context.sessions.forgetEnded(context.history.committedZxid());
     }
     leading.tick(context.nowMs());
+    stepDownIfDiskHangs();
+  }
+
+  /** This member doesn't vote until its log is durable, so another one is elected. */
+  private void stepDownIfDiskHangs() {
+    long syncLimitMs = (long) ensemble.syncLimitTicks() * context.config.tickTimeMs();
+    if (context.backlog.isFull() && context.nowMs() - context.backlog.progressMs() >= syncLimitMs) {
+      leading.stepDown("the disk of the transaction log has completed no sync within syncLimit");
+    }
   }
 
   @Override
@@ -579,7 +588,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   void finish() {
-    if (endReason() == null && !waitsForOwnDisk()) {
+    // Without commits, all members stop sending writes, and this member's disk catches up.
+    if (endReason() == null && !context.backlog.isFull()) {
       leading.flush(context.nowMs());
     }
     // Learners first: their acknowledgements take longest.
@@ -593,12 +603,6 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       context.peers().flushLinks();
     }
     context.host.flushClients();
-  }
-
-  /** Without commits, all members stop sending writes. A disk that hangs isn't waited for. */
-  private boolean waitsForOwnDisk() {
-    long syncLimitMs = (long) ensemble.syncLimitTicks() * context.config.tickTimeMs();
-    return context.backlog.isFull() && context.nowMs() - context.backlog.progressMs() < syncLimitMs;
   }
 
   private void afterAll(long round, Runnable action) {

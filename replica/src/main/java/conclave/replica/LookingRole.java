@@ -85,8 +85,12 @@ final class LookingRole extends Role {
   }
 
   /** A vote says where this member's history ends on disk. */
+  private boolean waitsForDisk() {
+    return !context.history.isDurable() || context.isReplacingState();
+  }
+
   private void voteIfReady() {
-    if (!isVoting && !isPausing && context.history.isDurable() && !context.isReplacingState()) {
+    if (!isVoting && !isPausing && !waitsForDisk()) {
       isVoting = true;
       if (successor != NO_SUCCESSOR) {
         election.designated(successor, context.history.lastZxid(), context.epochs.current());
@@ -211,16 +215,25 @@ final class LookingRole extends Role {
       context.host.serve(Serving.READ_ONLY);
       context.host.warn("No quorum: serving read-only clients only (readonlymode.enabled).");
     }
-    // nextWakeMs() ignores this time, because the election wakes this member often enough.
     if (nowMs >= nextWarningMs) {
       nextWarningMs = nowMs + WARNING_INTERVAL_MS;
-      context.host.warn(
-          missingQuorum(nowMs - sinceMs, context.memberships, election.disconnectedVoters())
-              + (election.needsOtherQuorums()
-                  ? " A quorum of the server.N lines of other voters, or of the last leader, is"
-                      + " needed too, because they differ from this server's."
-                  : ""));
+      context.host.warn(missingLeader(nowMs - sinceMs));
     }
+  }
+
+  private String missingLeader(long forMs) {
+    if (waitsForDisk()) {
+      return """
+      No leader for %d s: this server joins the election when its disk has completed the pending \
+      writes. Check the disks of dataLogDir and dataDir.\
+      """
+          .formatted(forMs / 1000);
+    }
+    return missingQuorum(forMs, context.memberships, election.disconnectedVoters())
+        + (election.needsOtherQuorums()
+            ? " A quorum of the server.N lines of other voters, or of the last leader, is"
+                + " needed too, because they differ from this server's."
+            : "");
   }
 
   /** The warning that there is no leader, with the voters that are needed. */
@@ -253,6 +266,8 @@ final class LookingRole extends Role {
   @Override
   long nextWakeMs() {
     long next = isPausing ? sinceMs + pauseMs : Long.MAX_VALUE;
+    // A running election wakes this member often enough for the warning.
+    next = waitsForDisk() ? Math.min(next, nextWarningMs) : next;
     for (EarlyLearner learner : earlyLearners.values()) {
       next = Math.min(next, learner.sinceMs() + MAX_WAIT_MS);
     }

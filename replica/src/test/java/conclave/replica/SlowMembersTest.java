@@ -167,15 +167,61 @@ class SlowMembersTest extends OneMember {
     assertThat(leader.history().tailSize()).isZero();
   }
 
+  /** Lets time pass while both followers answer. */
+  private void passTicks(Replica leader, int ticks) {
+    for (int i = 0; i < 2 * ticks; i++) {
+      acknowledge(leader, SLOW);
+      acknowledge(leader, FAST);
+      pass(leader, TICK_MS / 2);
+    }
+  }
+
   @Test
-  void leaderStopsWaitingForItsDiskAfterSyncLimit() {
+  void leaderStepsDownAfterWaitingForItsDiskForSyncLimit() {
     Replica leader = leaderWithSessionAtSlowFollower();
     outrunDisk(leader);
-    long waitingZxid = leader.history().lastZxid();
-    passTimeout(leader, () -> reportNoSessions(leader, SLOW));
-    assertThat(leader.history().committedZxid()).isLessThan(waitingZxid);
-    pass(leader, TICK_MS);
-    assertThat(leader.history().committedZxid()).isGreaterThanOrEqualTo(waitingZxid);
+    passTicks(leader, 4);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+
+    passTicks(leader, 1);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+    assertThat(warned).singleElement().asString().contains("no sync within syncLimit");
+  }
+
+  @Test
+  void formerLeaderReportsItsHangingDiskAndVotesOnlyAfterTheSync() {
+    Replica member = leaderWithSessionAtSlowFollower();
+    outrunDisk(member);
+    votes.clear();
+    passTicks(member, 5);
+    pass(member, 10_000);
+    assertThat(votes).isEmpty();
+    assertThat(warned).last().asString().contains("No leader for 10 s", "Check the disks");
+
+    member.durable(member.history().lastZxid());
+    assertThat(votes).isNotEmpty();
+  }
+
+  @Test
+  void leaderWithASlowDiskThatMakesProgressKeepsLeading() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    outrunDisk(leader);
+    for (int i = 0; i < 4; i++) {
+      passTicks(leader, 4);
+      leader.durable(leader.history().durableZxid() + 1);
+    }
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+  }
+
+  @Test
+  void leaderWithAHangingDiskKeepsCommittingBelowTheLimit() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    for (int i = 0; i < 2; i++) {
+      forward(leader, new Request.SetData("/", DATA, -1));
+      passTicks(leader, 10);
+    }
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+    assertThat(leader.history().tailSize()).isZero();
   }
 
   /** Proposes writes until the follower stops reading. Returns the last zxid. */

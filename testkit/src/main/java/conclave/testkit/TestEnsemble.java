@@ -3,6 +3,7 @@ package conclave.testkit;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.server.ConclaveServer;
+import conclave.storage.Disk;
 import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -45,16 +47,19 @@ public final class TestEnsemble implements AutoCloseable {
   private final Path home;
   private final int participants;
   private final List<String> settings;
+  private final LongFunction<Disk> disks;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final SortedMap<Long, Ports> ports = new TreeMap<>();
   private final SortedMap<Long, ConclaveServer> running = new TreeMap<>();
 
   private record Ports(int client, int quorum, int election) {}
 
-  private TestEnsemble(Path home, int participants, List<String> settings) {
+  private TestEnsemble(
+      Path home, int participants, List<String> settings, LongFunction<Disk> disks) {
     this.home = home;
     this.participants = participants;
     this.settings = settings;
+    this.disks = disks;
   }
 
   /**
@@ -69,6 +74,12 @@ public final class TestEnsemble implements AutoCloseable {
 
   /** Starts an ensemble with observers, and waits until every member serves clients. */
   public static TestEnsemble start(int participants, int observers, String... settings) {
+    return start(id -> new RealDisk(), participants, observers, settings);
+  }
+
+  /** Starts an ensemble with the given disk for each member's id. */
+  static TestEnsemble start(
+      LongFunction<Disk> disks, int participants, int observers, String... settings) {
     if (participants < 2 || observers < 0) {
       throw new IllegalArgumentException(
           "participants="
@@ -81,7 +92,10 @@ public final class TestEnsemble implements AutoCloseable {
     try {
       ensemble =
           new TestEnsemble(
-              Files.createTempDirectory("conclave-ensemble"), participants, List.of(settings));
+              Files.createTempDirectory("conclave-ensemble"),
+              participants,
+              List.of(settings),
+              disks);
       ensemble.launch(participants + observers);
       ensemble.awaitServing();
       return ensemble;
@@ -155,7 +169,7 @@ public final class TestEnsemble implements AutoCloseable {
     lines.addAll(settings);
     Path file = Files.write(own.resolve("zoo.cfg"), lines);
     running.put(
-        id, TestServer.start(file, (code, what, cause) -> failures.add(cause), new RealDisk()));
+        id, TestServer.start(file, (code, what, cause) -> failures.add(cause), disks.apply(id)));
   }
 
   private void unlessGiven(List<String> lines, String key, String value) {

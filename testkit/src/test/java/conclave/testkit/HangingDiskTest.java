@@ -1,8 +1,11 @@
 package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import conclave.protocol.Request;
+import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +31,45 @@ class HangingDiskTest {
       }
       assertThat(writer.read().header().err()).isZero();
       assertThat(reader.ok(new Request.GetData("/x", false)).body().readBuffer()).hasSize(1);
+    }
+  }
+
+  @Test
+  void leaderWithAHangingDiskIsReplacedAndItsSessionsContinue() throws Exception {
+    Map<Long, FailingDisk> disks =
+        Map.of(1L, new FailingDisk(), 2L, new FailingDisk(), 3L, new FailingDisk());
+    try (TestEnsemble ensemble = TestEnsemble.start(disks::get, 3, 0);
+        RawClient writer = open(ensemble, ensemble.leader())) {
+      long first = ensemble.leader();
+      writer.handshake(0, new byte[16], 10_000);
+      writer.ok(ReplyOrderTest.create("/x", new byte[0]));
+      disks.get(first).holdForces();
+      try {
+        assertThatIOException().isThrownBy(() -> writeMegabytes(writer, 50));
+        Await.until("another member leads", () -> ensemble.currentLeader().orElse(first) != first);
+        try (RawClient moved = open(ensemble, ensemble.leader())) {
+          moved.handshake(writer.sessionId(), writer.password(), 10_000);
+          assertThat(moved.sessionId()).isEqualTo(writer.sessionId());
+          moved.ok(new Request.SetData("/x", new byte[7], -1));
+        }
+      } finally {
+        disks.get(first).goOn();
+      }
+      ensemble.awaitServing();
+      try (RawClient reader = open(ensemble, first)) {
+        reader.handshake(0, new byte[16], 10_000);
+        assertThat(reader.ok(new Request.GetData("/x", false)).body().readBuffer()).hasSize(7);
+      }
+    }
+  }
+
+  private static RawClient open(TestEnsemble ensemble, long member) throws IOException {
+    return RawClient.open(ensemble.server(member).clientPort());
+  }
+
+  private static void writeMegabytes(RawClient client, int count) throws IOException {
+    for (int i = 0; i < count; i++) {
+      client.ok(new Request.SetData("/x", new byte[1_000_000], -1));
     }
   }
 }
