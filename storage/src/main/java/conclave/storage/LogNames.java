@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds the log files of a directory and corrects wrong names.
@@ -57,8 +58,8 @@ final class LogNames {
   }
 
   /**
-   * Searches other files for missing transactions, and renames the one with the most of them. The
-   * others may be older copies.
+   * Searches other files for missing transactions, and renames the one that continues the log
+   * earliest. Among equal ones it takes the longest; the others may be older copies.
    *
    * <p>A file that ends with {@code lastZxid} counts, too: if it is the one between two epochs, it
    * proves that nothing is missing there.
@@ -67,31 +68,41 @@ final class LogNames {
    * @return whether one was found
    */
   boolean findAfter(long lastZxid) throws IOException {
-    String best = "";
-    long most = lastZxid - 1;
-    for (String name : otherFiles()) {
-      long last = lastZxidIfFollows(name, lastZxid);
-      if (last > most) {
-        best = name;
-        most = last;
-      }
-    }
-    return !best.isEmpty() && rename(best, firstZxid(best));
+    Comparator<Candidate> bestFirst =
+        Comparator.comparingLong((Candidate file) -> file.firstZxidAfter(lastZxid))
+            .thenComparing(Candidate::lastZxid, Comparator.reverseOrder());
+    Optional<Candidate> best =
+        otherFiles().stream().flatMap(name -> candidate(name, lastZxid).stream()).min(bestFirst);
+    return best.isPresent() && rename(best.get().name(), best.get().firstZxid());
   }
 
-  /**
-   * The last transaction of a file that could continue the log after {@code lastZxid}; &minus;1 for
-   * any other file.
-   */
-  private long lastZxidIfFollows(String name, long lastZxid) {
-    try {
-      long first = firstZxid(name);
+  /** A file with another name that could continue the log. */
+  private record Candidate(String name, long firstZxid, long lastZxid) {
+    /** A lower bound of its first transaction after that one; the maximum if it has none. */
+    long firstZxidAfter(long zxid) {
+      return lastZxid > zxid ? Math.max(firstZxid, zxid + 1) : Long.MAX_VALUE;
+    }
+  }
+
+  /** Returns the file if it could continue the log after {@code lastZxid}. */
+  private Optional<Candidate> candidate(String name, long lastZxid) {
+    try (LogScanner scanner = open(name)) {
+      if (!scanner.hasHeader() || !scanner.next()) {
+        return Optional.empty();
+      }
+      long first = scanner.entryZxid();
+      // The beginning of any later epoch follows by its zxid. Only the header shows a gap there.
       boolean follows =
-          first >= 0 && (first <= lastZxid || Zxid.followsStandalone(lastZxid, first));
-      return follows && !disk.exists(directory.resolve(FileNames.log(first))) ? lastZxid(name) : -1;
+          first <= lastZxid
+              || Zxid.followsStandalone(lastZxid, first) && scanner.zxidBefore() <= lastZxid;
+      if (!follows || disk.exists(directory.resolve(FileNames.log(first)))) {
+        return Optional.empty();
+      }
+      long last = lastZxid(name);
+      return last < lastZxid ? Optional.empty() : Optional.of(new Candidate(name, first, last));
     } catch (IOException e) {
       warnings.add("Cannot read " + directory.resolve(name) + ": " + e);
-      return -1;
+      return Optional.empty();
     }
   }
 
