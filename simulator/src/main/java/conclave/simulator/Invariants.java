@@ -274,10 +274,7 @@ final class Invariants {
     if (leading != null && leads) {
       established(host, leading.epoch());
     }
-    // A designated leader starts in the batch in which it still served. What it starts with is
-    // checked when it leads.
-    boolean isStarting = leading != null && !leads;
-    if (leads || served && !isStarting || host.isServing()) {
+    if (leads || served || host.isServing()) {
       checkApplied(member, replica.state().lastAppliedZxid());
       long version = replica.memberships().current().version();
       check(

@@ -77,6 +77,14 @@ final class ReplicaBatches {
     served |= host.isServing() || host.isLeading();
   }
 
+  /**
+   * A designated leader applies its whole log in the batch in which it still served, and may step
+   * down in it, too. These transactions are checked when it leads or serves again.
+   */
+  void noteElected() {
+    served = host.isServing();
+  }
+
   private void wakeLater() {
     long wakeMs = host.replica().nextWakeMs();
     if (wakeMs >= Long.MAX_VALUE / 4) {

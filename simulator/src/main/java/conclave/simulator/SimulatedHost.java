@@ -430,6 +430,9 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void roleChanged(RoleView role) {
     effect();
     leads = role.role() == RoleView.Kind.LEADING;
+    if (leads && role.epoch() < 0) {
+      batches.noteElected();
+    }
     if (role.serving() != Serving.ALL) {
       activity.lostLeader();
     }

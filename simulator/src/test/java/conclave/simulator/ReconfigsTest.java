@@ -3,6 +3,7 @@ package conclave.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,5 +26,12 @@ class ReconfigsTest {
     Verdict verdict = Simulation.run(seed, options, null);
     assertThat(verdict.violation()).as("seed %d", seed).isNull();
     assertThat(verdict.transactions()).as("seed %d", seed).isPositive();
+  }
+
+  @Test
+  void designatedLeaderMayStepDownInTheBatchOfItsElection() {
+    long seed = 122_000_072;
+    Options options = Options.of(seed, 20 * 60_000).withOverload();
+    assertThat(Simulation.run(seed, options, 150_000, null).violation()).isNull();
   }
 }
