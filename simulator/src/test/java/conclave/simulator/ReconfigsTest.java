@@ -2,6 +2,8 @@ package conclave.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +34,12 @@ class ReconfigsTest {
   void designatedLeaderMayStepDownInTheBatchOfItsElection() {
     long seed = 122_000_072;
     Options options = Options.of(seed, 20 * 60_000).withOverload();
-    assertThat(Simulation.run(seed, options, 150_000, null).violation()).isNull();
+    Set<String> trace = new HashSet<>();
+    assertThat(Simulation.run(seed, options, 150_000, trace::add).violation()).isNull();
+    // A line begins with the time and the server.
+    assertThat(trace.stream().filter(line -> line.contains("Too few of the voters")))
+        .as("a leader steps down in the instant of its election; if not, choose another seed")
+        .map(line -> line.replaceFirst("Too few.*", "This server was elected to lead."))
+        .anyMatch(trace::contains);
   }
 }
