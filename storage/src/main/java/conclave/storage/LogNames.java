@@ -68,12 +68,22 @@ final class LogNames {
    * @return whether one was found
    */
   boolean findAfter(long lastZxid) throws IOException {
+    Optional<Candidate> best = bestAfter(lastZxid);
+    return best.isPresent() && rename(best.get().name(), best.get().firstZxid());
+  }
+
+  /** Whether {@link #findAfter} would add only transactions between these two. */
+  boolean hasOtherFileBetween(long lastZxid, long nextZxid) throws IOException {
+    return bestAfter(lastZxid)
+        .filter(file -> file.lastZxid() > lastZxid && file.lastZxid() < nextZxid)
+        .isPresent();
+  }
+
+  private Optional<Candidate> bestAfter(long lastZxid) throws IOException {
     Comparator<Candidate> bestFirst =
         Comparator.comparingLong((Candidate file) -> file.firstZxidAfter(lastZxid))
             .thenComparing(Candidate::lastZxid, Comparator.reverseOrder());
-    Optional<Candidate> best =
-        otherFiles().stream().flatMap(name -> candidate(name, lastZxid).stream()).min(bestFirst);
-    return best.isPresent() && rename(best.get().name(), best.get().firstZxid());
+    return otherFiles().stream().flatMap(name -> candidate(name, lastZxid).stream()).min(bestFirst);
   }
 
   /** A file with another name that could continue the log. */

@@ -83,8 +83,13 @@ final class Recovery {
   /** Whether the logs have peculiarities that only ZooKeeper's servers cause. */
   private boolean writtenByZooKeeper;
 
+  /** The first change of epoch since the last digest. */
+  private @Nullable EpochChange unconfirmed;
+
   private long lastZxid;
   private long replayed;
+
+  private record EpochChange(long zxidBefore, long zxidAfter) {}
 
   Recovery(
       Disk disk,
@@ -558,12 +563,36 @@ final class Recovery {
       throw new DamagedException(
           path, scanner.entryPosition(), "the entry can't be decoded: " + e.getMessage());
     }
+    if (unconfirmed == null && zxid != lastZxid + 1 && state.digestMismatches() == 0) {
+      unconfirmed = new EpochChange(lastZxid, zxid);
+    }
     keys.apply(state, txn);
     if (beginningUnproven) {
       checkBeginning(txn, state);
     }
+    if (unconfirmed != null && txn.digest() != null) {
+      checkEpochChange(unconfirmed, path, state);
+      unconfirmed = null;
+    }
     lastZxid = zxid;
     replayed++;
+  }
+
+  /**
+   * ZooKeeper's headers don't show a gap between two epochs. A misnamed file that fits there may be
+   * a copy of truncated transactions, so it is part of the log only if the digest differs without
+   * it.
+   */
+  private void checkEpochChange(EpochChange change, Path path, StateMachine state)
+      throws IOException {
+    if (state.digestMismatches() > 0
+        && logNames().hasOtherFileBetween(change.zxidBefore(), change.zxidAfter())) {
+      throw DamagedException.missing(
+          path,
+          -1,
+          change.zxidBefore(),
+          "the transactions after " + Zxid.hex(change.zxidBefore()) + " are in a misnamed file");
+    }
   }
 
   /**

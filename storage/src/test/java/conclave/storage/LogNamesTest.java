@@ -10,6 +10,7 @@ import conclave.storage.simulated.Faults;
 import conclave.storage.simulated.SimulatedDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,11 +29,15 @@ class LogNamesTest {
 
   /** Three epochs of ten transactions. A log file ends after each of the given zxids. */
   private static History history(Long... lastZxids) {
+    return history(List.of(1L, 2L, 3L), lastZxids);
+  }
+
+  private static History history(List<Long> epochs, Long... lastZxids) {
     SimulatedDisk written = new SimulatedDisk(Faults.NONE);
     Storage storage = Storage.open(OPTIONS, written);
     StateMachine state = storage.recover(Workload.CONFIG, Notices.NONE).state();
     Workload workload = new Workload(3);
-    for (long epoch = 1; epoch <= 3; epoch++) {
+    for (long epoch : epochs) {
       for (long counter = 1; counter <= 10; counter++) {
         TestStorage.write(storage, state, workload.next(state, epoch << 32 | counter));
         if (Set.of(lastZxids).contains(state.lastAppliedZxid())) {
@@ -94,6 +99,25 @@ class LogNamesTest {
       useZooKeepersHeaders(history);
     }
     assertThat(recover(history)).isEqualTo(history.picture());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log.100000004", "log.200000001"})
+  void digestRevealsAMisnamedFileOfZooKeeperBeforeANewEpoch(String name) {
+    History history = history(0x100000003L, 0x10000000aL, 0x20000000aL);
+    misname(history, name);
+    useZooKeepersHeaders(history);
+    assertThat(recover(history)).isEqualTo(history.picture());
+  }
+
+  @Test
+  void copyOfTruncatedTransactionsBetweenTwoEpochsIsIgnored() {
+    History history = history(List.of(1L, 3L), 0x10000000aL);
+    byte[] copy = history(0x10000000aL, 0x20000000aL).files().get(LOGS.resolve("log.200000001"));
+    history.files().put(LOGS.resolve("log.200000001.bak"), copy);
+    useZooKeepersHeaders(history);
+    assertThat(recover(history)).isEqualTo(history.picture());
+    assertThat(disk.files()).containsKey(LOGS.resolve("log.200000001.bak"));
   }
 
   @Test
