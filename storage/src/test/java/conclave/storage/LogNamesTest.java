@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovery chooses among several files with other names when a log file is missing. */
@@ -102,9 +103,9 @@ class LogNamesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"log.100000004", "log.200000001"})
-  void digestRevealsAMisnamedFileOfZooKeeperBeforeANewEpoch(String name) {
-    History history = history(0x100000003L, 0x10000000aL, 0x20000000aL);
+  @CsvSource({"0x10000000a, log.200000001", "0x200000002, log.200000003"})
+  void digestRevealsAMisnamedFileOfZooKeeperBeforeANewEpoch(long zxidBefore, String name) {
+    History history = history(zxidBefore, 0x20000000aL);
     misname(history, name);
     useZooKeepersHeaders(history);
     assertThat(recover(history)).isEqualTo(history.picture());
