@@ -120,6 +120,6 @@ class LongRunTest {
   @ParameterizedTest
   @MethodSource("rounds")
   void roundsSurviveALostSessionAtEachRequest(String name) throws Exception {
-    RecipeRulesTest.cutEverywhere(name, true);
+    BrokenConnectionsTest.cutEverywhere(name, true);
   }
 }

@@ -214,26 +214,4 @@ class RecipeRulesTest extends RecipeTest {
           .contains("/x--21474836");
     }
   }
-
-  /**
-   * The connection breaks before the server receives a request, or before the client receives the
-   * reply.
-   */
-  @ParameterizedTest
-  @MethodSource("rounds")
-  void roundsSurviveACutAtEachRequest(String name) throws Exception {
-    cutEverywhere(name, false);
-  }
-
-  static void cutEverywhere(String name, boolean loseSession) throws Exception {
-    RecipeFamily.Rounds rounds = RecipeFamily.all(RecipeFamily::rounds).get(name);
-    try (var server = Cuts.startServer()) {
-      Cuts.everywhere(
-          server,
-          loseSession,
-          (client, at) -> {
-            rounds.opener().open(client, "/" + at).run();
-          });
-    }
-  }
 }
