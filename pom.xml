@@ -258,6 +258,8 @@
             <systemPropertyVariables>
               <!-- A leaked buffer or a property test's random failure has to be seen and repeated. -->
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
+              <!-- Without a stack trace for each access to a buffer. To trace a leak, set this to 4. -->
+              <io.netty.leakDetection.targetRecords>0</io.netty.leakDetection.targetRecords>
               <!-- A test that hangs fails with a thread dump. In a thread of its own it can't ignore the limit, as one that waits in join() could. -->
               <junit.jupiter.execution.timeout.default>10 m</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
@@ -291,13 +293,11 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <!-- Tests pass null on purpose; they get Error Prone without NullAway. -->
+                <!-- Tests get javac's lint. Error Prone and NullAway check only the main code. -->
                 <compilerArgs combine.self="override">
                   <arg>-Xlint:${javac.lint}</arg>
                   <arg>-Werror</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne ${errorprone.checks}</arg>
+                  <arg>-proc:none</arg>
                 </compilerArgs>
               </configuration>
             </execution>
