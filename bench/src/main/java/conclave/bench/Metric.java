@@ -50,6 +50,8 @@ enum Metric {
   NOISE_KEPT("noisy client's lowest share of its rate alone", Unit.PERCENT, Target.atLeast(80)),
   OVERLOAD_PEAK("sets that the server sustains", Unit.PER_SECOND, Target.NONE),
   OVERLOAD_ACCEPTED("twice as many offered: share of that rate", Unit.PERCENT, Target.atLeast(90)),
+  OVERLOAD_OF_CONTROL(
+      "twice as many offered: share of control rate", Unit.PERCENT, Target.atLeast(90)),
   OVERLOAD_HEAP_GROWTH(
       "twice as many offered: growth of live heap", Unit.MEGABYTES, Target.atMost(10)),
   OVERLOAD_CALM("twice as many offered: calm client's p99", Unit.MILLISECONDS, Target.NONE),

@@ -5,9 +5,11 @@ import conclave.bench.PipelinedLoad.Shape;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** One server is offered twice the writes that it can sustain, while a calm client writes, too. */
@@ -21,39 +23,72 @@ final class OverloadScenario implements OneByOne {
 
   private static final int PEAK_MEASUREMENTS = 3;
   private static final int PERIODS = 20;
+  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(6);
   private static final int KEPT_FILES = 10;
+
+  /** The sets per second of both servers in one period, and the live heap after it. */
+  private record Period(double perSecond, double controlPerSecond, long heapBytes) {}
 
   @Override
   public void measure(Bench bench) throws IOException, InterruptedException {
     Path directory = bench.freshDirectory();
-    try (ServerProcess server = bench.start(directory)) {
+    Path controlDirectory = bench.freshDirectory();
+    try (ServerProcess server = bench.start(directory);
+        ServerProcess second = bench.start(controlDirectory)) {
       bench.awaitFirstRead(server, "/");
+      bench.awaitFirstRead(second, "/");
       Requests sets = Requests.sets(PipelinedScenario.createZnodes(server), Bench.data());
       double peak = peakPerSecond(bench.settings(), server, sets);
       bench.record(Metric.OVERLOAD_PEAK, peak);
-      try (ParallelLoads load = new ParallelLoads(List.of(offered(server, sets, 2 * peak)));
+      try (ControlServer control = new ControlServer(second, bench.settings());
+          ParallelLoads load = new ParallelLoads(List.of(offered(server, sets, 2 * peak)));
           EagerClients calm = EagerClients.open(List.of(server.address()), CALM)) {
-        long nanos = Bench.nanos(bench.settings().overload()) / PERIODS;
-        double sumOfRates = 0;
-        long[] heapBytes = new long[PERIODS];
-        for (int period = 0; period < PERIODS; period++) {
+        List<Period> periods = new ArrayList<>();
+        while (periods.size() < PERIODS) {
           deleteOldFiles(directory);
-          List<Future<Long>> running = load.start(nanos);
-          calm.pump(nanos);
-          double rate = ParallelLoads.await(running) * 1e9 / nanos;
-          sumOfRates += rate;
-          heapBytes[period] = server.liveHeapBytes();
-          bench.note(
-              "%,.0f /s, live heap %,d MB, RSS %,d MB",
-              rate, heapBytes[period] / 1_000_000, server.residentBytes() / 1_000_000);
+          deleteOldFiles(controlDirectory);
+          periods.add(runPeriod(bench, server, control, load, calm));
         }
         calm.pumpUntilAllWrite();
-        bench.record(Metric.OVERLOAD_ACCEPTED, 100 * sumOfRates / PERIODS / peak);
-        bench.record(Metric.OVERLOAD_HEAP_GROWTH, (heapBytes[PERIODS - 1] - heapBytes[0]) / 1e6);
+        record(bench, periods, peak);
         bench.record(Metric.OVERLOAD_CALM, calm.latency().getValueAtPercentile(99) / 1e6);
         bench.record(Metric.OVERLOAD_EXPIRED, calm.expired());
       }
     }
+  }
+
+  /** The overloaded server keeps its backlog during the turns of the control server. */
+  private static Period runPeriod(
+      Bench bench,
+      ServerProcess server,
+      ControlServer control,
+      ParallelLoads load,
+      EagerClients calm)
+      throws IOException, InterruptedException {
+    long nanos = Bench.nanos(bench.settings().overload()) / PERIODS;
+    long turns = Math.max(1, nanos / TURN_NANOS);
+    double rate = 0;
+    double controlRate = 0;
+    for (long turn = 0; turn < turns; turn++) {
+      controlRate += control.takeTurnFrom(server) / turns;
+      List<Future<Long>> running = load.start(nanos / turns);
+      calm.pump(nanos / turns);
+      rate += ParallelLoads.await(running) * 1e9 / nanos;
+    }
+    long heapBytes = server.liveHeapBytes();
+    bench.note(
+        "%,.0f /s, control server %,.0f /s, live heap %,d MB, RSS %,d MB",
+        rate, controlRate, heapBytes / 1_000_000, server.residentBytes() / 1_000_000);
+    return new Period(rate, controlRate, heapBytes);
+  }
+
+  private static void record(Bench bench, List<Period> periods, double peak) {
+    double rate = periods.stream().mapToDouble(Period::perSecond).sum() / PERIODS;
+    double controlRate = periods.stream().mapToDouble(Period::controlPerSecond).sum() / PERIODS;
+    long grownBytes = periods.get(PERIODS - 1).heapBytes() - periods.get(0).heapBytes();
+    bench.record(Metric.OVERLOAD_ACCEPTED, 100 * rate / peak);
+    bench.record(Metric.OVERLOAD_OF_CONTROL, 100 * rate / controlRate);
+    bench.record(Metric.OVERLOAD_HEAP_GROWTH, grownBytes / 1e6);
   }
 
   private static double peakPerSecond(Settings settings, ServerProcess server, Requests sets)

@@ -1,0 +1,49 @@
+package conclave.bench;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A second server that is never overloaded. Its rate of sets shows how fast the machine is during a
+ * long measurement. It is paused between its turns.
+ */
+final class ControlServer implements Closeable {
+  private static final long WARM_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(600);
+
+  private final ServerProcess server;
+  private final PipelinedLoad load;
+
+  /** Warms the server up and pauses it. The first turn must follow within a session timeout. */
+  ControlServer(ServerProcess server, Settings settings) throws IOException, InterruptedException {
+    this.server = server;
+    Requests sets = Requests.sets(PipelinedScenario.createZnodes(server), Bench.data());
+    this.load = PipelinedLoad.open(server, sets);
+    load.run(0, 3 * Bench.nanos(settings.warmUp()), Long.MAX_VALUE / 2);
+    server.pause();
+  }
+
+  /** Returns the sets per second in one turn, during which the other server is paused. */
+  double takeTurnFrom(ServerProcess other) throws IOException, InterruptedException {
+    other.pause();
+    try {
+      server.resume();
+      double perSecond = load.run(WARM_UP_NANOS, TURN_NANOS, Long.MAX_VALUE / 2).perSecond();
+      server.pause();
+      return perSecond;
+    } finally {
+      other.resume();
+    }
+  }
+
+  /** Resumes the server, so that it can be stopped. */
+  @Override
+  public void close() throws IOException {
+    try (load) {
+      server.resume();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
