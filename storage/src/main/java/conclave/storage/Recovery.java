@@ -83,8 +83,8 @@ final class Recovery {
   /** Whether the logs have peculiarities that only ZooKeeper's servers cause. */
   private boolean writtenByZooKeeper;
 
-  /** The first change of epoch since the last digest. */
-  private @Nullable EpochChange unconfirmed;
+  /** The changes of epoch since the last digest. Refused requests have no digest. */
+  private final List<EpochChange> unconfirmed = new ArrayList<>();
 
   private long lastZxid;
   private long replayed;
@@ -563,16 +563,15 @@ final class Recovery {
       throw new DamagedException(
           path, scanner.entryPosition(), "the entry can't be decoded: " + e.getMessage());
     }
-    if (unconfirmed == null && zxid != lastZxid + 1 && state.digestMismatches() == 0) {
-      unconfirmed = new EpochChange(lastZxid, zxid);
+    if (zxid != lastZxid + 1 && state.digestMismatches() == 0) {
+      unconfirmed.add(new EpochChange(lastZxid, zxid));
     }
     keys.apply(state, txn);
     if (beginningUnproven) {
       checkBeginning(txn, state);
     }
-    if (unconfirmed != null && txn.digest() != null) {
-      checkEpochChange(unconfirmed, path, state);
-      unconfirmed = null;
+    while (txn.digest() != null && !unconfirmed.isEmpty()) {
+      checkEpochChange(unconfirmed.remove(0), path, state);
     }
     lastZxid = zxid;
     replayed++;
