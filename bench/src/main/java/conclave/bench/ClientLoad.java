@@ -112,7 +112,9 @@ final class ClientLoad {
     long cpuBefore = ProcessFigures.cpuMicros(ProcessHandle.current().pid());
     long answeredBefore = load.answered.get();
     long begun = System.nanoTime();
-    load.pass(measured);
+    do {
+      load.pass(measured);
+    } while (load.answered.get() == answeredBefore);
     Result result =
         new Result(
             load.answered.get() - answeredBefore,

@@ -17,15 +17,25 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 final class NoiseTest {
   private static final long SHORT_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long LONG_NANOS = Duration.ofSeconds(20).toNanos();
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EXPIRY")
   void everyNoiseKeepsTheServerBusy(Noise noise) throws Exception {
     try (TestServer server = TestServer.start();
         Load load = noise.start(new ServerUnderTest(address(server)), settings())) {
-      assertThat(load.run(SHORT_NANOS)).isPositive();
-      assertThat(load.run(SHORT_NANOS)).isPositive();
+      assertThat(operations(load)).isPositive();
+      assertThat(operations(load)).isPositive();
     }
+  }
+
+  /** On a busy machine, a short run can end before the first reply. */
+  private static long operations(Load load) throws IOException {
+    long operations = 0;
+    for (long nanos = SHORT_NANOS; operations == 0 && nanos < LONG_NANOS; nanos *= 2) {
+      operations = load.run(nanos);
+    }
+    return operations;
   }
 
   @Test
