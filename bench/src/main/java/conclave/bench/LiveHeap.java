@@ -20,15 +20,30 @@ final class LiveHeap {
       throw new IOException(
           String.format(Locale.ROOT, "%s %d failed: %s", jcmd, pid, histogram.strip()));
     }
-    return parseTotalBytes(histogram);
+    return parseLiveBytes(histogram);
+  }
+
+  /** A full collection may leave dead space, which the histogram lists as filler objects. */
+  static long parseLiveBytes(String histogram) {
+    long deadBytes =
+        histogram
+            .lines()
+            .filter(line -> line.contains("jdk.internal.vm.Filler"))
+            .mapToLong(LiveHeap::parseBytes)
+            .sum();
+    return parseTotalBytes(histogram) - deadBytes;
+  }
+
+  private static long parseBytes(String line) {
+    return Long.parseLong(line.strip().split("\\s+", 4)[2]);
   }
 
   /** Parses the last line, {@code Total <instances> <bytes>}. */
-  static long parseTotalBytes(String histogram) {
+  private static long parseTotalBytes(String histogram) {
     return histogram
         .lines()
         .filter(line -> line.startsWith("Total"))
-        .mapToLong(line -> Long.parseLong(line.strip().split("\\s+")[2]))
+        .mapToLong(LiveHeap::parseBytes)
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no total in " + histogram));
   }

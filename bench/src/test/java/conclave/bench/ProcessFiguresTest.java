@@ -48,6 +48,19 @@ final class ProcessFiguresTest {
         Total             5            336
         """;
 
-    assertThat(LiveHeap.parseTotalBytes(histogram)).isEqualTo(336);
+    assertThat(LiveHeap.parseLiveBytes(histogram)).isEqualTo(336);
+  }
+
+  @Test
+  void deadSpaceIsNotPartOfTheLiveHeap() {
+    String histogram =
+        """
+           1:             2           9000  [Ljdk.internal.vm.FillerElement; (java.base@25)
+           2:             3            240  [B (java.base@25)
+           3:             2             16  jdk.internal.vm.FillerObject (java.base@25)
+        Total             7           9256
+        """;
+
+    assertThat(LiveHeap.parseLiveBytes(histogram)).isEqualTo(240);
   }
 }
