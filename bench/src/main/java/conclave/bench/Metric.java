@@ -52,6 +52,7 @@ enum Metric {
   OVERLOAD_ACCEPTED("twice as many offered: share of that rate", Unit.PERCENT, Target.atLeast(90)),
   OVERLOAD_OF_CONTROL(
       "twice as many offered: share of control rate", Unit.PERCENT, Target.atLeast(90)),
+  OVERLOAD_OFFERED("twice as many offered: offered sets", Unit.PER_SECOND, Target.NONE),
   OVERLOAD_HEAP_GROWTH(
       "twice as many offered: growth of live heap", Unit.MEGABYTES, Target.atMost(10)),
   OVERLOAD_CALM("twice as many offered: calm client's p99", Unit.MILLISECONDS, Target.NONE),

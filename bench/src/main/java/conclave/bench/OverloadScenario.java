@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -27,7 +28,8 @@ final class OverloadScenario implements OneByOne {
   private static final int KEPT_FILES = 10;
 
   /** The sets per second of both servers in one period, and the live heap after it. */
-  private record Period(double perSecond, double controlPerSecond, long heapBytes) {}
+  private record Period(
+      double offeredPerSecond, double perSecond, double controlPerSecond, long heapBytes) {}
 
   @Override
   public void measure(Bench bench) throws IOException, InterruptedException {
@@ -41,7 +43,7 @@ final class OverloadScenario implements OneByOne {
       double peak = peakPerSecond(bench.settings(), server, sets);
       bench.record(Metric.OVERLOAD_PEAK, peak);
       try (ControlServer control = new ControlServer(second, bench.settings());
-          ParallelLoads load = new ParallelLoads(List.of(offered(server, sets, 2 * peak)));
+          OfferedSets load = new OfferedSets(server, sets, peak);
           EagerClients calm = EagerClients.open(List.of(server.address()), CALM)) {
         List<Period> periods = new ArrayList<>();
         while (periods.size() < PERIODS) {
@@ -59,33 +61,36 @@ final class OverloadScenario implements OneByOne {
 
   /** The overloaded server keeps its backlog during the turns of the control server. */
   private static Period runPeriod(
-      Bench bench,
-      ServerProcess server,
-      ControlServer control,
-      ParallelLoads load,
-      EagerClients calm)
+      Bench bench, ServerProcess server, ControlServer control, OfferedSets load, EagerClients calm)
       throws IOException, InterruptedException {
     long nanos = Bench.nanos(bench.settings().overload()) / PERIODS;
     long turns = Math.max(1, nanos / TURN_NANOS);
+    double offeredRate = 0;
     double rate = 0;
     double controlRate = 0;
     for (long turn = 0; turn < turns; turn++) {
-      controlRate += control.takeTurnFrom(server) / turns;
-      List<Future<Long>> running = load.start(nanos / turns);
+      double controlPerSecond = control.takeTurnFrom(server);
+      double offeredPerSecond = load.twiceSustainable(controlPerSecond);
+      Future<Long> replies = load.start(offeredPerSecond, nanos / turns);
       calm.pump(nanos / turns);
-      rate += ParallelLoads.await(running) * 1e9 / nanos;
+      rate += ParallelLoads.await(List.of(replies)) * 1e9 / nanos;
+      controlRate += controlPerSecond / turns;
+      offeredRate += offeredPerSecond / turns;
     }
     long heapBytes = server.liveHeapBytes();
     bench.note(
         "%,.0f /s, control server %,.0f /s, live heap %,d MB, RSS %,d MB",
         rate, controlRate, heapBytes / 1_000_000, server.residentBytes() / 1_000_000);
-    return new Period(rate, controlRate, heapBytes);
+    return new Period(offeredRate, rate, controlRate, heapBytes);
   }
 
   private static void record(Bench bench, List<Period> periods, double peak) {
     double rate = periods.stream().mapToDouble(Period::perSecond).sum() / PERIODS;
     double controlRate = periods.stream().mapToDouble(Period::controlPerSecond).sum() / PERIODS;
     long grownBytes = periods.get(PERIODS - 1).heapBytes() - periods.get(0).heapBytes();
+    bench.record(
+        Metric.OVERLOAD_OFFERED,
+        periods.stream().mapToDouble(Period::offeredPerSecond).sum() / PERIODS);
     bench.record(Metric.OVERLOAD_ACCEPTED, 100 * rate / peak);
     bench.record(Metric.OVERLOAD_OF_CONTROL, 100 * rate / controlRate);
     bench.record(Metric.OVERLOAD_HEAP_GROWTH, grownBytes / 1e6);
@@ -102,23 +107,6 @@ final class OverloadScenario implements OneByOne {
       }
       return peak;
     }
-  }
-
-  /** Fails if the server closes one of its connections, as it does when a session expires. */
-  private static Noise.Load offered(ServerProcess server, Requests sets, double perSecond)
-      throws IOException {
-    PipelinedLoad load = PipelinedLoad.open(server, sets, UNLIMITED);
-    return new Noise.Load() {
-      @Override
-      public long run(long nanos) throws IOException {
-        return load.offer(perSecond, nanos);
-      }
-
-      @Override
-      public void close() throws IOException {
-        load.close();
-      }
-    };
   }
 
   /** The servers purge at most once an hour, which is too late for the disk. */
@@ -141,5 +129,32 @@ final class OverloadScenario implements OneByOne {
   private static long zxidOf(Path file) {
     String name = file.getFileName().toString();
     return Long.parseLong(name.substring(name.indexOf('.') + 1), 16);
+  }
+
+  /** Fails if the server closes one of its connections, as it does when a session expires. */
+  private static final class OfferedSets implements AutoCloseable {
+    private final PipelinedLoad load;
+    private final double peakPerSecond;
+    private final ExecutorService thread = ParallelLoads.threads(1);
+
+    OfferedSets(ServerProcess server, Requests sets, double peakPerSecond) throws IOException {
+      this.load = PipelinedLoad.open(server, sets, UNLIMITED);
+      this.peakPerSecond = peakPerSecond;
+    }
+
+    /** The control server exceeds the peak if that was measured while the machine was slow. */
+    double twiceSustainable(double controlPerSecond) {
+      return 2 * Math.max(peakPerSecond, controlPerSecond);
+    }
+
+    Future<Long> start(double perSecond, long nanos) {
+      return thread.submit(() -> load.offer(perSecond, nanos));
+    }
+
+    @Override
+    public void close() throws IOException {
+      thread.shutdownNow();
+      load.close();
+    }
   }
 }

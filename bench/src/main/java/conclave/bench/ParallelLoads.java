@@ -16,14 +16,17 @@ final class ParallelLoads implements Load {
 
   ParallelLoads(List<Load> loads) {
     this.loads = loads;
-    this.threads =
-        Executors.newFixedThreadPool(
-            loads.size(),
-            task -> {
-              Thread thread = new Thread(task, "load");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.threads = threads(loads.size());
+  }
+
+  static ExecutorService threads(int count) {
+    return Executors.newFixedThreadPool(
+        count,
+        task -> {
+          Thread thread = new Thread(task, "load");
+          thread.setDaemon(true);
+          return thread;
+        });
   }
 
   /** Starts all loads without waiting for their end. */

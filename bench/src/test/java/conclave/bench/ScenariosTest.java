@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
 @Timeout(300)
-final class BaselineScenarioTest {
+final class ScenariosTest {
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
   private static final List<String> SERVER =
       List.of(
@@ -77,6 +77,28 @@ final class BaselineScenarioTest {
     assertThat(results.median(Implementation.CONCLAVE, Metric.CHURN_OPS)).isPresent();
   }
 
+  @Test
+  void overloadOffersTwiceThePeakAndTwiceTheControlServersRate() throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+
+    boolean isComplete = new OverloadScenario().measure(round(SERVER, results).subList(1, 2));
+
+    assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
+    double peak = figure(results, Metric.OVERLOAD_PEAK);
+    double control =
+        peak
+            * figure(results, Metric.OVERLOAD_ACCEPTED)
+            / figure(results, Metric.OVERLOAD_OF_CONTROL);
+    assertThat(control).isPositive();
+    assertThat(figure(results, Metric.OVERLOAD_OFFERED))
+        .isGreaterThan(1.99 * Math.max(peak, control));
+    assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  private static double figure(Results results, Metric metric) {
+    return results.median(Implementation.CONCLAVE, metric).orElseThrow();
+  }
+
   private List<Bench> round(List<String> baseline, Results results) throws IOException {
     Launcher launcher =
         new Launcher(
@@ -92,7 +114,21 @@ final class BaselineScenarioTest {
     Duration none = Duration.ZERO;
     Settings settings =
         new Settings(
-            none, Duration.ofSeconds(1), 2_000, 0, 0, 10, 0, 0, none, none, none, 0, 0, 0, none);
+            none,
+            Duration.ofSeconds(1),
+            2_000,
+            0,
+            0,
+            10,
+            0,
+            0,
+            none,
+            none,
+            Duration.ofSeconds(4),
+            0,
+            0,
+            0,
+            none);
     PrintStream out = new PrintStream(progress, true, StandardCharsets.UTF_8);
     List<Bench> round = new ArrayList<>();
     for (Implementation build : List.of(Implementation.BASELINE, Implementation.CONCLAVE)) {
