@@ -12,6 +12,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
@@ -132,6 +136,26 @@ final class EagerClients implements AutoCloseable {
     pumpUntil(
         () ->
             clients.stream().allMatch(client -> client.acknowledged.length() > from[client.index]));
+  }
+
+  /**
+   * Returns the result of a task that may take longer than a session timeout. The task runs on
+   * another thread, while this thread keeps the sessions alive.
+   */
+  <T extends @Nullable Object> T pumpDuring(Callable<T> task)
+      throws IOException, InterruptedException {
+    ExecutorService thread = ParallelLoads.threads(1);
+    try {
+      Future<T> result = thread.submit(task);
+      while (!result.isDone()) {
+        step();
+      }
+      return result.get();
+    } catch (ExecutionException e) {
+      throw new IOException(e.getCause());
+    } finally {
+      thread.shutdownNow();
+    }
   }
 
   void pumpUntil(BooleanSupplier done) throws IOException {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** One server is offered twice the writes that it can sustain, while a calm client writes, too. */
@@ -27,9 +28,11 @@ final class OverloadScenario implements OneByOne {
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(6);
   private static final int KEPT_FILES = 10;
 
-  /** The sets per second of both servers in one period, and the live heap after it. */
-  private record Period(
-      double offeredPerSecond, double perSecond, double controlPerSecond, long heapBytes) {}
+  /** Sets per second. */
+  private record Rates(double offered, double accepted, double control) {}
+
+  /** The rates in one period, and the live heap after it. */
+  private record Period(Rates rates, long heapBytes) {}
 
   @Override
   public void measure(Bench bench) throws IOException, InterruptedException {
@@ -47,14 +50,20 @@ final class OverloadScenario implements OneByOne {
           EagerClients calm = EagerClients.open(List.of(server.address()), CALM)) {
         List<Period> periods = new ArrayList<>();
         while (periods.size() < PERIODS) {
-          deleteOldFiles(directory);
-          deleteOldFiles(controlDirectory);
+          calm.pumpDuring(
+              () -> {
+                deleteOldFiles(directory);
+                deleteOldFiles(controlDirectory);
+                return null;
+              });
           periods.add(runPeriod(bench, server, control, load, calm));
         }
         calm.pumpUntilAllWrite();
         record(bench, periods, peak);
         bench.record(Metric.OVERLOAD_CALM, calm.latency().getValueAtPercentile(99) / 1e6);
         bench.record(Metric.OVERLOAD_EXPIRED, calm.expired());
+        bench.note(
+            "the calm client itself paused for up to %,d ms", calm.longestPauseNanos() / 1_000_000);
       }
     }
   }
@@ -73,27 +82,40 @@ final class OverloadScenario implements OneByOne {
       double offeredPerSecond = load.twiceSustainable(controlPerSecond);
       Future<Long> replies = load.start(offeredPerSecond, nanos / turns);
       calm.pump(nanos / turns);
+      calm.pumpUntil(replies::isDone);
       rate += ParallelLoads.await(List.of(replies)) * 1e9 / nanos;
       controlRate += controlPerSecond / turns;
       offeredRate += offeredPerSecond / turns;
     }
+    Rates rates = new Rates(offeredRate, rate, controlRate);
+    return calm.pumpDuring(() -> endPeriod(bench, server, rates));
+  }
+
+  /** May take seconds, because even output can block on a busy disk. */
+  private static Period endPeriod(Bench bench, ServerProcess server, Rates rates)
+      throws IOException, InterruptedException {
     long heapBytes = server.liveHeapBytes();
     bench.note(
         "%,.0f /s, control server %,.0f /s, live heap %,d MB, RSS %,d MB",
-        rate, controlRate, heapBytes / 1_000_000, server.residentBytes() / 1_000_000);
-    return new Period(offeredRate, rate, controlRate, heapBytes);
+        rates.accepted(),
+        rates.control(),
+        heapBytes / 1_000_000,
+        server.residentBytes() / 1_000_000);
+    return new Period(rates, heapBytes);
   }
 
   private static void record(Bench bench, List<Period> periods, double peak) {
-    double rate = periods.stream().mapToDouble(Period::perSecond).sum() / PERIODS;
-    double controlRate = periods.stream().mapToDouble(Period::controlPerSecond).sum() / PERIODS;
+    double rate = mean(periods, Rates::accepted);
+    double controlRate = mean(periods, Rates::control);
     long grownBytes = periods.get(PERIODS - 1).heapBytes() - periods.get(0).heapBytes();
-    bench.record(
-        Metric.OVERLOAD_OFFERED,
-        periods.stream().mapToDouble(Period::offeredPerSecond).sum() / PERIODS);
+    bench.record(Metric.OVERLOAD_OFFERED, mean(periods, Rates::offered));
     bench.record(Metric.OVERLOAD_ACCEPTED, 100 * rate / peak);
     bench.record(Metric.OVERLOAD_OF_CONTROL, 100 * rate / controlRate);
     bench.record(Metric.OVERLOAD_HEAP_GROWTH, grownBytes / 1e6);
+  }
+
+  private static double mean(List<Period> periods, ToDoubleFunction<Rates> rate) {
+    return periods.stream().map(Period::rates).mapToDouble(rate).average().orElseThrow();
   }
 
   private static double peakPerSecond(Settings settings, ServerProcess server, Requests sets)

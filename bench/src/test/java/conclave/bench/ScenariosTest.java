@@ -95,15 +95,45 @@ final class ScenariosTest {
     assertThat(ProcessHandle.current().children()).isEmpty();
   }
 
+  @Test
+  void calmSessionsSurviveASlowHeapMeasurement() throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+    List<Bench> round = round(javaHomeWithSlowJcmd(), SERVER, results).subList(1, 2);
+
+    boolean isComplete = new OverloadScenario().measure(round);
+
+    assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
+    assertThat(figure(results, Metric.OVERLOAD_EXPIRED)).isZero();
+  }
+
+  /** The first call of its {@code jcmd} takes twice the calm client's session timeout. */
+  private Path javaHomeWithSlowJcmd() throws IOException {
+    Path jcmd = Files.createDirectories(directory.resolve("jdk/bin")).resolve("jcmd");
+    Files.writeString(
+        jcmd,
+        """
+        #!/bin/sh
+        mkdir "$0.called" 2>/dev/null && sleep 8
+        echo Total 1 1
+        """);
+    assertThat(jcmd.toFile().setExecutable(true)).isTrue();
+    return directory.resolve("jdk");
+  }
+
   private static double figure(Results results, Metric metric) {
     return results.median(Implementation.CONCLAVE, metric).orElseThrow();
   }
 
   private List<Bench> round(List<String> baseline, Results results) throws IOException {
+    return round(JAVA_HOME, baseline, results);
+  }
+
+  private List<Bench> round(Path javaHome, List<String> baseline, Results results)
+      throws IOException {
     Launcher launcher =
         new Launcher(
             new LaunchOptions(
-                JAVA_HOME,
+                javaHome,
                 "1g",
                 List.of("forceSync=no"),
                 directory,
