@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>conclave</groupId>
   <artifactId>conclave</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Conclave</name>
   <description>A coordination service that speaks ZooKeeper's protocols</description>
@@ -17,24 +17,24 @@
   </scm>
 
   <modules>
-    <module>protocol</module>
-    <module>state</module>
-    <module>keyspace</module>
-    <module>etcd</module>
-    <module>consensus</module>
-    <module>storage</module>
-    <module>replica</module>
-    <module>simulator</module>
-    <module>server</module>
-    <module>client</module>
-    <module>recipes</module>
-    <module>failover</module>
-    <module>cli</module>
-    <module>testkit</module>
-    <module>bom</module>
-    <module>packaging</module>
-    <module>compat</module>
-    <module>bench</module>
+    <module>core/protocol</module>
+    <module>core/state</module>
+    <module>core/keyspace</module>
+    <module>core/consensus</module>
+    <module>core/replica</module>
+    <module>core/storage</module>
+    <module>server/etcd</module>
+    <module>server/server</module>
+    <module>libraries/client</module>
+    <module>libraries/recipes</module>
+    <module>libraries/failover</module>
+    <module>libraries/testkit</module>
+    <module>libraries/bom</module>
+    <module>testing/simulator</module>
+    <module>tools/cli</module>
+    <module>tools/bench</module>
+    <module>deploy/packaging</module>
+    <module>testing/compat</module>
   </modules>
 
   <!-- Every version of the project is pinned here and nowhere else. -->

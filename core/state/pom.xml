@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>conclave</groupId>
+    <artifactId>conclave</artifactId>
+    <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>conclave-state</artifactId>
+  <name>Conclave state</name>
+  <description>The replicated state machine: znodes, sessions, ACLs, quotas and watches</description>
+  <properties>
+    <module.name>conclave.state</module.name>
+    <test.jit>-XX:+TieredCompilation</test.jit>
+  </properties>
+  <dependencies>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-keyspace</artifactId></dependency>
+    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>test</scope></dependency>
+    <!-- Undeclared runtime dependencies of ZooKeeper's tree. -->
+    <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${apache.metrics.version}</version><scope>test</scope></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,250 @@
+package conclave.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.failover.ConfigFile;
+import conclave.testkit.TestServer;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Builds sample projects outside the checkout with the installed libraries, as {@code mvn install}
+ * leaves them.
+ */
+class SamplesTest {
+  private static final Path SAMPLES = Path.of("src/samples");
+  private static final Pattern DEPENDENCY =
+      Pattern.compile(" *<dependency>(?:(?!<dependency>).)*</dependency>\n", Pattern.DOTALL);
+
+  /** The permitted run-time dependencies of the libraries. */
+  private static final Pattern OTHER_MODULES =
+      Pattern.compile(
+          "(netty-(buffer|codec-base|common|handler|resolver|transport)-4|netty-transport-native-unix|"
+              + "slf4j-api|snakeyaml-engine|snappy-java|jspecify).*");
+
+  @TempDir static Path dir;
+  private static TestServer server;
+
+  @BeforeAll
+  static void build() throws Exception {
+    server = TestServer.start();
+    copy(SAMPLES, dir);
+    String pom = Files.readString(dir.resolve("client/pom.xml"));
+    copy(dir.resolve("client"), dir.resolve("zookeeper-first"));
+    Files.writeString(
+        dir.resolve("zookeeper-first/pom.xml"),
+        withLastDependencyFirst(pom).replace("example-client", "example-zookeeper-first"));
+    // Otherwise Maven would use the checkout's settings.
+    Files.createDirectory(dir.resolve(".mvn"));
+    Files.writeString(
+        dir.resolve("pom.xml"),
+        """
+        <project>
+          <modelVersion>4.0.0</modelVersion>
+          <groupId>example</groupId><artifactId>example</artifactId><version>1</version>
+          <packaging>pom</packaging>
+          <modules>
+            <module>client</module><module>zookeeper-first</module>
+            <module>recipes</module><module>testkit</module>
+          </modules>
+        </project>
+        """);
+    install(dir.resolve("repository"));
+    run(
+        Path.of(System.getProperty("conclave.maven"), "bin/mvn").toString(),
+        "-B",
+        "-ntp",
+        "-f",
+        dir.toString(),
+        "-Dmaven.repo.local=" + dir.resolve("repository"),
+        "-Dmdep.outputFile=target/classpath",
+        "test",
+        "org.apache.maven.plugins:maven-dependency-plugin:"
+            + System.getProperty("conclave.dependencyPlugin")
+            + ":build-classpath");
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Path copy = to.resolve(from.relativize(file).toString());
+        Files.createDirectories(copy.getParent());
+        Files.copy(file, copy);
+      }
+    }
+  }
+
+  private static String withLastDependencyFirst(String pom) {
+    int start = pom.lastIndexOf("<dependencies>\n") + "<dependencies>\n".length();
+    Matcher dependency = DEPENDENCY.matcher(pom);
+    List<String> all = new ArrayList<>();
+    for (int at = start; dependency.find(at); at = dependency.end()) {
+      all.add(0, dependency.group());
+    }
+    assertThat(all).hasSize(2);
+    return pom.replace(all.get(1) + all.get(0), all.get(0) + all.get(1));
+  }
+
+  /**
+   * Creates a local repository with this build's libraries, and links to everything that Maven has
+   * downloaded.
+   */
+  private static void install(Path repository) throws IOException {
+    Files.createDirectory(repository);
+    try (Stream<Path> groups = Files.list(Path.of(System.getProperty("conclave.repository")))) {
+      for (Path group : groups.filter(it -> !it.endsWith("conclave")).toList()) {
+        Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
+      }
+    }
+    String version = System.getProperty("conclave.version");
+    for (String module :
+        List.of("", "bom", "protocol", "client", "recipes", "failover", "testkit")) {
+      String name = module.isEmpty() ? "conclave" : "conclave-" + module;
+      Path folder = repository.resolve("conclave").resolve(name).resolve(version);
+      Files.createDirectories(folder);
+      String file = name + "-" + version;
+      String group = module.isEmpty() ? "" : module.equals("protocol") ? "core" : "libraries";
+      Path home = Path.of("../..", group, module);
+      Files.copy(home.resolve("pom.xml"), folder.resolve(file + ".pom"));
+      Path jar = home.resolve("target").resolve(file + ".jar");
+      if (!module.isEmpty() && !module.equals("bom")) {
+        Files.copy(jar, folder.resolve(file + ".jar"));
+      }
+    }
+  }
+
+  private static String run(String... command) throws Exception {
+    Path out = Files.createTempFile(dir, "out", "");
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("MAVEN_OPTS", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+    Process process = builder.redirectOutput(out.toFile()).start();
+    boolean ended = process.waitFor(5, TimeUnit.MINUTES);
+    process.destroyForcibly();
+    String text = Files.readString(out);
+    assertThat(ended).as(text).isTrue();
+    assertThat(process.exitValue()).as(text).isZero();
+    return text;
+  }
+
+  private static String java(String sample, String... arguments) throws Exception {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+    command.addAll(List.of(arguments));
+    command.add(server.connectString() + "/" + sample);
+    return run(command.toArray(String[]::new));
+  }
+
+  private static String classPath(String sample) throws IOException {
+    return dir.resolve(sample).resolve("target/classes")
+        + File.pathSeparator
+        + Files.readString(dir.resolve(sample).resolve("target/classpath"));
+  }
+
+  @Test
+  void theClientWorksBesideZooKeepersInEitherClassPathOrder() throws Exception {
+    assertThat(java("client", "-cp", classPath("client"), "example.Settings"))
+        .endsWith("https://example.org\n");
+    String netty = "-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty";
+    assertThat(java("client", netty, "-cp", classPath("client"), "example.BothClients"))
+        .endsWith("4.2[config][config]\n");
+    assertThat(java("client", netty, "-cp", classPath("zookeeper-first"), "example.BothClients"))
+        .endsWith("4.1[config][config]\n");
+  }
+
+  @Test
+  void recipesRunOnTheModulePath() throws Exception {
+    assertThat(java("recipes", "-p", classPath("recipes"), "-m", "example/example.Report"))
+        .endsWith("the lock is held: true\n");
+  }
+
+  @Test
+  void testkitAndFailoverRunOnTheModulePath() throws Exception {
+    String own;
+    try (Stream<Path> files = Files.walk(dir.resolve("repository/conclave"))) {
+      own =
+          files
+              .filter(file -> file.toString().endsWith(".jar"))
+              .map(Path::toString)
+              .collect(Collectors.joining(File.pathSeparator));
+    }
+    String others =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(jar -> OTHER_MODULES.matcher(new File(jar).getName()).matches())
+            .collect(Collectors.joining(File.pathSeparator));
+    Path config = Path.of("../../docs/failover/redis/failover.yaml");
+    assertThat(
+            java(
+                "none",
+                "-p",
+                own + File.pathSeparator + others,
+                "--add-modules",
+                "conclave.testkit,conclave.failover",
+                "-cp",
+                "target/test-classes",
+                OnModulePath.class.getName(),
+                config.toString()))
+        .endsWith("module conclave.testkit serves, module conclave.failover reads\n");
+  }
+
+  /** A program whose libraries are modules. */
+  static final class OnModulePath {
+    private OnModulePath() {}
+
+    public static void main(String[] arguments) throws Exception {
+      try (TestServer started = TestServer.start()) {
+        ConfigFile.load(Path.of(arguments[0]), ConfigFile.ANY_NODE);
+        System.out.printf(
+            "%s serves, %s reads%n", started.getClass().getModule(), ConfigFile.class.getModule());
+      }
+    }
+  }
+
+  @Test
+  void theTestkitRunsBesideNetty41() throws Exception {
+    assertThat(classPath("testkit")).contains("netty-transport-4.1.").doesNotContain("-4.2.");
+    assertThat(dir.resolve("testkit/target/surefire-reports/example.GreetingTest.txt"))
+        .content()
+        .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+  }
+
+  @Test
+  void theManualShowsTheSamples() throws Exception {
+    String page = Files.readString(Path.of("../../docs/client.md"));
+    for (String shown :
+        List.of(
+            "client/src/main/java/example/Settings.java",
+            "recipes/src/main/java/module-info.java",
+            "recipes/src/main/java/example/Report.java",
+            "testkit/src/test/java/example/GreetingTest.java")) {
+      assertThat(page).contains("```java\n" + Files.readString(SAMPLES.resolve(shown)) + "```");
+    }
+    Matcher blocks = Pattern.compile("```xml\n(.*?)```", Pattern.DOTALL).matcher(page);
+    assertThat(blocks.find()).isTrue();
+    String poms = "";
+    for (String sample : List.of("client", "recipes", "testkit")) {
+      poms +=
+          Files.readString(SAMPLES.resolve(sample).resolve("pom.xml")).replaceAll("(?m)^ +", "");
+    }
+    do {
+      assertThat(poms).contains(blocks.group(1).replaceAll("(?m)^ +", ""));
+    } while (blocks.find());
+  }
+}

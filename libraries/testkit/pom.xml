@@ -1,0 +1,90 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>conclave</groupId>
+    <artifactId>conclave</artifactId>
+    <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>conclave-testkit</artifactId>
+  <name>Conclave testkit</name>
+  <description>Servers and ensembles for tests</description>
+  <properties>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
+    <maven.jar.forceCreation>true</maven.jar.forceCreation>
+    <module.name>conclave.testkit</module.name>
+    <!-- These tests mostly wait, for deadlines, slow readers and restarts. -->
+    <test.forks>4</test.forks>
+  </properties>
+  <dependencies>
+    <!-- Packed into the jar, see below. Modules of this project that use the testkit name the server, too. -->
+    <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId><optional>true</optional></dependency>
+    <!-- Dependencies of the packed classes. -->
+    <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
+    <!-- Provided, because the project that uses the extension chooses its JUnit version. -->
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <!-- The server needs Netty 4.2, and projects that use the testkit may have 4.1: it brings its own, under another name. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>${shade-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>server</id>
+            <phase>package</phase>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <artifactSet>
+                <includes>
+                  <include>conclave:*</include>
+                  <include>io.netty:*</include>
+                  <include>org.jctools:*</include>
+                </includes>
+                <excludes>
+                  <exclude>conclave:conclave-protocol</exclude>
+                  <!-- Without their system calls Netty uses the JDK's selectors. -->
+                  <exclude>io.netty:netty-transport-native-epoll</exclude>
+                  <exclude>io.netty:netty-transport-native-io_uring</exclude>
+                  <exclude>io.netty:netty-tcnative*</exclude>
+                </excludes>
+              </artifactSet>
+              <relocations>
+                <relocation><pattern>io.netty</pattern><shadedPattern>conclave.testkit.shaded.netty</shadedPattern></relocation>
+                <relocation><pattern>org.jctools</pattern><shadedPattern>conclave.testkit.shaded.jctools</shadedPattern></relocation>
+              </relocations>
+              <transformers>
+                <!-- Keeps the manifest of this module. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+              </transformers>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/services/reactor.blockhound.integration.BlockHoundIntegration</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                    <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,61 @@
+package conclave.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The alert rules and the dashboard name only metrics that an ensemble has. */
+class MonitoringFilesTest {
+  private static final Path FILES = Path.of("../../deploy/packaging/src/monitoring");
+
+  private static final Pattern ALERT = Pattern.compile("(?m)^ *expr: (.*)$");
+  private static final Pattern PANEL = Pattern.compile("(?m)^ *\"expr\": \"(.*)\",$");
+
+  /** What isn't a metric in an expression: label selectors and ranges. */
+  private static final Pattern DETAILS = Pattern.compile("\\{.*?}|\\[.*?]");
+
+  /** A name that isn't a function. */
+  private static final Pattern METRIC = Pattern.compile("\\b[a-z][a-z_]+\\b(?! *\\()");
+
+  private static Set<String> metricsOf(String file, Pattern expression) throws IOException {
+    Set<String> names = new TreeSet<>();
+    Matcher expressions = expression.matcher(Files.readString(FILES.resolve(file)));
+    while (expressions.find()) {
+      String plain = DETAILS.matcher(expressions.group(1)).replaceAll("");
+      METRIC.matcher(plain).results().forEach(found -> names.add(found.group()));
+    }
+    // FailoverControllerTest checks those of the failover controllers.
+    names.removeIf(name -> name.startsWith("conclave_failover_"));
+    return names;
+  }
+
+  @Test
+  void everyMetricExists() throws Exception {
+    Set<String> existing = new TreeSet<>();
+    try (TestEnsemble ensemble =
+        TestEnsemble.start(
+            3,
+            "metricsProvider.className="
+                + "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
+            "metricsProvider.httpHost=127.0.0.1",
+            "metricsProvider.httpPort=0")) {
+      for (long id : ensemble.members()) {
+        Http.get(ensemble.server(id).metricsPort(), "/metrics")
+            .body()
+            .lines()
+            .filter(line -> !line.startsWith("#"))
+            .forEach(line -> existing.add(line.split("[{ ]", 2)[0]));
+      }
+    }
+
+    assertThat(metricsOf("alerts.yml", ALERT)).hasSizeGreaterThan(8).isSubsetOf(existing);
+    assertThat(metricsOf("dashboard.json", PANEL)).hasSizeGreaterThan(12).isSubsetOf(existing);
+  }
+}

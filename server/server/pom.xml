@@ -1,0 +1,39 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>conclave</groupId>
+    <artifactId>conclave</artifactId>
+    <version>0.3.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>conclave-server</artifactId>
+  <name>Conclave server</name>
+  <description>The server: configuration, client port, ports between servers, AdminServer</description>
+  <properties>
+    <module.name>conclave.server</module.name>
+    <test.forks>2</test.forks>
+  </properties>
+  <dependencies>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-state</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-keyspace</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-storage</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-consensus</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-replica</artifactId></dependency>
+    <!-- For etcdClientPort only. The command contains it, and the testkit doesn't. -->
+    <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
+    <!-- Native transports for Linux on x86-64 and ARM64; other systems use the JDK's selectors. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
+    <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+  </dependencies>
+</project>

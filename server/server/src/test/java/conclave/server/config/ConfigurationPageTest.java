@@ -1,0 +1,216 @@
+package conclave.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Compares docs/configuration.md with the settings that {@link ZooCfg} reads. */
+class ConfigurationPageTest {
+  private static final Path PAGE = Path.of("../../docs/configuration.md");
+  private static final Pattern CODE = Pattern.compile("`([^`]+)`( \\\\\\*)?");
+
+  /** Keys that end with a number or a name. */
+  private static final Set<String> PATTERNS =
+      Set.of(
+          "server.N",
+          "group.N",
+          "weight.N",
+          "authProvider.N",
+          "superUser",
+          "superUser.N",
+          "pathStats.*");
+
+  private static final String MINIMAL = "dataDir=/data\nclientPort=2181\n";
+
+  /** Settings without which the values of other settings would be invalid. */
+  private static final String COMPLETE =
+      MINIMAL
+          + """
+          authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+          enforce.auth.schemes=digest
+          fastleader.minNotificationInterval=1
+          quorum.auth.enableSasl=true
+          quorum.auth.learnerRequireSasl=true
+          server.1=localhost:2888:3888
+          """;
+
+  /** Properties that only the command-line tools read. */
+  private static final Set<String> OF_THE_COMMANDS =
+      Set.of("conclave.debug", "conclave.log.level", "logback.configurationFile");
+
+  enum Source {
+    FILE,
+    FILE_OR_PROPERTY,
+    PROPERTY
+  }
+
+  /**
+   * A setting on the page.
+   *
+   * @param byDefault null if the page shows no value
+   */
+  record Documented(String name, Source source, String byDefault, String range) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  static List<Documented> settings() throws IOException {
+    List<Documented> settings = new ArrayList<>();
+    boolean isOnCommandLine = false;
+    for (String line : Files.readAllLines(PAGE)) {
+      if (line.startsWith("## ")) {
+        isOnCommandLine = line.equals("## Properties of the JVM");
+      } else if (line.startsWith("| `")) {
+        String[] cells = line.split(" *\\| *", -1);
+        List<MatchResult> names = CODE.matcher(cells[1]).results().toList();
+        List<String> defaults = codes(cells[2]);
+        for (int i = 0; i < names.size(); i++) {
+          Source source =
+              isOnCommandLine
+                  ? Source.PROPERTY
+                  : names.get(i).group(2) == null ? Source.FILE_OR_PROPERTY : Source.FILE;
+          String byDefault = defaults.isEmpty() ? null : defaults.get(defaults.size() == 1 ? 0 : i);
+          settings.add(new Documented(names.get(i).group(1), source, byDefault, cells[4]));
+        }
+      }
+    }
+    return settings;
+  }
+
+  private static List<String> codes(String cell) {
+    return CODE.matcher(cell).results().map(code -> code.group(1)).toList();
+  }
+
+  private static Set<String> withoutEffect() throws IOException {
+    String text = Files.readString(PAGE);
+    return text.substring(text.indexOf("## Accepted without effect"))
+        .lines()
+        .filter(line -> line.startsWith("| "))
+        .flatMap(line -> codes(line).stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** All settings that the code reads, with their sources. */
+  private static Map<String, Source> known() {
+    Set<String> properties = new TreeSet<>();
+    Map<String, String> recorder =
+        new HashMap<>() {
+          private static final long serialVersionUID = 1L;
+
+          @Override
+          public String get(Object name) {
+            properties.add((String) name);
+            return null;
+          }
+        };
+    PropertiesText text = PropertiesText.parse("zoo.cfg", "dataDir=/data");
+    Options options = new Options(text, recorder);
+    new ZooCfg(null, false, options).read();
+    Map<String, Source> known = new HashMap<>();
+    for (String key : options.known()) {
+      boolean isProperty = properties.remove(Options.PREFIX + key);
+      known.put(key, isProperty ? Source.FILE_OR_PROPERTY : Source.FILE);
+    }
+    properties.forEach(name -> known.putIfAbsent(name, Source.PROPERTY));
+    return known;
+  }
+
+  @Test
+  void showsEverySettingOnce() throws IOException {
+    List<String> shown = new ArrayList<>(withoutEffect());
+    settings().forEach(setting -> shown.add(setting.name()));
+    shown.removeAll(PATTERNS);
+    shown.removeAll(OF_THE_COMMANDS);
+
+    assertThat(shown).containsExactlyInAnyOrderElementsOf(known().keySet());
+  }
+
+  @Test
+  void showsWhereASettingCanBeGiven() throws IOException {
+    Map<String, Source> known = known();
+
+    assertThat(settings())
+        .filteredOn(setting -> known.containsKey(setting.name()))
+        .allSatisfy(setting -> assertThat(setting.source()).isEqualTo(known.get(setting.name())));
+  }
+
+  @ParameterizedTest
+  @MethodSource("settings")
+  void documentedDefaultsAreCorrect(Documented setting) throws ConfigException {
+    if (setting.byDefault() == null || OF_THE_COMMANDS.contains(setting.name())) {
+      return;
+    }
+    assertThat(values(parse(MINIMAL, setting, setting.byDefault())))
+        .isEqualTo(values(parse(MINIMAL, setting, null)));
+  }
+
+  /** The configuration's values, without fields that only say whether a setting was given. */
+  private static String values(ServerConfig config) {
+    return config.toString().replaceAll("(portGiven|saslWanted|authToLocal)=[^,\\]]+", "");
+  }
+
+  @ParameterizedTest
+  @MethodSource("settings")
+  void documentedRangesAreCorrect(Documented setting) {
+    Matcher bounds = Pattern.compile("(?:≥ )?(-?\\d+)(?:–(\\d+))?").matcher(setting.range());
+    if (bounds.matches()) {
+      long least = Long.parseLong(bounds.group(1));
+      assertThat(accepts(setting, Long.toString(least))).isTrue();
+      assertThat(accepts(setting, Long.toString(least - 1))).isFalse();
+      if (bounds.group(2) != null) {
+        long most = Long.parseLong(bounds.group(2));
+        assertThat(accepts(setting, Long.toString(most))).isTrue();
+        assertThat(accepts(setting, Long.toString(most + 1))).isFalse();
+      }
+    } else if (!OF_THE_COMMANDS.contains(setting.name())) {
+      assertThat(codes(setting.range())).allMatch(word -> accepts(setting, word));
+      assertThat(codes(setting.range()).isEmpty() || !accepts(setting, "another")).isTrue();
+    }
+  }
+
+  /** Whether a value causes neither an error nor a warning. */
+  private static boolean accepts(Documented setting, String value) {
+    String given = setting.name() + "=" + value;
+    try {
+      return parse(COMPLETE, setting, value).warnings().stream()
+          .noneMatch(warning -> warning.contains(given));
+    } catch (ConfigException e) {
+      return !e.getMessage().contains(given);
+    }
+  }
+
+  /**
+   * Parses a configuration.
+   *
+   * @param others its other lines; one of the same setting is removed
+   * @param value null to omit the setting
+   */
+  private static ServerConfig parse(String others, Documented setting, String value)
+      throws ConfigException {
+    String text = others.replaceFirst("(?m)^" + Pattern.quote(setting.name()) + "=.*\n", "");
+    String line = setting.name() + "=" + value + "\n";
+    if (value == null) {
+      return ZooCfg.parse(text, Map.of());
+    }
+    return setting.source() == Source.PROPERTY
+        ? ZooCfg.parse(text, Map.of(setting.name(), value))
+        : ZooCfg.parse(text + line, Map.of());
+  }
+}

@@ -1,0 +1,256 @@
+package conclave.cli;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Checks dependency rules that Maven can't enforce. This test is in the module cli because its
+ * class path contains all modules that are shipped.
+ */
+class ArchitectureTest {
+  /** Packages whose results must depend only on arguments, so that runs can be replayed. */
+  private static final String[] DECIDING = {
+    "conclave.protocol..",
+    "conclave.state..",
+    "conclave.keyspace..",
+    "conclave.consensus..",
+    "conclave.replica.."
+  };
+
+  /** The table of docs/architecture.md: the modules that each module may use. */
+  private static final Map<String, List<String>> ALLOWED =
+      Map.ofEntries(
+          Map.entry("protocol", List.of()),
+          Map.entry("state", List.of("protocol", "keyspace")),
+          Map.entry("keyspace", List.of("protocol")),
+          Map.entry("etcd", List.of("keyspace")),
+          Map.entry("consensus", List.of("protocol")),
+          Map.entry("replica", List.of("protocol", "state", "keyspace", "consensus")),
+          Map.entry("storage", List.of("protocol", "state", "keyspace")),
+          Map.entry(
+              "simulator",
+              List.of("protocol", "state", "keyspace", "consensus", "replica", "storage")),
+          Map.entry(
+              "server",
+              List.of("protocol", "state", "keyspace", "etcd", "consensus", "replica", "storage")),
+          Map.entry("client", List.of("protocol")),
+          Map.entry("recipes", List.of("protocol", "client")),
+          Map.entry("failover", List.of("protocol", "client", "recipes")));
+
+  private static JavaClasses classes;
+
+  @BeforeAll
+  static void read() {
+    classes =
+        new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            // The jar of the testkit contains relocated copies of the server and Netty.
+            .withImportOption(
+                location ->
+                    !location.contains("/testkit/target/")
+                        && !location.contains("/conclave-testkit-"))
+            .importPackages("conclave");
+  }
+
+  @Test
+  void theRulesCoverEveryModule() {
+    for (String module : modules()) {
+      assertThat(classes.stream().map(JavaClass::getPackageName))
+          .as("classes of " + module)
+          .anyMatch(name -> name.startsWith("conclave." + module));
+    }
+  }
+
+  private static List<String> modules() {
+    List<String> modules = new ArrayList<>(ALLOWED.keySet());
+    modules.add("cli");
+    return modules;
+  }
+
+  /** Maven alone isn't enough, because a module also sees the dependencies of its dependencies. */
+  @Test
+  void modulesUseOnlyTheirAllowedDependencies() {
+    for (Map.Entry<String, List<String>> entry : ALLOWED.entrySet()) {
+      String[] others =
+          modules().stream()
+              .filter(
+                  module -> !module.equals(entry.getKey()) && !entry.getValue().contains(module))
+              .map(ArchitectureTest::in)
+              .toArray(String[]::new);
+      noClasses()
+          .that()
+          .resideInAPackage(in(entry.getKey()))
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(others)
+          .because("docs/architecture.md lets " + entry.getKey() + " use " + entry.getValue())
+          .check(classes);
+    }
+  }
+
+  private static String in(String module) {
+    return "conclave." + module + "..";
+  }
+
+  /** Simulated disks are only for tests and the simulator. */
+  @Test
+  void productionCodeUsesNoSimulatedDisk() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("conclave.simulator..", "conclave.storage.simulated..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("conclave.storage.simulated..")
+        .check(classes);
+  }
+
+  @Test
+  void noPackageIsInACycle() {
+    slices().matching("conclave.(**)").should().beFreeOfCycles().check(classes);
+  }
+
+  /** The table of docs/architecture.md lists the threads of a server. */
+  @Test
+  void everyThreadOfTheServerIsDocumented() throws IOException {
+    String page = Files.readString(Path.of("../../docs/architecture.md"));
+    Pattern threadName = Pattern.compile("\"((?:conclave|tls)-[a-z-]*[a-z])-?\"");
+    List<String> names = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of("../../server/server/src/main/java"))) {
+      for (Path file : files.filter(file -> file.toString().endsWith(".java")).toList()) {
+        String code = Files.readString(file);
+        if (code.contains("Thread")) {
+          threadName.matcher(code).results().map(found -> found.group(1)).forEach(names::add);
+        }
+      }
+    }
+    assertThat(names)
+        .hasSizeGreaterThan(8)
+        .allSatisfy(name -> assertThat(page).contains("`" + name + "`"));
+  }
+
+  @Test
+  void replicaLogicDoesNoInputOrOutput() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(DECIDING)
+        .should()
+        .dependOnClassesThat(world())
+        .because("time, randomness and I/O arrive as arguments")
+        .check(classes);
+  }
+
+  /** In the module failover, only these two classes must be free of I/O. */
+  @Test
+  void failoverLogicDoesNoInputOrOutput() {
+    noClasses()
+        .that()
+        .haveFullyQualifiedName("conclave.failover.FailoverMachine")
+        .or()
+        .haveFullyQualifiedName("conclave.failover.HealthMonitor")
+        .should()
+        .dependOnClassesThat(world())
+        .orShould()
+        .callMethodWhere(
+            describe("the system clock or random numbers", ArchitectureTest::readsClockOrDice))
+        .because("time and I/O arrive as arguments")
+        .check(classes);
+  }
+
+  private static DescribedPredicate<JavaClass> world() {
+    return resideInAnyPackage(
+            "java.io..",
+            "java.nio.file..",
+            "java.nio.channels..",
+            "java.net..",
+            "java.util.logging..",
+            "org.slf4j..",
+            "io.netty..")
+        .or(type(Thread.class))
+        .or(type(java.util.concurrent.Executor.class))
+        .or(type(java.util.concurrent.ExecutorService.class))
+        .or(type(java.util.concurrent.Executors.class))
+        .or(type(java.util.concurrent.ThreadLocalRandom.class))
+        .or(type(java.security.SecureRandom.class))
+        .or(type(java.util.Timer.class))
+        .and(not(type(java.io.Serializable.class)));
+  }
+
+  @Test
+  void replicaLogicReadsNoClockAndNoRandomNumbers() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(DECIDING)
+        .should()
+        .callMethodWhere(
+            describe("the system clock or random numbers", ArchitectureTest::readsClockOrDice))
+        .orShould()
+        .callConstructor(java.util.Random.class)
+        .because("the same input must lead to the same state, at any time and on any machine")
+        .check(classes);
+  }
+
+  @Test
+  void onlyTheCommandEndsTheProcessOrWritesToTheTerminal() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("conclave.cli..", "conclave.bench..")
+        .should()
+        .callMethod(System.class, "exit", int.class)
+        .orShould()
+        .accessField(System.class, "out")
+        .orShould()
+        .accessField(System.class, "err")
+        .orShould()
+        .callMethod(Throwable.class, "printStackTrace")
+        .check(classes);
+  }
+
+  @Test
+  void slf4jIsTheOnlyLogger() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("java.util.logging..")
+        .check(classes);
+  }
+
+  private static boolean readsClockOrDice(JavaAccess<?> access) {
+    String owner = access.getTargetOwner().getName();
+    String name = access.getTarget().getName();
+    return switch (owner) {
+      case "java.lang.System" ->
+          Set.of("currentTimeMillis", "nanoTime", "getProperty", "getenv").contains(name);
+      case "java.lang.Math" -> name.equals("random");
+      case "java.util.UUID" -> name.equals("randomUUID");
+      case "java.time.Instant", "java.time.LocalDateTime", "java.time.ZonedDateTime" ->
+          name.equals("now");
+      case "java.time.Clock" -> name.startsWith("system");
+      case "java.lang.Integer", "java.lang.Long", "java.lang.Boolean" ->
+          Set.of("getInteger", "getLong", "getBoolean").contains(name);
+      default -> false;
+    };
+  }
+}

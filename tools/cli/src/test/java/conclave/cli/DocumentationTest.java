@@ -1,0 +1,206 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+
+/** Checks the links, the layout and the commands of the README and of all pages in docs/. */
+class DocumentationTest {
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final int MAX_COLUMNS = 100;
+  private static final int MAX_LINES = 250;
+  private static final int DECISION_LINES = 40;
+  private static final int CELL_WORDS = 15;
+
+  private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
+  private static final Pattern INLINE_CODE = Pattern.compile("`[^`]*`");
+  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]\\S*");
+  private static final Pattern HISTORY = Pattern.compile("\\bnow\\b|\\b20\\d\\d-\\d\\d");
+  private static final Pattern COMMAND =
+      Pattern.compile("(?:\\$ )?(?:bin/)?conclave ([a-z]+(?: .*)?)");
+
+  /** A page, split into prose and code blocks. */
+  private record Page(Path path, List<String> prose, List<String> code) {
+
+    static Page read(Path path) throws IOException {
+      List<String> prose = new ArrayList<>();
+      List<String> code = new ArrayList<>();
+      boolean isCode = false;
+      for (String line : Files.readAllLines(path)) {
+        if (line.strip().startsWith("```")) {
+          isCode = !isCode;
+        } else {
+          (isCode ? code : prose).add(line);
+        }
+      }
+      return new Page(path, prose, code);
+    }
+
+    /** Returns the anchors of the headings, as GitHub generates them. */
+    Set<String> anchors() {
+      Map<String, Integer> counts = new HashMap<>();
+      Set<String> anchors = new HashSet<>();
+      for (String line : prose) {
+        if (line.matches("#+ .*")) {
+          String anchor =
+              line.replaceFirst("#+ ", "")
+                  .toLowerCase(Locale.ROOT)
+                  .replaceAll("[^\\p{L}\\p{N} _-]", "")
+                  .replace(' ', '-');
+          int count = counts.merge(anchor, 1, Integer::sum);
+          anchors.add(count == 1 ? anchor : anchor + "-" + (count - 1));
+        }
+      }
+      return anchors;
+    }
+  }
+
+  static List<Path> pages() throws IOException {
+    List<Path> pages = new ArrayList<>();
+    for (String name : List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md")) {
+      pages.add(ROOT.resolve(name));
+    }
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
+    }
+    return pages;
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void linksPointToExistingFilesAndHeadings(Path path) throws IOException {
+    Page page = Page.read(path);
+    List<String> broken = new ArrayList<>();
+    for (String line : page.prose()) {
+      Matcher link = LINK.matcher(INLINE_CODE.matcher(line).replaceAll("code"));
+      while (link.find()) {
+        String target = link.group(1);
+        if (!target.contains("://") && !exists(path, target)) {
+          broken.add(target);
+        }
+      }
+    }
+
+    assertThat(broken).isEmpty();
+  }
+
+  private static boolean exists(Path from, String target) throws IOException {
+    String[] parts = target.split("#", 2);
+    Path file = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]);
+    return Files.exists(file)
+        && (parts.length == 1 || Page.read(file).anchors().contains(parts[1]));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void pagesStayWithinTheirLengthAndWidthLimits(Path path) throws IOException {
+    List<String> lines = Files.readAllLines(path);
+
+    if (!path.endsWith("CHANGELOG.md")) {
+      assertThat(lines).hasSizeLessThanOrEqualTo(isDecision(path) ? DECISION_LINES : MAX_LINES);
+    }
+    assertThat(lines)
+        .filteredOn(line -> !line.startsWith("|"))
+        .allMatch(line -> line.codePointCount(0, line.length()) <= MAX_COLUMNS);
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void pagesContainNoDatesOrHistory(Path path) throws IOException {
+    if (!path.endsWith("CHANGELOG.md")) {
+      assertThat(Page.read(path).prose())
+          .noneMatch(line -> HISTORY.matcher(INLINE_CODE.matcher(line).replaceAll("")).find());
+    }
+  }
+
+  private static boolean isDecision(Path path) {
+    return path.getParent().endsWith("decisions") && !path.endsWith("README.md");
+  }
+
+  @ParameterizedTest
+  @MethodSource("pages")
+  void tableCellsAreShort(Path path) throws IOException {
+    List<String> tooLong = new ArrayList<>();
+    for (String line : Page.read(path).prose()) {
+      if (line.startsWith("|")) {
+        String text = INLINE_CODE.matcher(LINK.matcher(line).replaceAll("]")).replaceAll("");
+        for (String cell : text.split("\\|")) {
+          if (WORD.matcher(cell).results().count() > CELL_WORDS) {
+            tooLong.add(cell.strip());
+          }
+        }
+      }
+    }
+
+    assertThat(tooLong).isEmpty();
+  }
+
+  @Test
+  void documentedCommandLinesAreValid() throws IOException {
+    CommandLine root = Main.root();
+    // The remaining arguments belong to another command.
+    for (String name : List.of("shell", "lock", "elect", "barrier")) {
+      root.getSubcommands().get(name).setStopAtPositional(true);
+    }
+    List<String> wrong = new ArrayList<>();
+    int count = 0;
+    for (Path path : pages()) {
+      for (String line : joined(Page.read(path).code())) {
+        Matcher command = COMMAND.matcher(line.strip());
+        if (command.matches() && !command.group(1).startsWith("bench")) {
+          count++;
+          String problem = problem(root, words(command.group(1)));
+          if (problem != null) {
+            wrong.add(path.getFileName() + ": " + line + ": " + problem);
+          }
+        }
+      }
+    }
+
+    assertThat(wrong).isEmpty();
+    assertThat(count).isGreaterThan(30);
+  }
+
+  /** Parses a command without running it. Returns the error, or null if the arguments are valid. */
+  private static String problem(CommandLine root, List<String> words) {
+    try {
+      root.parseArgs(words.toArray(String[]::new));
+      return null;
+    } catch (CommandLine.ParameterException e) {
+      return e.getMessage();
+    }
+  }
+
+  /** Joins lines that end in a backslash with the next line. */
+  private static List<String> joined(List<String> lines) {
+    return Arrays.asList(String.join("\n", lines).replaceAll("\\\\\n *", " ").split("\n"));
+  }
+
+  /** Splits a shell command into words, up to a comment, a pipe or another operator. */
+  private static List<String> words(String command) {
+    List<String> words = new ArrayList<>();
+    Matcher word =
+        Pattern.compile("\\s*((?:'[^']*'|\"[^\"]*\"|[^\\s'\"|&<>;])+|[|&<>;])").matcher(command);
+    while (word.find() && !word.group(1).matches("#.*|[|&<>;]")) {
+      words.add(word.group(1).replaceAll("['\"]", ""));
+    }
+    return words;
+  }
+}

@@ -1,0 +1,149 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.cli.common.Captured;
+import conclave.cli.common.ClosedPort;
+import conclave.cli.common.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the output of {@code conclave failover}. RedisFailoverTest tests its behaviour. */
+class FailoverCommandTest {
+  private static final String EXAMPLE = "../../docs/failover/redis/failover.yaml";
+
+  @RegisterExtension final Captured captured = new Captured();
+
+  @TempDir Path directory;
+  private ClosedPort port;
+
+  @BeforeEach
+  void open() throws IOException {
+    port = new ClosedPort();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    port.close();
+  }
+
+  private String said() {
+    return captured.out();
+  }
+
+  private String complained() {
+    return captured.err();
+  }
+
+  @Test
+  void theHelpHasAllSections() {
+    assertThat(Main.execute("failover", "--help")).isZero();
+    assertThat(said())
+        .contains("Usage: conclave failover", "Options:", "Signals:", "Exit status:", "Files:")
+        .contains("conclave failover --to NODE FILE", "docs/failover.md");
+    assertThat(said().lines()).allMatch(line -> line.length() <= 80);
+    assertThat(Main.execute("failover", "status", "--help")).isZero();
+  }
+
+  @Test
+  void checkReportsTheChosenNode() {
+    assertThat(Main.execute("failover", "--check", "--node", "redis2", EXAMPLE)).isZero();
+    assertThat(said()).isEqualTo(EXAMPLE + " can be used; this is redis2." + nl());
+  }
+
+  @Test
+  void checkWithoutANodeListsAllNodes() {
+    assertThat(Main.execute("failover", "--check", EXAMPLE)).isZero();
+    assertThat(said()).isEqualTo(EXAMPLE + " can be used by its nodes redis1, redis2." + nl());
+  }
+
+  @Test
+  void theConfigurationsInTheManualAreValid() throws Exception {
+    List<String> blocks = List.of(Files.readString(Path.of("../../docs/failover.md")).split("```"));
+    List<String> examples = blocks.stream().filter(block -> block.startsWith("yaml\n")).toList();
+    assertThat(examples).hasSize(2).last().isEqualTo("yaml\n" + Files.readString(Path.of(EXAMPLE)));
+    Path file = directory.resolve("toy.yaml");
+    Files.writeString(file, examples.get(0).substring("yaml\n".length()));
+    assertThat(Main.execute("failover", "--check", file.toString())).as(complained()).isZero();
+  }
+
+  @Test
+  void commandsThatCannotRunAreReported() throws Exception {
+    Path plain = Files.writeString(directory.resolve("plain"), "#!/bin/sh\n");
+    Path windows = Files.writeString(directory.resolve("windows"), "#!/bin/sh\r\necho active\r\n");
+    assertThat(windows.toFile().setExecutable(true)).isTrue();
+    assertThat(checkWithHook("[" + plain + "]")).contains(plain + " is not executable.");
+    assertThat(checkWithHook(plain + " --fast")).contains(plain + " is not executable.");
+    assertThat(checkWithHook("[" + windows + "]")).contains(windows + " has Windows line ends.");
+    assertThat(checkWithHook("[./redis-hook]")).contains("./redis-hook is a relative path");
+  }
+
+  /** Checks the example with this command for all hooks, and returns the error output. */
+  private String checkWithHook(String command) throws Exception {
+    Path file = directory.resolve("failover.yaml");
+    String text = Files.readString(Path.of(EXAMPLE));
+    Files.writeString(file, text.replace("[/etc/conclave/redis-hook]", command));
+    captured.reset();
+    assertThat(Main.execute("failover", "--check", file.toString())).isEqualTo(ExitCode.USAGE);
+    return complained();
+  }
+
+  @Test
+  void configurationErrorsNameFileLineAndKey() throws Exception {
+    Path file = directory.resolve("failover.yaml");
+    Files.writeString(
+        file, Files.readString(Path.of(EXAMPLE)).replace("interval: 1s", "interval: soon"));
+    assertThat(Main.execute("failover", "--node", "redis1", file.toString()))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(complained())
+        .isEqualTo(
+            file
+                + ", line 21: health.interval is \"soon\"; expected a time from 10ms to 1h, such as"
+                + " 500ms, 10s or 2m."
+                + nl());
+  }
+
+  @Test
+  void missingArgumentsAreReported() {
+    assertThat(Main.execute("failover")).isEqualTo(ExitCode.USAGE);
+    assertThat(complained()).startsWith("No configuration given: add FILE.");
+    assertThat(Main.execute("failover", "none.yaml")).isEqualTo(ExitCode.USAGE);
+    assertThat(complained()).contains("There is no file none.yaml.");
+    assertThat(Main.execute("failover", "--node", "redis3", EXAMPLE)).isEqualTo(ExitCode.USAGE);
+    assertThat(complained()).contains("nodes has no \"redis3\"; the nodes are redis1, redis2.");
+  }
+
+  @Test
+  void missingControllersAreReported() throws Exception {
+    Path file = directory.resolve("failover.yaml");
+    String text = Files.readString(Path.of(EXAMPLE));
+    String nobody = port.address();
+    Files.writeString(file, text.replaceAll("controller: \\S+", "controller: " + nobody));
+    assertThat(Main.execute("failover", "status", file.toString())).isEqualTo(ExitCode.REFUSED);
+    assertThat(said())
+        .startsWith("NODE ")
+        .contains("redis1: No controller listens at " + nobody + ".");
+    assertThat(Main.execute("failover", "--to", "redis2", file.toString()))
+        .isEqualTo(ExitCode.REFUSED);
+    assertThat(complained()).isEqualTo("No controller listens at " + nobody + "." + nl());
+    assertThat(Main.execute("failover", "--to", "redis9", file.toString()))
+        .isEqualTo(ExitCode.REFUSED);
+    assertThat(complained())
+        .endsWith("There is no node redis9 in " + file + "; the nodes are redis1, redis2." + nl());
+    captured.reset();
+    assertThat(Main.execute("failover", "status", "--json", file.toString()))
+        .isEqualTo(ExitCode.REFUSED);
+    assertThat(said()).startsWith("[{").contains("\"problem\":\"No controller listens");
+  }
+
+  private static String nl() {
+    return System.lineSeparator();
+  }
+}

@@ -1,0 +1,283 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests how bin/conclave uses its environment, with a fake JVM that prints its arguments. */
+@Timeout(300)
+class StartScriptTest {
+  private static final String JMX = "-Dcom.sun.management.jmxremote";
+
+  @TempDir Path home;
+
+  private record Called(List<String> arguments, String said) {}
+
+  @BeforeEach
+  void copyTheScript() throws IOException {
+    Path script = Path.of("../..", "bin", "conclave").toAbsolutePath().normalize();
+    Files.createDirectories(home.resolve("bin"));
+    Files.createDirectories(home.resolve("target/dist/lib"));
+    Files.copy(script, home.resolve("bin/conclave"), StandardCopyOption.COPY_ATTRIBUTES);
+    Path java = home.resolve("jdk/bin/java");
+    Files.createDirectories(java.getParent());
+    Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+  }
+
+  private Called call(Map<String, String> environment, String... arguments) throws Exception {
+    return call(0, environment, arguments);
+  }
+
+  private Called call(int exitCode, Map<String, String> environment, String... arguments)
+      throws Exception {
+    ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/conclave").toString());
+    builder.command().addAll(List.of(arguments));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.matches("JMX.*|.*JVM.*|ZK_.*|ZOO.*|.*JAVA.*"));
+    builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+    builder.environment().put("CONCLAVE_ARCHIVE", "off");
+    builder.environment().putAll(environment);
+    Path said = home.resolve("said");
+    Process process = builder.redirectError(said.toFile()).start();
+    String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(process.exitValue()).as(Files.readString(said)).isEqualTo(exitCode);
+    return new Called(printed.lines().toList(), Files.readString(said));
+  }
+
+  private static List<String> flags(Called called) {
+    return new ArrayList<>(called.arguments().subList(0, called.arguments().indexOf("-cp")));
+  }
+
+  private static List<String> jmx(Called called) {
+    return called.arguments().stream()
+        .filter(argument -> argument.startsWith(JMX) || argument.startsWith("-Djava.rmi"))
+        .toList();
+  }
+
+  @Test
+  void aServerGetsItsFlagsInZooKeepersOrderAndThenItsArguments() throws Exception {
+    Called called =
+        call(
+            Map.of("SERVER_JVMFLAGS", "-Da=1 -Db=2", "JVMFLAGS", "-Db=3", "ZK_SERVER_HEAP", "512"),
+            "server",
+            "a file.cfg");
+    assertThat(called.arguments())
+        .containsSubsequence("-Xmx512m", "-Da=1", "-Db=2", "-Db=3", "-cp")
+        .endsWith("conclave.cli.Main", "server", "a file.cfg");
+    assertThat(jmx(called)).isEmpty();
+    assertThat(called.said()).isEmpty();
+  }
+
+  @Test
+  void invalidHeapSizeIsRefused() throws Exception {
+    Called refused = call(2, Map.of("ZK_SERVER_HEAP", "4g"), "server");
+    assertThat(refused.said()).contains("ZK_SERVER_HEAP is 4g", "4096");
+    assertThat(refused.arguments()).isEmpty();
+    assertThat(call(Map.of(), "server").arguments()).noneMatch(flag -> flag.startsWith("-Xm"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"server", "ls", "log"})
+  void theOperatorsFlagsReplaceConflictingDefaults(String command) throws Exception {
+    for (String collector : List.of("G1", "Serial", "Parallel")) {
+      String flag = "-XX:+Use" + collector + "GC";
+      for (String variable : List.of("JVMFLAGS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
+        Map<String, String> environment =
+            Map.of(variable, flag + " -Xms300m -Dio.netty.machineId=1");
+        List<String> flags = flags(call(environment, command));
+        if (!variable.equals("JVMFLAGS")) {
+          flags.addAll(0, List.of(environment.get(variable).split(" ")));
+        }
+        assertThat(flags)
+            .containsOnlyOnce(flag)
+            .filteredOn(each -> each.matches(".*Use\\w+GC|-Xm.*|.*machineId.*"))
+            .containsExactly(flag, "-Xms300m", "-Dio.netty.machineId=1");
+      }
+    }
+  }
+
+  @Test
+  void flagsInArgumentFilesReplaceDefaults() throws Exception {
+    Path file = Files.writeString(home.resolve("flags"), "-XX:+UseG1GC\n-Xms300m\n");
+    for (String flag : List.of("@" + file, "-XX:VMOptionsFile=" + file)) {
+      assertThat(flags(call(Map.of("SERVER_JVMFLAGS", flag), "server")))
+          .contains(flag)
+          .noneMatch(each -> each.contains("ParallelGC"));
+    }
+  }
+
+  /** Runs {@code java -version} with the flags that the script passes. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "-XX:+UseG1GC",
+        "-XX:+UseSerialGC -Xms300m",
+        "-XX:+UseConcMarkSweepGC -XX:+PrintGCDateStamps -XX:MaxPermSize=64m",
+        "-XX:+UseLargePages -XX:-TieredCompilation"
+      })
+  void theJvmStartsWithTheFlags(String given) throws Exception {
+    for (String command : List.of("server", "ls")) {
+      List<String> java =
+          new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString()));
+      java.addAll(flags(call(Map.of("JVMFLAGS", given), command)));
+      java.removeIf(flag -> flag.startsWith("-Dslf4j"));
+      java.add("-version");
+      Process process = new ProcessBuilder(java).redirectErrorStream(true).start();
+      String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertThat(process.waitFor()).as(said).isZero();
+    }
+  }
+
+  /** In Java 17.0.9 to 17.0.11, the second flag is experimental. */
+  @Test
+  void experimentalFlagsAreUnlockedFirst() throws Exception {
+    assertThat(flags(call(Map.of("JVMFLAGS", "-XX:+UnlockExperimentalVMOptions"), "server")))
+        .containsSubsequence(
+            "-XX:+UnlockExperimentalVMOptions", "-XX:TrimNativeHeapInterval=10000");
+  }
+
+  @Test
+  void theEnvironmentFilesBesideZooCfgAreRead() throws Exception {
+    Path conf = Files.createDirectories(home.resolve("etc/my conf"));
+    Path config = Files.writeString(conf.resolve("zoo.cfg"), "");
+    Files.writeString(
+        conf.resolve("zookeeper-env.sh"),
+        """
+        echo a greeting
+        export ZOO_LOG_DIR=/var/log/zookeeper
+        export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -Da=$ZOOCFGDIR/jaas.conf"
+        JMXPORT=9010
+        """
+            .replace("$ZOOCFGDIR", "${ZOOCFGDIR##*/}"));
+    // An unset variable, a failing command and variables of the script's own must do no harm.
+    Files.writeString(
+        conf.resolve("java.env"),
+        "home=/x; config=/y; set -- z\nfalse\nexport JVMFLAGS=\"-Db=2 $JVMFLAGS\"\nZK_SERVER_HEAP=700\n");
+
+    Called called = call(Map.of("SERVER_JVMFLAGS", "-Da=0"), "server", config.toString());
+    assertThat(called.arguments())
+        .containsSubsequence("-Xmx700m", "-Dzookeeper.log.dir=/var/log/zookeeper", "-Da=0", "-Db=2")
+        .endsWith("conclave.cli.Main", "server", config.toString());
+    assertThat(jmx(called)).contains(JMX + ".port=9010");
+    assertThat(called.said()).contains("a greeting");
+
+    assertThat(call(Map.of("ZOOCFGDIR", conf.toString()), "ls", "/").arguments())
+        .contains("-Db=2", "-Xmx256m")
+        .endsWith("ls", "/");
+    assertThat(call(Map.of(), "ls", "/").arguments()).doesNotContain("-Db=2");
+  }
+
+  @Test
+  void zoocfgdirSelectsTheConfigurationDirectory() throws Exception {
+    Path conf = Files.createDirectories(home.resolve("conf"));
+    Files.writeString(conf.resolve("zoo.cfg"), "");
+    Files.writeString(conf.resolve("zoo1.cfg"), "");
+    Map<String, String> environment = Map.of("ZOOCFGDIR", conf.toString());
+
+    assertThat(call(environment, "server").arguments()).endsWith("conclave.cli.Main", "server");
+    assertThat(
+            call(Map.of("ZOOCFGDIR", conf.toString(), "ZOOCFG", "zoo1.cfg"), "server").arguments())
+        .endsWith("server", conf + "/zoo1.cfg");
+    assertThat(call(environment, "server", "zoo1.cfg").arguments())
+        .endsWith("server", conf + "/zoo1.cfg");
+    assertThat(call(environment, "server", "none.cfg").arguments()).endsWith("server", "none.cfg");
+    assertThat(call(environment, "server", "--help").arguments()).endsWith("server", "--help");
+  }
+
+  /** ZooKeeper runs on Java 8, so an existing java.env may point to it. */
+  @Test
+  void anOldJavaFromAnEnvironmentFileIsIgnored() throws Exception {
+    Path config = Files.writeString(home.resolve("zoo.cfg"), "");
+    Path old = Files.createDirectories(home.resolve("jdk8/bin")).resolve("java");
+    Files.writeString(old, "#!/bin/sh\necho 'openjdk version \"1.8.0_392\"' >&2\n");
+    assertThat(old.toFile().setExecutable(true)).isTrue();
+    Files.writeString(home.resolve("java.env"), "export JAVA_HOME=" + home.resolve("jdk8"));
+
+    Called called = call(Map.of(), "server", config.toString());
+    assertThat(called.arguments()).endsWith("server", config.toString());
+    assertThat(called.said()).contains("Ignoring JAVA_HOME=" + home.resolve("jdk8"), "java.env");
+  }
+
+  @Test
+  void jmxPortOpensRemoteJmx() throws Exception {
+    Called called = call(Map.of("JMXPORT", "9010"), "server");
+    assertThat(jmx(called))
+        .containsExactly(JMX, JMX + ".port=9010", JMX + ".authenticate=false", JMX + ".ssl=false");
+    assertThat(called.said()).startsWith("JMX port 9010 has no authentication");
+
+    Called careful =
+        call(
+            Map.of("JMXPORT", "9010", "JMXAUTH", "true", "JMXSSL", "true", "JMXHOSTNAME", "zk1"),
+            "server");
+    assertThat(jmx(careful))
+        .containsExactly(
+            JMX,
+            JMX + ".port=9010",
+            JMX + ".authenticate=true",
+            JMX + ".ssl=true",
+            "-Djava.rmi.server.hostname=zk1");
+    assertThat(careful.said()).isEmpty();
+  }
+
+  @Test
+  void withoutAPortJmxIsLocal() throws Exception {
+    assertThat(jmx(call(Map.of("JMXLOCALONLY", "true"), "server")))
+        .containsExactly(JMX, JMX + ".local.only=true");
+    assertThat(jmx(call(Map.of("JMXDISABLE", "false", "JMXPORT", "1"), "server"))).hasSize(4);
+    assertThat(jmx(call(Map.of("JMXDISABLE", "true", "JMXPORT", "1"), "server"))).isEmpty();
+    assertThat(jmx(call(Map.of("JMXDISABLE", "true", "JMXLOCALONLY", "1"), "server"))).isEmpty();
+  }
+
+  @Test
+  void otherCommandsOpenNoJmxPort() throws Exception {
+    assertThat(jmx(call(Map.of("JMXPORT", "9010"), "status", "zk1:2181"))).isEmpty();
+  }
+
+  /** If an archive in use is truncated, the JVM that has mapped it crashes with SIGBUS. */
+  @Test
+  void aFailedArchiveCreationKeepsTheExistingArchive() throws Exception {
+    Files.writeString(
+        home.resolve("jdk/bin/java"),
+        """
+        #!/bin/sh
+        for argument; do
+          case $argument in
+            -XX:ArchiveClassesAtExit=*)
+              archive=${argument#*=}
+              echo archive >"${archive%.*}"
+              kill -ABRT $$ # as a JVM that crashes
+              ;;
+          esac
+        done
+        printf '%s\\n' "$@"
+        """);
+    Called called = call(Map.of("CONCLAVE_ARCHIVE", "on"), "ls");
+    String flag =
+        called.arguments().stream()
+            .filter(argument -> argument.startsWith("-XX:SharedArchiveFile="))
+            .findFirst()
+            .orElseThrow();
+    assertThat(Path.of(flag.substring(flag.indexOf('=') + 1))).hasContent("archive\n");
+    assertThat(called.said()).isEmpty();
+  }
+}

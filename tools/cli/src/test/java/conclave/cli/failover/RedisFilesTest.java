@@ -1,0 +1,83 @@
+package conclave.cli.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the files in docs/failover/redis, with a fake redis-cli that prints prepared output. */
+class RedisFilesTest {
+  private static final Path FILES = Path.of("../../docs/failover/redis").toAbsolutePath();
+  private static final String WARNING =
+      "echo 'Warning: Using a password with -a may not be safe.' >&2; ";
+
+  @TempDir Path directory;
+
+  private record Result(int code, String output) {}
+
+  /**
+   * Runs the hook with a redis-cli script that logs its arguments and then runs the given commands.
+   */
+  private Result hook(String transition, String redisCli) throws Exception {
+    Path program = directory.resolve("redis-cli");
+    String log = "shift 5; echo \"$*\" >> " + directory + "/commands; ";
+    Files.writeString(program, "#!/bin/sh\n" + log + WARNING + redisCli + "\n");
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+    ProcessBuilder builder =
+        new ProcessBuilder("/bin/sh", FILES.resolve("redis-hook").toString())
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().merge("PATH", directory + ":", (path, first) -> first + path);
+    builder.environment().put("CONCLAVE_TRANSITION", transition);
+    builder.environment().put("CONCLAVE_HOST", "127.0.0.1");
+    builder.environment().put("CONCLAVE_PORT", "1");
+    builder.environment().put("CONCLAVE_TOKEN", "100");
+    Process process = builder.start();
+    String output =
+        new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    return new Result(process.waitFor(), output);
+  }
+
+  private List<String> commands() throws IOException {
+    return Files.readAllLines(directory.resolve("commands"));
+  }
+
+  @Test
+  void warningsAreNotParsedAsTheRole() throws Exception {
+    assertThat(hook("check", "echo master")).isEqualTo(new Result(0, "active"));
+    assertThat(hook("check", "echo slave")).isEqualTo(new Result(0, "standby"));
+  }
+
+  @Test
+  void anUnexpectedRoleFailsTheCheck() throws Exception {
+    assertThat(hook("check", "echo sentinel").code()).isEqualTo(1);
+    assertThat(hook("check", "true").code()).isEqualTo(1);
+  }
+
+  @Test
+  void anOlderOrUnreadableTokenIsRefused() throws Exception {
+    assertThat(hook("becomeActive", "echo 101").code()).isEqualTo(1);
+    assertThat(hook("becomeActive", "echo LOADING").code()).isEqualTo(1);
+    assertThat(commands()).containsOnly("GET conclave:token");
+  }
+
+  @Test
+  void aTokenThatIsNotOlderIsAccepted() throws Exception {
+    assertThat(hook("becomeActive", "echo 100").code()).isZero();
+    assertThat(commands())
+        .containsExactly("GET conclave:token", "REPLICAOF NO ONE", "SET conclave:token 100");
+  }
+
+  /** By default, systemd stops restarting a unit after five starts within ten seconds. */
+  @Test
+  void theSystemdUnitRestartsAndSignalsOnlyTheController() throws Exception {
+    String unit = Files.readString(FILES.resolve("conclave-failover.service"));
+    assertThat(unit.substring(0, unit.indexOf("[Service]")))
+        .contains("\nStartLimitIntervalSec=0\n");
+    assertThat(unit).contains("\nKillMode=mixed\n");
+  }
+}
