@@ -37,8 +37,13 @@ sealed interface Call {
     }
   }
 
-  /** A TCP connection that is opened and closed immediately. */
-  record Tcp(String host, int port, long timeoutMs) implements Call {}
+  /**
+   * A TCP connection.
+   *
+   * @param send the request; empty for none
+   * @param expect text that the response must contain; empty to close the connection immediately
+   */
+  record Tcp(String host, int port, String send, String expect, long timeoutMs) implements Call {}
 
   /**
    * A command on another machine, run by the system's ssh client without a terminal or prompts.

@@ -202,16 +202,7 @@ public final class ConfigFile {
 
   private FailoverConfig.Health health(YamlMap map) throws ConfigException {
     long timeoutMs = map.duration("timeout", 5_000, 10, HOUR_MS);
-    Call check = null;
-    if (map.has("tcp")) {
-      String address = map.address("tcp");
-      int colon = address.lastIndexOf(':');
-      check =
-          new Call.Tcp(
-              address.substring(0, colon),
-              Integer.parseInt(address.substring(colon + 1)),
-              timeoutMs);
-    }
+    Call check = map.has("tcp") ? tcp(map, timeoutMs) : null;
     Call other = commandOrHttp(map, timeoutMs);
     if ((check == null) == (other == null)) {
       throw map.wrongHere("needs exactly one of command, http and tcp");
@@ -228,6 +219,22 @@ public final class ConfigFile {
     }
     map.done();
     return health;
+  }
+
+  private static Call tcp(YamlMap map, long timeoutMs) throws ConfigException {
+    String address = map.address("tcp");
+    int colon = address.lastIndexOf(':');
+    String send = map.exactText("send", TcpCheck.MAX_TEXT_BYTES);
+    String expect = map.exactText("expect", TcpCheck.MAX_TEXT_BYTES);
+    if (!send.isEmpty() && expect.isEmpty()) {
+      throw map.wrong("send", "needs expect, because only a response shows that the service runs");
+    }
+    return new Call.Tcp(
+        address.substring(0, colon),
+        Integer.parseInt(address.substring(colon + 1)),
+        send,
+        expect,
+        timeoutMs);
   }
 
   private Map<Transition, Call> hooks(YamlMap map) throws ConfigException {

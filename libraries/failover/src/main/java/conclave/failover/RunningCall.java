@@ -3,8 +3,6 @@ package conclave.failover;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -109,7 +107,7 @@ final class RunningCall {
     } else if (call instanceof Call.Http ask) {
       return runHttp(ask);
     } else if (call instanceof Call.Tcp tcp) {
-      return connect(tcp);
+      return new TcpCheck(tcp, () -> cancelled).run();
     } else {
       return askController();
     }
@@ -239,17 +237,6 @@ final class RunningCall {
   }
 
   // --- sockets
-
-  private CallResult connect(Call.Tcp tcp) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) tcp.timeoutMs());
-      return CallResult.of(CallResult.Kind.DONE, "");
-    } catch (IOException e) {
-      return CallResult.of(
-          CallResult.Kind.UNREACHABLE,
-          "no connection to " + tcp.host() + ":" + tcp.port() + ": " + e.getMessage());
-    }
-  }
 
   private CallResult runHttp(Call.Http ask) throws InterruptedException {
     HttpRequest.Builder builder =

@@ -1,5 +1,6 @@
 package conclave.failover;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -80,6 +82,25 @@ final class YamlMap {
   String text(String key, String otherwise, String what) throws ConfigException {
     Node node = find(key);
     return node == null ? otherwise : scalar(key, node, what);
+  }
+
+  /** Returns a string with all its white space; empty if the key is missing. */
+  String exactText(String key, int mostBytes) throws ConfigException {
+    Node node = find(key);
+    if (node == null) {
+      return "";
+    }
+    if (!(node instanceof ScalarNode scalar)
+        || scalar.getValue().isEmpty()
+        || scalar.getValue().getBytes(StandardCharsets.UTF_8).length > mostBytes) {
+      throw wrong(key, "is not valid; expected a string of 1 to " + mostBytes + " bytes");
+    }
+    String text = scalar.getValue();
+    if (scalar.getScalarStyle() != ScalarStyle.DOUBLE_QUOTED
+        && (text.contains("\\r") || text.contains("\\n"))) {
+      throw wrong(key, "needs double quotes, because only there \\r and \\n mean line ends");
+    }
+    return text;
   }
 
   private String scalar(String key, Node node, String what) throws ConfigException {

@@ -52,7 +52,7 @@ class ConfigFileTest {
     assertThat(config.session().timeoutMs()).isEqualTo(8_000);
     assertThat(config.self().name()).isEqualTo("a");
     assertThat(config.find("b").vars()).containsEntry("pid", "/run/b");
-    assertThat(config.health().check()).isEqualTo(new Call.Tcp("10.0.0.1", 6379, 5_000));
+    assertThat(config.health().check()).isEqualTo(new Call.Tcp("10.0.0.1", 6379, "", "", 5_000));
     assertThat(config.hooks().get(Transition.BECOME_ACTIVE))
         .isEqualTo(new Call.Command(List.of("/bin/sh", "-c", "promote"), 30_000));
     assertThat(config.hooks().get(Transition.BECOME_STANDBY))
@@ -130,6 +130,9 @@ class ConfigFileTest {
           ensemble:   | servers:           | line 1: ensemble is missing; expected the servers, such as zk1:2181,zk2:2181,zk3:2181.
           tcp: 10.0.0.1:6379 | tcp: 10.0.0.1 | line 10: health.tcp is "10.0.0.1"; expected a host and a port, such as 10.0.0.1:6379.
           tcp: 10.0.0.1:6379 | healthy: 1  | line 10: health needs exactly one of command, http and tcp.
+          interval: 200ms | send: PING | line 11: health.send needs expect, because only a response shows that the service runs.
+          interval: 200ms | expect: "" | line 11: health.expect is not valid; expected a string of 1 to 4096 bytes.
+          interval: 200ms | send: PING\\r\\n | line 11: health.send needs double quotes, because only there \\r and \\n mean line ends.
           interval: 200ms | reportsRole: true | line 11: health.reportsRole needs a command or http, because tcp has no output.
           becomeActive: {command: promote} | follow: {command: x} | line 13: hooks.becomeActive is missing; expected a command or http, and optionally a timeout.
           {command: promote} | {command: promote, http: x} | line 13: hooks.becomeActive needs exactly one of command and http.
@@ -144,6 +147,13 @@ class ConfigFileTest {
     assertThatThrownBy(() -> load(GOOD.replace(good, bad), null))
         .isInstanceOf(ConfigException.class)
         .hasMessage(directory.resolve("f.yaml") + ", " + message);
+  }
+
+  @Test
+  void textsOfATcpCheckKeepTheirWhiteSpace() throws Exception {
+    String file = GOOD.replace("interval: 200ms", "send: \"PING\\r\\n\"\n  expect: '220 '");
+    assertThat(load(file, null).health().check())
+        .isEqualTo(new Call.Tcp("10.0.0.1", 6379, "PING\r\n", "220 ", 5_000));
   }
 
   @Test

@@ -163,7 +163,7 @@ class RunningCallTest {
   @Test
   void tcpCheckSucceedsOnlyWhileThePortIsOpen() throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Call there = new Call.Tcp("127.0.0.1", server.getLocalPort(), 10_000);
+      Call there = new Call.Tcp("127.0.0.1", server.getLocalPort(), "", "", 10_000);
       assertThat(call(there).make().kind()).isEqualTo(CallResult.Kind.DONE);
       server.close();
       assertThat(call(there).make().kind()).isEqualTo(CallResult.Kind.UNREACHABLE);
