@@ -12,7 +12,7 @@ final class Tls {
       "the server expects TLS at this port, and the client is configured without it";
 
   static final String PLAIN_SERVER =
-      "the TLS handshake failed; the server may expect connections without TLS at this port";
+      "the TLS handshake failed; the server may expect connections without TLS at this port, or have reached maxClientCnxns";
 
   private Tls() {}
 
@@ -49,7 +49,8 @@ final class Tls {
   static String whyClosed(ClientOptions options, boolean encrypted) {
     String closed = "the server closed the connection without an answer";
     if (options.tls() == null) {
-      return closed + "; it may have no quorum, or expect TLS at this port";
+      return closed
+          + "; it may have no quorum, have reached maxClientCnxns, or expect TLS at this port";
     }
     return encrypted ? closed + "; it may have no quorum" : PLAIN_SERVER;
   }

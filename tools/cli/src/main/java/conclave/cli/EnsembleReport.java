@@ -164,6 +164,15 @@ record EnsembleReport(
         return "None of the listed servers is the leader, but one of them follows a leader. List"
             + " all servers.";
       }
+      if (servers.stream().noneMatch(MemberStatus::refusesWrites)
+          || servers.stream().anyMatch(MemberStatus::withholdsState)) {
+        long silent =
+            servers.stream()
+                .filter(each -> each.problem() != null && !each.refusesWrites())
+                .count();
+        return "No leader found: %d of %d listed servers did not report their state."
+            .formatted(silent, servers.size());
+      }
       long answered = servers.stream().filter(server -> server.problem() == null).count();
       return "No leader: "
           + answered

@@ -3,8 +3,10 @@ package conclave.cli;
 import conclave.cli.common.FourLetterWord;
 import conclave.client.TlsOptions;
 import conclave.protocol.Zxid;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -32,6 +34,12 @@ record MemberStatus(
     long outstanding,
     String version,
     Map<String, String> monitored) {
+  private static final String NOT_SERVING = "not serving: it has no quorum, or is catching up";
+  private static final String CLOSED =
+      "closed the connection without a response: maxClientCnxns or maxCnxns is reached, it expects"
+          + " TLS, or it is still starting";
+  private static final String NOT_WHITELISTED = "up, but srvr is not in its 4lw.commands.whitelist";
+  private static final String NO_TLS = "no TLS connection: ";
 
   static MemberStatus unknown(String address, String problem) {
     return new MemberStatus(address, problem, "", 0, 0, 0, "", Map.of());
@@ -42,9 +50,7 @@ record MemberStatus(
     String address = host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
     try {
       MemberStatus status = parse(address, FourLetterWord.ask(host, port, tls, "srvr", timeoutMs));
-      return status.problem != null
-          ? status
-          : status.with(pairs(FourLetterWord.ask(host, port, tls, "mntr", timeoutMs)));
+      return status.problem != null ? status : status.with(metrics(host, port, tls, timeoutMs));
     } catch (UnknownHostException e) {
       return unknown(address, "unreachable: no such host");
     } catch (SocketTimeoutException e) {
@@ -52,10 +58,26 @@ record MemberStatus(
     } catch (ConnectException e) {
       return unknown(address, "unreachable: connection refused");
     } catch (SSLException e) {
-      return unknown(address, "no TLS connection: " + e.getMessage());
+      return unknown(address, NO_TLS + e.getMessage() + tlsAdvice(e));
     } catch (IOException e) {
       return unknown(address, "unreachable: " + e.getMessage());
     }
+  }
+
+  /** A server that has answered {@code srvr} is up, even if it refuses a second connection. */
+  private static Map<String, String> metrics(
+      String host, int port, @Nullable TlsOptions tls, int timeoutMs) {
+    try {
+      return pairs(FourLetterWord.ask(host, port, tls, "mntr", timeoutMs));
+    } catch (IOException e) {
+      return Map.of();
+    }
+  }
+
+  private static String tlsAdvice(SSLException e) {
+    return e.getCause() instanceof EOFException || e.getCause() instanceof SocketException
+        ? "; the port may have no TLS, or maxClientCnxns or maxCnxns is reached"
+        : "";
   }
 
   /** Parses the response to {@code srvr}. */
@@ -78,14 +100,12 @@ record MemberStatus(
 
   private static String problem(String answer) {
     if (answer.contains("not currently serving")) {
-      return "not serving: it has no quorum, or is catching up";
+      return NOT_SERVING;
     }
     if (answer.contains("whitelist")) {
-      return "up, but srvr is not in its 4lw.commands.whitelist";
+      return NOT_WHITELISTED;
     }
-    return answer.isBlank()
-        ? "closed the connection without a response: a TLS port, or a server that is still starting"
-        : "does not respond like a ZooKeeper server";
+    return answer.isBlank() ? CLOSED : "does not respond like a ZooKeeper server";
   }
 
   private static Map<String, String> pairs(String answer) {
@@ -126,6 +146,19 @@ record MemberStatus(
 
   private MemberStatus with(Map<String, String> pairs) {
     return new MemberStatus(address, problem, role, zxid, clients, outstanding, version, pairs);
+  }
+
+  /** Whether the server has reported that it accepts no writes. */
+  boolean refusesWrites() {
+    return NOT_SERVING.equals(problem) || role.equals("read-only");
+  }
+
+  /** Whether the server accepted the connection, but did not report its state. */
+  boolean withholdsState() {
+    return problem != null
+        && (problem.equals(CLOSED)
+            || problem.equals(NOT_WHITELISTED)
+            || problem.startsWith(NO_TLS));
   }
 
   boolean isLeader() {

@@ -136,6 +136,20 @@ class EnsembleReportTest {
   }
 
   @Test
+  void writesAreCalledRefusedOnlyIfTheServersSaySo() {
+    MemberStatus looking = MemberStatus.parse("a:1", "is not currently serving requests\n");
+    MemberStatus down = MemberStatus.unknown("b:2", "unreachable: connection refused");
+    MemberStatus closed = MemberStatus.parse("c:3", "");
+
+    assertThat(EnsembleReport.of(List.of(looking, down, down)).table())
+        .contains("Writes are refused");
+    assertThat(EnsembleReport.of(List.of(down)).table())
+        .endsWith("No leader found: 1 of 1 listed servers did not report their state.\n");
+    assertThat(EnsembleReport.of(List.of(looking, closed, closed)).table())
+        .endsWith("No leader found: 2 of 3 listed servers did not report their state.\n");
+  }
+
+  @Test
   void aLeaderThatWasNotListedIsReportedAsMissing() {
     EnsembleReport report = EnsembleReport.of(List.of(server("a:1", "follower", "0x100000000")));
 

@@ -4,6 +4,7 @@ import conclave.client.TlsOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -37,9 +38,18 @@ public final class FourLetterWord {
       plain.connect(to, timeoutMs);
       plain.setSoTimeout(timeoutMs);
       Socket socket = tls == null ? plain : encrypted(plain, host, port, tls);
+      return exchange(socket, word);
+    }
+  }
+
+  private static String exchange(Socket socket, String word) throws IOException {
+    try {
       socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
       socket.getOutputStream().flush();
       return new String(socket.getInputStream().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
+    } catch (SocketException reset) {
+      // A server that closes the connection with the word unread causes a reset.
+      return "";
     }
   }
 

@@ -37,7 +37,7 @@ record ServerLoad(
               ? "not serving: it has no quorum, or is catching up"
               : answer.contains("whitelist")
                   ? "srvr is not in its 4lw.commands.whitelist; try -a with its AdminServer's port"
-                  : "no answer to srvr; try -a with its AdminServer's port");
+                  : "no answer to srvr (is maxClientCnxns reached?); try -a with its AdminServer's port");
     }
     String[] latency = lines.getOrDefault("Latency min/avg/max", "0/0/0").split("/", -1);
     return new ServerLoad(
