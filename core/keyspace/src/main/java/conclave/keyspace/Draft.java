@@ -13,7 +13,7 @@ final class Draft {
   private final List<Event> events = new ArrayList<>();
   private Keys keys;
   private Leases leases;
-  private History history;
+  private RevisionHistory history;
   private ClusterState cluster;
   private Auth auth;
 
@@ -45,7 +45,7 @@ final class Draft {
   }
 
   Keyspace finish(long timeMs) {
-    History next =
+    RevisionHistory next =
         events.isEmpty()
             ? history
             : history.with(revision(), timeMs, base.keys(), List.copyOf(events));

@@ -13,7 +13,7 @@ public final class ImageReader {
   private ClusterState cluster = ClusterState.EMPTY;
   private Auth auth = Auth.EMPTY;
   private long firstRevision;
-  private History history = History.EMPTY;
+  private RevisionHistory history = RevisionHistory.EMPTY;
 
   /** The keyspace without the revision that is being read; null until all first keys are read. */
   private @Nullable Keyspace keyspace;
@@ -87,7 +87,7 @@ public final class ImageReader {
     }
     started = true;
     firstRevision = in.readLong();
-    history = new History(SortedTree.empty(), in.readLong(), 0);
+    history = new RevisionHistory(SortedTree.empty(), in.readLong(), 0);
   }
 
   private void readKey(JuteReader in) {

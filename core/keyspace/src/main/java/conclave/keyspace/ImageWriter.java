@@ -43,7 +43,7 @@ public final class ImageWriter {
   static final int AUTH = 8;
 
   private final Keyspace keyspace;
-  private final SortedTree<History.Entry> entries;
+  private final SortedTree<RevisionHistory.Entry> entries;
   private final SortedTree<KeyValue> firstKeys;
   private boolean started;
   private int lease;
@@ -114,7 +114,7 @@ public final class ImageWriter {
     out.writeLong(kv.lease());
   }
 
-  private void writeEvent(History.Entry of, JuteWriter out) {
+  private void writeEvent(RevisionHistory.Entry of, JuteWriter out) {
     if (event == 0) {
       out.writeByte(REVISION);
       out.writeLong(of.timeMs());

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class Keyspace {
   /** etcd counts from 1, so the first change of a key has revision 2. */
   public static final Keyspace EMPTY =
-      new Keyspace(1, Keys.EMPTY, Leases.EMPTY, History.EMPTY, ClusterState.EMPTY, Auth.EMPTY);
+      new Keyspace(
+          1, Keys.EMPTY, Leases.EMPTY, RevisionHistory.EMPTY, ClusterState.EMPTY, Auth.EMPTY);
 
   /** The maximum time to live of a lease, as in etcd. */
   private static final long MAX_TTL_SECONDS = 9_000_000_000L;
@@ -19,12 +20,17 @@ public final class Keyspace {
   private final long revision;
   private final Keys keys;
   private final Leases leases;
-  private final History history;
+  private final RevisionHistory history;
   private final ClusterState cluster;
   private final Auth auth;
 
   Keyspace(
-      long revision, Keys keys, Leases leases, History history, ClusterState cluster, Auth auth) {
+      long revision,
+      Keys keys,
+      Leases leases,
+      RevisionHistory history,
+      ClusterState cluster,
+      Auth auth) {
     this.revision = revision;
     this.keys = keys;
     this.leases = leases;
@@ -244,10 +250,10 @@ public final class Keyspace {
       return null;
     }
     List<Event> found = new ArrayList<>();
-    SortedTree<History.Entry> entries = history.entries();
+    SortedTree<RevisionHistory.Entry> entries = history.entries();
     int index = history.indexOf(fromRevision);
     for (int seen = 0; index < entries.size() && seen < maxEvents; index++) {
-      History.Entry entry = entries.get(index);
+      RevisionHistory.Entry entry = entries.get(index);
       for (Event event : entry.events()) {
         if (range.contains(event.kv().key())) {
           found.add(isPreviousReadable(entry.revision()) ? event : new Event(event.kv(), null));
@@ -367,7 +373,7 @@ public final class Keyspace {
     return leases;
   }
 
-  History history() {
+  RevisionHistory history() {
     return history;
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 public interface Client extends Watcher {
 
   /** Clients with equal tenants share their turns where requests must wait. */
-  Object tenant();
+  Object tenantKey();
 
   /**
    * Queues a delivery. Called on the replica's thread, possibly with the tree locked. The client's

@@ -11,13 +11,13 @@ final class LogBacklog {
   private static final int LIMIT = 8;
 
   /** Transactions up to a zxid, counted together. */
-  private record Part(long zxid, long bytes) {}
+  private record TxnBatch(long zxid, long bytes) {}
 
   private final long bytesInFlight;
-  private final ArrayDeque<Part> parts = new ArrayDeque<>();
+  private final ArrayDeque<TxnBatch> batches = new ArrayDeque<>();
   private long bytes;
 
-  /** Appended after the last part. */
+  /** Appended after the last batch. */
   private long newBytes;
 
   private long progressMs;
@@ -29,8 +29,8 @@ final class LogBacklog {
   void appended(long zxid, int length, long nowMs) {
     newBytes += length;
     if (newBytes >= bytesInFlight / LIMIT) {
-      progressMs = parts.isEmpty() ? nowMs : progressMs;
-      parts.addLast(new Part(zxid, newBytes));
+      progressMs = batches.isEmpty() ? nowMs : progressMs;
+      batches.addLast(new TxnBatch(zxid, newBytes));
       bytes += newBytes;
       newBytes = 0;
     }
@@ -38,14 +38,14 @@ final class LogBacklog {
 
   void durable(long zxid, long nowMs) {
     progressMs = nowMs;
-    while (!parts.isEmpty() && parts.getFirst().zxid() <= zxid) {
-      bytes -= parts.removeFirst().bytes();
+    while (!batches.isEmpty() && batches.getFirst().zxid() <= zxid) {
+      bytes -= batches.removeFirst().bytes();
     }
   }
 
   /** The log was truncated or replaced, and is durable. */
   void clear() {
-    parts.clear();
+    batches.clear();
     bytes = 0;
   }
 

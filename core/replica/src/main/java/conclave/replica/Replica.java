@@ -311,7 +311,7 @@ public final class Replica implements PeerListener {
     } else {
       long sinceMs = context.nowMs();
       context.writes.add(
-          submission.client().tenant(),
+          submission.client().tenantKey(),
           () -> {
             submission.waited(context.nowMs() - sinceMs);
             order(submission);
@@ -341,7 +341,7 @@ public final class Replica implements PeerListener {
     if (context.writes.isEmpty()) {
       context.sessions.detach(sessionId, client);
     } else {
-      context.writes.add(client.tenant(), () -> context.sessions.detach(sessionId, client));
+      context.writes.add(client.tenantKey(), () -> context.sessions.detach(sessionId, client));
     }
   }
 

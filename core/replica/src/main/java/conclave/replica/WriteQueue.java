@@ -70,7 +70,7 @@ final class WriteQueue {
     }
     return submission.requestBytes() == 0
         && beyondLimit.size() <= maxBytes / BYTES_PER_EXCEPTION
-        && !waiting.contains(submission.client().tenant())
+        && !waiting.contains(submission.client().tenantKey())
         && beyondLimit.add(submission);
   }
 
@@ -92,7 +92,7 @@ final class WriteQueue {
   void started(Submission submission) {
     long bytes = bytes(submission);
     bytesInFlight += bytes;
-    Object tenant = submission.client().tenant();
+    Object tenant = submission.client().tenantKey();
     if (!tenant.equals(lastTenant)) {
       if (lastTenant != null) {
         share();

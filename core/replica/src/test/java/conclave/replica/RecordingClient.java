@@ -18,7 +18,7 @@ final class RecordingClient implements Client {
   }
 
   @Override
-  public Object tenant() {
+  public Object tenantKey() {
     return this;
   }
 

@@ -144,7 +144,7 @@ final class WriteQueueTest {
     if (queue.admit(submission)) {
       execute(submission);
     } else {
-      queue.add(client.tenant(), () -> execute(submission));
+      queue.add(client.tenantKey(), () -> execute(submission));
     }
     return submission;
   }

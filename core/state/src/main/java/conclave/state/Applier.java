@@ -306,7 +306,7 @@ final class Applier {
   }
 
   private void fire(EventType type, String path, long zxid, List<Acl> acl, EventSink events) {
-    Change change = new Change(type, path, zxid, acl);
+    ZnodeChange change = new ZnodeChange(type, path, zxid, acl);
     for (WatchTable table : watches) {
       table.fire(change, events);
     }

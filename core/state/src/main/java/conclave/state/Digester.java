@@ -42,7 +42,7 @@ final class Digester {
     return length >= EXEMPT_LENGTH && isExempt(buffer) ? 0 : of(node, length);
   }
 
-  long of(Pending node) {
+  long of(PendingZnode node) {
     if (node.path.startsWith(EXEMPT)) {
       return 0;
     }

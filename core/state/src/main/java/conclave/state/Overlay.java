@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
 final class Overlay {
   private final Tree tree;
   private final boolean digestEnabled;
-  private final Map<String, Pending> byPath = new HashMap<>();
+  private final Map<String, PendingZnode> byPath = new HashMap<>();
 
-  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private final ArrayDeque<PendingZnode> queue = new ArrayDeque<>();
 
   /** Sessions with a creation or an end in flight. */
   private final Map<Long, PendingSession> sessions = new HashMap<>();
 
   private final ArrayDeque<PendingSession> sessionQueue = new ArrayDeque<>();
 
-  /** The sum of {@link Pending#ephemeralBytes} by owner, without zeros. */
+  /** The sum of {@link PendingZnode#ephemeralBytes} by owner, without zeros. */
   private final Map<Long, Long> ephemeralBytes = new HashMap<>();
 
   /** To undo the current change: the previous value for each {@link #put}. */
-  private final ArrayList<@Nullable Pending> undo = new ArrayList<>();
+  private final ArrayList<@Nullable PendingZnode> undo = new ArrayList<>();
 
   private long digest;
   private long digestBefore;
@@ -42,9 +42,9 @@ final class Overlay {
   }
 
   /** The znode, or null. Modify only the result of {@link #change}. */
-  @Nullable Pending find(String path) {
+  @Nullable PendingZnode find(String path) {
     if (!byPath.isEmpty()) {
-      Pending pending = byPath.get(path);
+      PendingZnode pending = byPath.get(path);
       if (pending != null) {
         return pending.exists ? pending : null;
       }
@@ -53,7 +53,7 @@ final class Overlay {
     if (node == null) {
       return null;
     }
-    Pending read = new Pending(path, node, tree.acl(node));
+    PendingZnode read = new PendingZnode(path, node, tree.acl(node));
     if (digestEnabled) {
       read.digest = tree.digestOf(path, node);
     }
@@ -70,11 +70,11 @@ final class Overlay {
   }
 
   /** A copy of the znode to modify and then {@link #put}. */
-  Pending change(Pending found) {
+  PendingZnode change(PendingZnode found) {
     return found.zxid == 0 ? found : found.copy();
   }
 
-  void put(Pending changed, long zxid) {
+  void put(PendingZnode changed, long zxid) {
     if (digestEnabled) {
       long before = changed.digest;
       changed.digest = changed.exists ? tree.digester().of(changed) : 0;
@@ -89,9 +89,9 @@ final class Overlay {
   /** Undoes everything since {@link #begin}. */
   void rollBack() {
     for (int i = undo.size() - 1; i >= 0; i--) {
-      Pending undone = queue.removeLast();
+      PendingZnode undone = queue.removeLast();
       addEphemeralBytes(undone.owner, -undone.ephemeralBytes);
-      Pending before = undo.get(i);
+      PendingZnode before = undo.get(i);
       if (before == null) {
         byPath.remove(undone.path);
       } else {
@@ -104,7 +104,7 @@ final class Overlay {
 
   /** Removes the changes up to this zxid, because they have been applied. */
   void applied(long zxid) {
-    for (Pending first = queue.peekFirst();
+    for (PendingZnode first = queue.peekFirst();
         first != null && first.zxid <= zxid;
         first = queue.peekFirst()) {
       queue.removeFirst();
@@ -171,7 +171,7 @@ final class Overlay {
         paths.add(node.path());
       }
     }
-    for (Pending pending : queue) {
+    for (PendingZnode pending : queue) {
       if (pending.exists && pending.owner == sessionId) {
         paths.add(pending.path);
       } else if (!pending.exists && !paths.isEmpty()) {

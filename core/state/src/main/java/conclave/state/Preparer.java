@@ -134,7 +134,7 @@ final class Preparer {
     if (acl == null) {
       return refuse(AclRules.refusal(requested, config.authSchemes()));
     }
-    Pending parent = overlay.find(Paths.parent(path));
+    PendingZnode parent = overlay.find(Paths.parent(path));
     if (parent == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -174,7 +174,7 @@ final class Preparer {
         : checkSession(caller);
   }
 
-  private ErrorCode checkPlace(String path, Pending parent, Request.Create request) {
+  private ErrorCode checkPlace(String path, PendingZnode parent, Request.Create request) {
     if (!Paths.isValid(path)) {
       return ErrorCode.BAD_ARGUMENTS;
     }
@@ -216,7 +216,7 @@ final class Preparer {
       CreateMode mode,
       String path,
       List<Acl> acl,
-      Pending parent,
+      PendingZnode parent,
       Caller caller,
       long zxid,
       long timeMs) {
@@ -229,12 +229,12 @@ final class Preparer {
           default ->
               new Txn.Create(request.op(), path, request.data(), acl, mode.isEphemeral(), creates);
         };
-    Pending changed = overlay.change(parent);
+    PendingZnode changed = overlay.change(parent);
     changed.creates = creates;
     changed.children++;
     changed.pzxid = zxid;
     overlay.put(changed, zxid);
-    Pending node = new Pending(path);
+    PendingZnode node = new PendingZnode(path);
     node.exists = true;
     node.acl = acl;
     node.owner = Applier.ownerOf(txn, caller.sessionId());
@@ -270,14 +270,14 @@ final class Preparer {
     if (!mayBeDeleted(path)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
-    Pending parent = overlay.find(Paths.parent(path));
+    PendingZnode parent = overlay.find(Paths.parent(path));
     if (parent == null) {
       return refuse(ErrorCode.NO_NODE);
     }
     if (!permits(parent, Acl.DELETE, caller)) {
       return refuse(ErrorCode.NO_AUTH);
     }
-    Pending node = overlay.find(path);
+    PendingZnode node = overlay.find(path);
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -299,8 +299,8 @@ final class Preparer {
     if (!mayBeDeleted(path)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
-    Pending node = overlay.find(path);
-    Pending parent = overlay.find(Paths.parent(path));
+    PendingZnode node = overlay.find(path);
+    PendingZnode parent = overlay.find(Paths.parent(path));
     if (node == null || parent == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -326,12 +326,12 @@ final class Preparer {
         && !path.equals(Paths.CONFIG);
   }
 
-  private void remove(Pending parent, Pending node, long zxid) {
-    Pending changed = overlay.change(parent);
+  private void remove(PendingZnode parent, PendingZnode node, long zxid) {
+    PendingZnode changed = overlay.change(parent);
     changed.children--;
     changed.pzxid = zxid;
     overlay.put(changed, zxid);
-    Pending gone = new Pending(node.path);
+    PendingZnode gone = new PendingZnode(node.path);
     gone.digest = node.digest;
     if (EphemeralOwner.isSession(node.owner, config.extendedTypesEnabled())) {
       gone.owner = node.owner;
@@ -351,7 +351,7 @@ final class Preparer {
     if (!Paths.isValid(path)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
-    Pending node = overlay.find(path);
+    PendingZnode node = overlay.find(path);
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -371,8 +371,9 @@ final class Preparer {
     return setData(node, request.data(), next(node.version), zxid, timeMs);
   }
 
-  private Txn setData(Pending node, byte @Nullable [] data, int version, long zxid, long timeMs) {
-    Pending changed = overlay.change(node);
+  private Txn setData(
+      PendingZnode node, byte @Nullable [] data, int version, long zxid, long timeMs) {
+    PendingZnode changed = overlay.change(node);
     changed.version = version;
     changed.mzxid = zxid;
     changed.mtimeMs = timeMs;
@@ -387,13 +388,13 @@ final class Preparer {
    */
   Txn setReserved(String path, byte[] data, Caller caller, long zxid, long timeMs) {
     overlay.begin();
-    Pending node = overlay.find(path);
+    PendingZnode node = overlay.find(path);
     if (node != null) {
       return AclRules.isReserved(node.acl)
           ? setData(node, data, next(node.version), zxid, timeMs)
           : refuse(ErrorCode.NODE_EXISTS);
     }
-    Pending parent = overlay.find(Paths.parent(path));
+    PendingZnode parent = overlay.find(Paths.parent(path));
     if (parent == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -422,7 +423,7 @@ final class Preparer {
     if (acl == null) {
       return refuse(AclRules.refusal(request.acl(), config.authSchemes()));
     }
-    Pending node = overlay.find(path);
+    PendingZnode node = overlay.find(path);
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -435,7 +436,7 @@ final class Preparer {
     if (exceedsMemory(path, 0, acl, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
-    Pending changed = overlay.change(node);
+    PendingZnode changed = overlay.change(node);
     changed.aversion = next(node.aversion);
     changed.acl = acl;
     overlay.put(changed, zxid);
@@ -451,7 +452,7 @@ final class Preparer {
     if (!Paths.isValid(path)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
-    Pending node = overlay.find(path);
+    PendingZnode node = overlay.find(path);
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -536,8 +537,8 @@ final class Preparer {
   private Txn closeSession(Caller caller, long zxid) {
     List<String> paths = new ArrayList<>(overlay.ephemeralsOf(caller.sessionId()));
     for (String path : paths) {
-      Pending parent = overlay.find(Paths.parent(path));
-      Pending node = overlay.find(path);
+      PendingZnode parent = overlay.find(Paths.parent(path));
+      PendingZnode node = overlay.find(path);
       if (parent != null && node != null) {
         remove(parent, node, zxid);
       }
@@ -584,7 +585,7 @@ final class Preparer {
     if (!(txn instanceof Txn.SetData set)) {
       return txn;
     }
-    Pending node = overlay.find(set.path());
+    PendingZnode node = overlay.find(set.path());
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
@@ -595,7 +596,7 @@ final class Preparer {
     return set;
   }
 
-  private boolean permits(Pending node, int perm, Caller caller) {
+  private boolean permits(PendingZnode node, int perm, Caller caller) {
     return config.skipAcl()
         ? !AclRules.isReserved(node.acl)
         : AclRules.permits(node.acl, perm, caller.ids(), config.authSchemes());

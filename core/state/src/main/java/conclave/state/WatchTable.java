@@ -268,7 +268,7 @@ public final class WatchTable {
   }
 
   /** Notifies each matching watcher once, and removes one-time watches. */
-  void fire(Change change, EventSink sink) {
+  void fire(ZnodeChange change, EventSink sink) {
     if (byPath.isEmpty()) {
       return;
     }
@@ -338,7 +338,7 @@ public final class WatchTable {
     notified[notifiedCount++] = watcherOf[number];
   }
 
-  private void notifyWatchers(Change change, EventSink sink) {
+  private void notifyWatchers(ZnodeChange change, EventSink sink) {
     Watcher[] all = Arrays.copyOf(notified, notifiedCount);
     Arrays.fill(notified, 0, notifiedCount, null);
     notifiedCount = 0;

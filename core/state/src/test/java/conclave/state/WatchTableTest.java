@@ -171,7 +171,7 @@ class WatchTableTest {
       }
       for (int p = 0; p < 40; p += 3) {
         table.fire(
-            new Change(EventType.NODE_DELETED, "/p" + p, 1, Acl.OPEN), (event, watcher) -> {});
+            new ZnodeChange(EventType.NODE_DELETED, "/p" + p, 1, Acl.OPEN), (event, watcher) -> {});
       }
     }
     watchers.forEach(table::remove);

@@ -66,7 +66,7 @@ final class CopyDetector {
   private String read() throws IOException {
     byte[] bytes = new byte[LONGEST];
     try (DiskFile file = disk.openForRead(path)) {
-      int length = Reads.fully(file, bytes, 0, LONGEST, 0);
+      int length = FullReads.fully(file, bytes, 0, LONGEST, 0);
       return new String(bytes, 0, length, StandardCharsets.US_ASCII);
     }
   }

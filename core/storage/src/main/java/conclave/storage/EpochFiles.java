@@ -192,7 +192,7 @@ public final class EpochFiles {
     }
     byte[] first = new byte[1];
     try (DiskFile file = disk.openForRead(path)) {
-      return Reads.fully(file, first, 0, 1, 0) == 1 && first[0] != CHECKED.charAt(0);
+      return FullReads.fully(file, first, 0, 1, 0) == 1 && first[0] != CHECKED.charAt(0);
     }
   }
 
@@ -250,7 +250,7 @@ public final class EpochFiles {
     byte[] bytes = new byte[LONGEST];
     int length;
     try (DiskFile file = disk.openForRead(path)) {
-      length = Reads.fully(file, bytes, 0, LONGEST, 0);
+      length = FullReads.fully(file, bytes, 0, LONGEST, 0);
     }
     String text = new String(bytes, 0, length, StandardCharsets.US_ASCII);
     try {

@@ -44,7 +44,7 @@ final class IncompleteMarker {
     byte[] bytes = new byte[LONGEST];
     int length;
     try (DiskFile file = disk.openForRead(path)) {
-      length = Reads.fully(file, bytes, 0, LONGEST, 0);
+      length = FullReads.fully(file, bytes, 0, LONGEST, 0);
     }
     String text = new String(bytes, 0, length, StandardCharsets.US_ASCII);
     for (Lost each : Lost.values()) {

@@ -150,7 +150,7 @@ final class Installation {
     byte[] bytes = new byte[LENGTH];
     int length;
     try (DiskFile file = disk.openForRead(marker)) {
-      length = file.size() == LENGTH ? Reads.fully(file, bytes, 0, LENGTH, 0) : 0;
+      length = file.size() == LENGTH ? FullReads.fully(file, bytes, 0, LENGTH, 0) : 0;
     }
     int compression = BigEndian.getInt(bytes, OPTIONS_AT) & ~HAS_KEYS;
     if (length != LENGTH

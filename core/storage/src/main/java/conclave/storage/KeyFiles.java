@@ -104,7 +104,7 @@ public final class KeyFiles {
       byte[] bytes = new byte[(int) Math.min(READ_BYTES, Math.max(1, size))];
       while (offset < size) {
         int count =
-            Reads.fully(file, bytes, 0, (int) Math.min(bytes.length, size - offset), offset);
+            FullReads.fully(file, bytes, 0, (int) Math.min(bytes.length, size - offset), offset);
         if (count == 0 || decoder.feed(bytes, 0, count) < count) {
           throw damaged(path, "unexpected length, offset=" + offset);
         }

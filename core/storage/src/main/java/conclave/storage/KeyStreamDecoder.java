@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. Unusable after a {@link MalformedRecordException}.
  */
 public final class KeyStreamDecoder {
-  private enum Part {
+  private enum Section {
     HEADER,
     LENGTH,
     PIECE,
@@ -32,14 +32,14 @@ public final class KeyStreamDecoder {
 
   private final int maxItemBytes;
   private final CRC32C crc = new CRC32C();
-  private Part part = Part.HEADER;
+  private Section section = Section.HEADER;
 
-  /** The received bytes of the current part. */
+  /** The received bytes of the current section. */
   private byte[] buffer = new byte[KeyStreamFormat.HEADER_LENGTH];
 
   private int received;
 
-  /** The length of the current part. */
+  /** The length of the current section. */
   private int needed = KeyStreamFormat.HEADER_LENGTH;
 
   private long zxid;
@@ -70,7 +70,7 @@ public final class KeyStreamDecoder {
   public int feed(byte[] bytes, int offset, int length) {
     int at = offset;
     int to = offset + length;
-    while (at < to && part != Part.DONE) {
+    while (at < to && section != Section.DONE) {
       if (received == buffer.length) {
         buffer = Arrays.copyOf(buffer, Math.min(needed, 2 * buffer.length));
       }
@@ -88,7 +88,7 @@ public final class KeyStreamDecoder {
 
   /** Whether the stream is complete. */
   public boolean isDone() {
-    return part == Part.DONE;
+    return section == Section.DONE;
   }
 
   /** The last transaction in the keyspace; known when the stream is complete. */
@@ -103,16 +103,16 @@ public final class KeyStreamDecoder {
    */
   public Keyspace finish() {
     if (image == null || !isDone()) {
-      throw new MalformedRecordException("incomplete, part=" + part);
+      throw new MalformedRecordException("incomplete, section=" + section);
     }
     return image.finish();
   }
 
   private void next() {
-    switch (part) {
+    switch (section) {
       case HEADER -> {
         readHeader();
-        expect(Part.LENGTH, Integer.BYTES);
+        expect(Section.LENGTH, Integer.BYTES);
       }
       case LENGTH -> {
         int length = BigEndian.getInt(buffer, 0);
@@ -120,25 +120,25 @@ public final class KeyStreamDecoder {
           throw new MalformedRecordException("length of piece=" + length);
         }
         crc.update(buffer, 0, Integer.BYTES);
-        expect(length == 0 ? Part.END : Part.PIECE, length + Integer.BYTES);
+        expect(length == 0 ? Section.END : Section.PIECE, length + Integer.BYTES);
       }
       case PIECE -> {
         checkPiece();
         if (image != null) {
           image.read(new JuteReader(buffer, 0, needed - Integer.BYTES));
         }
-        expect(Part.LENGTH, Integer.BYTES);
+        expect(Section.LENGTH, Integer.BYTES);
       }
       case END -> {
         checkPiece();
-        part = Part.DONE;
+        section = Section.DONE;
       }
       case DONE -> throw new IllegalStateException("already complete");
     }
   }
 
-  private void expect(Part next, int length) {
-    part = next;
+  private void expect(Section next, int length) {
+    section = next;
     needed = length;
   }
 

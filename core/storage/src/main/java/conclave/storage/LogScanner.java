@@ -418,7 +418,7 @@ final class LogScanner implements AutoCloseable {
     windowAt = at;
     windowLength = 0;
     int wanted = (int) Math.min(window.length, fileLength - at);
-    windowLength = Reads.fully(file, window, 0, wanted, at);
+    windowLength = FullReads.fully(file, window, 0, wanted, at);
     if (windowLength < wanted && whileWritten) {
       fileLength = at + windowLength;
       return count <= windowLength;

@@ -72,7 +72,7 @@ final class Quarantine {
       long size = from.size();
       byte[] bytes = new byte[(int) Math.min(COPY_BYTES, size)];
       for (long at = 0; at < size; ) {
-        int count = Reads.fully(from, bytes, 0, (int) Math.min(bytes.length, size - at), at);
+        int count = FullReads.fully(from, bytes, 0, (int) Math.min(bytes.length, size - at), at);
         if (count == 0) {
           throw new IOException(file + " shrank while it was copied");
         }

@@ -15,7 +15,7 @@ final class SnapshotBody {
   /** The minimum encoded size of a znode, which limits how many are visited for a piece. */
   private static final int LEAST_NODE_BYTES = 64;
 
-  private enum Part {
+  private enum Section {
     SESSION_COUNT,
     SESSIONS,
     ACL_COUNT,
@@ -27,7 +27,7 @@ final class SnapshotBody {
   private final SnapshotImage image;
   private final Iterator<Map.Entry<Long, Integer>> sessions;
   private final Iterator<Map.Entry<Long, List<Acl>>> acls;
-  private Part part = Part.SESSION_COUNT;
+  private Section section = Section.SESSION_COUNT;
 
   SnapshotBody(SnapshotImage image) {
     this.image = image;
@@ -44,50 +44,50 @@ final class SnapshotBody {
   boolean write(JuteWriter out, int aboutBytes) {
     int enough = out.length() + aboutBytes;
     int mayLookAt = Math.max(1, aboutBytes / LEAST_NODE_BYTES);
-    while (part != Part.DONE && out.length() < enough && mayLookAt > 0) {
-      part = step(out);
-      mayLookAt -= part == Part.NODES ? 1 : 0;
+    while (section != Section.DONE && out.length() < enough && mayLookAt > 0) {
+      section = step(out);
+      mayLookAt -= section == Section.NODES ? 1 : 0;
     }
-    return part != Part.DONE;
+    return section != Section.DONE;
   }
 
-  /** Writes one item and returns the part that the next item belongs to. */
-  private Part step(JuteWriter out) {
-    switch (part) {
+  /** Writes one item and returns the section that the next item belongs to. */
+  private Section step(JuteWriter out) {
+    switch (section) {
       case SESSION_COUNT -> {
         out.writeInt(image.sessions().size());
-        return Part.SESSIONS;
+        return Section.SESSIONS;
       }
       case SESSIONS -> {
         if (!sessions.hasNext()) {
-          return Part.ACL_COUNT;
+          return Section.ACL_COUNT;
         }
         Map.Entry<Long, Integer> session = sessions.next();
         out.writeLong(session.getKey());
         out.writeInt(session.getValue());
-        return part;
+        return section;
       }
       case ACL_COUNT -> {
         out.writeInt(image.acls().size());
-        return Part.ACLS;
+        return Section.ACLS;
       }
       case ACLS -> {
         if (!acls.hasNext()) {
-          return Part.NODES;
+          return Section.NODES;
         }
         Map.Entry<Long, List<Acl>> acl = acls.next();
         out.writeLong(acl.getKey());
         Acl.writeList(out, acl.getValue());
-        return part;
+        return section;
       }
       case NODES -> {
         if (image.next(node -> node.write(out), 1)) {
-          return part;
+          return section;
         }
         out.writeString(SnapshotFormat.END);
-        return Part.DONE;
+        return Section.DONE;
       }
-      default -> throw new IllegalStateException("part=" + part);
+      default -> throw new IllegalStateException("section=" + section);
     }
   }
 }

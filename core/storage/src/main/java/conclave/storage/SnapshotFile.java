@@ -57,7 +57,7 @@ public final class SnapshotFile {
     }
     byte[] first = new byte[4];
     try (DiskFile file = disk.openForRead(path)) {
-      Reads.fully(file, first, 0, first.length, 0);
+      FullReads.fully(file, first, 0, first.length, 0);
     }
     Compression compression = compressionOf(first);
     if (compression == null) {

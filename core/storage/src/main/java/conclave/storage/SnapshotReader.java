@@ -58,7 +58,7 @@ final class SnapshotReader {
     if (compression == Compression.NONE) {
       byte[] end = new byte[5];
       return file.size() > SnapshotFormat.SEAL_LENGTH
-          && Reads.fully(file, end, 0, end.length, file.size() - end.length) == end.length
+          && FullReads.fully(file, end, 0, end.length, file.size() - end.length) == end.length
           && Arrays.equals(end, new byte[] {0, 0, 0, 1, '/'});
     }
     InputStream packed = DiskStreams.input(file);

@@ -27,7 +27,7 @@ public final class SnapshotStreamDecoder {
   private static final int MOST_ACL_ENTRIES = 1 << 20;
   private static final byte[] SIGNATURE = signature();
 
-  private enum Part {
+  private enum Section {
     SESSION_COUNT,
     SESSIONS,
     ACL_COUNT,
@@ -45,7 +45,7 @@ public final class SnapshotStreamDecoder {
   /** Set if the keys of the etcd API follow, because the tree has their znode. */
   private @Nullable KeyStreamDecoder keys;
 
-  private Part part = Part.SESSION_COUNT;
+  private Section section = Section.SESSION_COUNT;
 
   /** The number of remaining sessions or ACLs. */
   private int left;
@@ -84,7 +84,7 @@ public final class SnapshotStreamDecoder {
 
   /** Whether the stream is complete. */
   public boolean isDone() {
-    return part == Part.DONE;
+    return section == Section.DONE;
   }
 
   /** The number of bytes received. */
@@ -99,7 +99,7 @@ public final class SnapshotStreamDecoder {
    */
   public StateMachine finish(long zxid) {
     if (!isDone()) {
-      throw new IllegalStateException("part=" + part + " bytesTaken=" + bytesTaken);
+      throw new IllegalStateException("section=" + section + " bytesTaken=" + bytesTaken);
     }
     StateMachine state = restore.finish(zxid);
     if (keys != null) {
@@ -142,7 +142,7 @@ public final class SnapshotStreamDecoder {
   /** Parses all complete items; returns the index after the last one. */
   private int parse(byte[] b, int from, int to) {
     int at = from;
-    while (part != Part.DONE) {
+    while (section != Section.DONE) {
       int next = step(b, at, to);
       if (next < 0) {
         return at;
@@ -154,10 +154,10 @@ public final class SnapshotStreamDecoder {
 
   /** Parses one item; returns the index after it, or &minus;1 if it is incomplete. */
   private int step(byte[] b, int at, int to) {
-    return switch (part) {
-      case SESSION_COUNT -> count(b, at, to, Part.SESSIONS);
+    return switch (section) {
+      case SESSION_COUNT -> count(b, at, to, Section.SESSIONS);
       case SESSIONS -> session(b, at, to);
-      case ACL_COUNT -> count(b, at, to, Part.ACLS);
+      case ACL_COUNT -> count(b, at, to, Section.ACLS);
       case ACLS -> acl(b, at, to);
       case ACL_ENTRIES -> aclEntry(b, at, to);
       case NODES -> nodes(b, at, to);
@@ -167,21 +167,21 @@ public final class SnapshotStreamDecoder {
     };
   }
 
-  private int count(byte[] b, int at, int to, Part next) {
+  private int count(byte[] b, int at, int to, Section next) {
     if (to - at < 4) {
       return -1;
     }
     left = BigEndian.getInt(b, at);
     if (left < 0) {
-      throw new MalformedRecordException("part=" + part + " count=" + left);
+      throw new MalformedRecordException("section=" + section + " count=" + left);
     }
-    part = next;
+    section = next;
     return at + 4;
   }
 
   private int session(byte[] b, int at, int to) {
     if (left == 0) {
-      part = Part.ACL_COUNT;
+      section = Section.ACL_COUNT;
       return at;
     }
     if (to - at < 12) {
@@ -194,7 +194,7 @@ public final class SnapshotStreamDecoder {
 
   private int acl(byte[] b, int at, int to) {
     if (left == 0) {
-      part = Part.NODES;
+      section = Section.NODES;
       return at;
     }
     if (to - at < 12) {
@@ -206,7 +206,7 @@ public final class SnapshotStreamDecoder {
       throw new MalformedRecordException("invalid ACL count=" + aclEntriesLeft);
     }
     acl = new ArrayList<>(Math.min(aclEntriesLeft, 16));
-    part = Part.ACL_ENTRIES;
+    section = Section.ACL_ENTRIES;
     return at + 12;
   }
 
@@ -214,7 +214,7 @@ public final class SnapshotStreamDecoder {
     if (aclEntriesLeft == 0) {
       restore.acl(aclNumber, acl);
       left--;
-      part = Part.ACLS;
+      section = Section.ACLS;
       return at;
     }
     int idAt = to - at < 4 ? -1 : endOfString(b, at + 4, to);
@@ -245,7 +245,7 @@ public final class SnapshotStreamDecoder {
   private int nodes(byte[] b, int at, int to) {
     int next = restore.nodes(b, at, to);
     if (restore.ended()) {
-      part = Part.SIGNATURE;
+      section = Section.SIGNATURE;
       return next;
     }
     checkLengths(b, next, to);
@@ -267,7 +267,7 @@ public final class SnapshotStreamDecoder {
   private void checkLength(int length, int least) {
     if (length < least || length > maxItemBytes) {
       throw new MalformedRecordException(
-          "part=" + part + " length=" + length + " most=" + maxItemBytes);
+          "section=" + section + " length=" + length + " most=" + maxItemBytes);
     }
   }
 
@@ -280,7 +280,7 @@ public final class SnapshotStreamDecoder {
       return -1;
     }
     keys = restore.hasKeys() ? new KeyStreamDecoder(maxItemBytes) : null;
-    part = keys == null ? Part.DONE : Part.KEYS;
+    section = keys == null ? Section.DONE : Section.KEYS;
     return at + count;
   }
 
@@ -288,7 +288,7 @@ public final class SnapshotStreamDecoder {
     KeyStreamDecoder decoder = Objects.requireNonNull(keys);
     int count = decoder.feed(b, at, to - at);
     if (decoder.isDone()) {
-      part = Part.DONE;
+      section = Section.DONE;
     }
     return count == 0 && !decoder.isDone() ? -1 : at + count;
   }

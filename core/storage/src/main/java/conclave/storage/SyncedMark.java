@@ -46,7 +46,7 @@ record SyncedMark(long logZxid, long offset, long zxid) {
       // Older releases wrote only one mark.
       long size = file.size();
       if ((size != FILE_LENGTH && size != LENGTH)
-          || Reads.fully(file, bytes, 0, (int) size, 0) != size) {
+          || FullReads.fully(file, bytes, 0, (int) size, 0) != size) {
         throw damaged(path, "size=" + size + " expected=" + FILE_LENGTH);
       }
     }

@@ -28,7 +28,7 @@ public final class WholeFile {
   static byte[] read(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.openForRead(path)) {
       byte[] bytes = new byte[Math.toIntExact(file.size())];
-      int length = Reads.fully(file, bytes, 0, bytes.length, 0);
+      int length = FullReads.fully(file, bytes, 0, bytes.length, 0);
       return Arrays.copyOf(bytes, length);
     }
   }

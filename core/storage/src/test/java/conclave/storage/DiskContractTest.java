@@ -38,7 +38,7 @@ class DiskContractTest {
 
   private static String read(DiskFile file, long position, int room) throws IOException {
     byte[] bytes = new byte[room];
-    int count = Reads.fully(file, bytes, 0, room, position);
+    int count = FullReads.fully(file, bytes, 0, room, position);
     return new String(bytes, 0, count, StandardCharsets.US_ASCII).replace('\0', '.');
   }
 

@@ -2,7 +2,7 @@ package conclave.client;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import conclave.client.Pending.Answer;
+import conclave.client.PendingRequest.Answer;
 import conclave.protocol.Acl;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.CreateMode;
@@ -64,7 +64,13 @@ public final class ConclaveClient implements AutoCloseable {
   private final long latestNanos;
 
   private ConclaveClient(ConnectString target, ClientOptions options, Session session) {
-    this(target, options, session, options.requestTimeoutMs(), Pending.ANY_SESSION, Long.MAX_VALUE);
+    this(
+        target,
+        options,
+        session,
+        options.requestTimeoutMs(),
+        PendingRequest.ANY_SESSION,
+        Long.MAX_VALUE);
   }
 
   private ConclaveClient(
@@ -168,7 +174,8 @@ public final class ConclaveClient implements AutoCloseable {
    * SessionEndedException}, even if there is a new session.
    */
   public ConclaveClient inThisSession() {
-    int current = generation == Pending.ANY_SESSION ? session.view().generation() : generation;
+    int current =
+        generation == PendingRequest.ANY_SESSION ? session.view().generation() : generation;
     return new ConclaveClient(target, options, session, requestTimeoutMs, current, latestNanos);
   }
 
@@ -218,7 +225,7 @@ public final class ConclaveClient implements AutoCloseable {
    * #inThisSession bound to its session} when that session has been replaced.
    */
   public Duration certainFor() {
-    int of = generation == Pending.ANY_SESSION ? session.view().generation() : generation;
+    int of = generation == PendingRequest.ANY_SESSION ? session.view().generation() : generation;
     return Duration.ofNanos(session.certainForNanos(of));
   }
 
@@ -781,7 +788,7 @@ public final class ConclaveClient implements AutoCloseable {
       @Nullable WatchListener listener,
       Function<Answer, T> result) {
     return session.submit(
-        new Pending<>(
+        new PendingRequest<>(
             request,
             xid,
             deadlineNanos(),

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * One attempt to connect to one server and, if it succeeds, the connection: handshake, pipelined
  * requests, heartbeats. It ends with exactly one call of {@link Session#connectionEnded}.
  */
-final class Connection extends ChannelInboundHandlerAdapter implements Frames.Receiver {
+final class Connection extends ChannelInboundHandlerAdapter implements FrameSplitter.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   /** The number of queued bytes that are flushed immediately, even if more requests follow. */
@@ -56,7 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   private final ConnectRequest hello;
   private final int withinMs;
   private final long startedNanos;
-  private final Frames frames;
+  private final FrameSplitter frames;
 
   /** Bytes for the next flush. */
   private JuteWriter writer = new JuteWriter();
@@ -64,7 +64,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   private final Deque<Numbered> inFlight = new ArrayDeque<>();
 
   /** Authentication is answered out of order: the server doesn't queue it behind other requests. */
-  private final Deque<Pending<?>> authInFlight = new ArrayDeque<>();
+  private final Deque<PendingRequest<?>> authInFlight = new ArrayDeque<>();
 
   private @Nullable Channel channel;
   private @Nullable ScheduledFuture<?> timer;
@@ -97,7 +97,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   private @Nullable ConnectResponse agreed;
   private long helloNanos;
 
-  private record Numbered(int xid, long sentNanos, Pending<?> pending) {}
+  private record Numbered(int xid, long sentNanos, PendingRequest<?> pending) {}
 
   /**
    * @param withinMs the time limit for the server's answer to the handshake
@@ -114,7 +114,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
     this.options = options;
     this.hello = hello;
     this.withinMs = withinMs;
-    this.frames = new Frames(options.maxReplyBytes());
+    this.frames = new FrameSplitter(options.maxReplyBytes());
   }
 
   InetSocketAddress server() {
@@ -129,7 +129,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
    * Whether the request may be sent now. A request that may cause the end of a connection is sent
    * alone.
    */
-  boolean accepts(Pending<?> pending) {
+  boolean accepts(PendingRequest<?> pending) {
     if (whyEnded != null) {
       return false;
     }
@@ -143,12 +143,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   }
 
   /** Sends a request; its future completes with the answer, or when the connection ends. */
-  void send(Pending<?> pending) {
+  void send(PendingRequest<?> pending) {
     send(pending, pending.request());
   }
 
   /** Sends {@code form} in place of the pending request itself. */
-  void send(Pending<?> pending, Request form) {
+  void send(PendingRequest<?> pending, Request form) {
     int xid = pending.xid() == 0 ? session.nextXid() : pending.xid();
     if (xid == Xid.AUTH) {
       authInFlight.add(pending);
@@ -166,11 +166,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
    */
   long failOverdue(long nowNanos) {
     long next = Long.MAX_VALUE;
-    List<Pending<?>> overdue = new ArrayList<>();
+    List<PendingRequest<?>> overdue = new ArrayList<>();
     for (Numbered numbered : inFlight) {
       next = Session.earlier(next, deadlineOf(numbered.pending, nowNanos, overdue));
     }
-    for (Pending<?> pending : authInFlight) {
+    for (PendingRequest<?> pending : authInFlight) {
       next = Session.earlier(next, deadlineOf(pending, nowNanos, overdue));
     }
     // Failed last, since a callback may send other requests.
@@ -196,7 +196,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   }
 
   /** Returns the deadline, or records that it has passed and returns {@link Long#MAX_VALUE}. */
-  private static long deadlineOf(Pending<?> pending, long nowNanos, List<Pending<?>> overdue) {
+  private static long deadlineOf(
+      PendingRequest<?> pending, long nowNanos, List<PendingRequest<?>> overdue) {
     if (!pending.isOverdue(nowNanos)) {
       return pending.deadlineNanos();
     }
@@ -206,7 +207,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
     return Long.MAX_VALUE;
   }
 
-  private void failOverdue(Pending<?> pending) {
+  private void failOverdue(PendingRequest<?> pending) {
     pending.fail(
         new DeadlineException(
             server
@@ -479,7 +480,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   }
 
   private void sendToken(byte[] token) {
-    send(Pending.own(new Request.Sasl(token), 0));
+    send(PendingRequest.own(new Request.Sasl(token), 0));
   }
 
   private void saslAnswered(ReplyHeader header, Reply body) {
@@ -535,7 +536,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
   }
 
   private void authAnswered(ReplyHeader header) {
-    Pending<?> pending = authInFlight.poll();
+    PendingRequest<?> pending = authInFlight.poll();
     if (pending != null) {
       pending.answered(header, Reply.NOTHING);
     }
@@ -679,7 +680,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Frames.Re
       // Prevents the start of a login that still waits for another connection's login.
       step.cancel(false);
     }
-    List<Pending<?>> unanswered = new ArrayList<>(authInFlight);
+    List<PendingRequest<?>> unanswered = new ArrayList<>(authInFlight);
     Numbered head = inFlight.poll();
     if (head != null) {
       // The server had to answer this request next, so the request may be why it closed the

@@ -206,7 +206,7 @@ final class Session implements ServerSearch.Owner {
   }
 
   /** Sends a request, now or when there is a connection. From any thread. */
-  <T> CompletableFuture<T> submit(Pending<T> pending) {
+  <T> CompletableFuture<T> submit(PendingRequest<T> pending) {
     executeOrRun(() -> accept(pending));
     return pending.future();
   }
@@ -282,12 +282,12 @@ final class Session implements ServerSearch.Owner {
   }
 
   private void endAtServer(Connection current) {
-    Pending<Pending.Answer> end = Pending.own(new Request.CloseSession(), 0);
+    PendingRequest<PendingRequest.Answer> end = PendingRequest.own(new Request.CloseSession(), 0);
     end.future().thenRun(() -> finish(SessionState.CLOSED));
     current.send(end);
   }
 
-  private void accept(Pending<?> pending) {
+  private void accept(PendingRequest<?> pending) {
     Connection current = connection;
     SessionState end = endFor(pending);
     if (end != null) {
@@ -324,15 +324,16 @@ final class Session implements ServerSearch.Owner {
   }
 
   /** How the session that the request needs has ended; null while the request can be sent. */
-  private @Nullable SessionState endFor(Pending<?> pending) {
+  private @Nullable SessionState endFor(PendingRequest<?> pending) {
     if (closing) {
       return SessionState.CLOSED;
     }
     return over ? view.state() : isOfAnotherSession(pending) ? SessionState.LOST : null;
   }
 
-  private boolean isOfAnotherSession(Pending<?> pending) {
-    return pending.generation() != Pending.ANY_SESSION && pending.generation() != view.generation();
+  private boolean isOfAnotherSession(PendingRequest<?> pending) {
+    return pending.generation() != PendingRequest.ANY_SESSION
+        && pending.generation() != view.generation();
   }
 
   /**
@@ -345,7 +346,7 @@ final class Session implements ServerSearch.Owner {
     return lastXid;
   }
 
-  private void send(Connection current, Pending<?> pending) {
+  private void send(Connection current, PendingRequest<?> pending) {
     current.send(pending, watches.asking(pending));
   }
 
@@ -353,7 +354,7 @@ final class Session implements ServerSearch.Owner {
   void sendWaiting() {
     Connection current = connection;
     while (connected && current != null && current == connection) {
-      Pending<?> next = waiting.next(current);
+      PendingRequest<?> next = waiting.next(current);
       if (next == null) {
         return;
       }
@@ -459,7 +460,7 @@ final class Session implements ServerSearch.Owner {
   private void restore(Connection which) {
     for (Request.Auth auth : credentials) {
       if (!waiting.contains(pending -> pending.request() == auth)) {
-        which.send(Pending.own(auth, Xid.AUTH));
+        which.send(PendingRequest.own(auth, Xid.AUTH));
       }
     }
     watches.restore(which);
@@ -483,7 +484,7 @@ final class Session implements ServerSearch.Owner {
   }
 
   /** A request was answered. */
-  void answered(Pending<?> pending, long sentNanos, long zxid, ErrorCode error) {
+  void answered(PendingRequest<?> pending, long sentNanos, long zxid, ErrorCode error) {
     proven(sentNanos);
     watches.answered(pending, zxid, error);
   }
@@ -495,7 +496,7 @@ final class Session implements ServerSearch.Owner {
     }
   }
 
-  void connectionEnded(Connection which, String why, List<Pending<?>> unanswered) {
+  void connectionEnded(Connection which, String why, List<PendingRequest<?>> unanswered) {
     if (connection != which) {
       throw new IllegalStateException(
           "end of a connection that doesn't belong to the session: " + which);
@@ -524,10 +525,10 @@ final class Session implements ServerSearch.Owner {
    * Fails the unanswered requests, except for those that may be sent again. These keep their order,
    * before all later requests.
    */
-  private void giveBack(Connection which, String why, List<Pending<?>> unanswered) {
-    List<Pending<?>> again = new ArrayList<>();
+  private void giveBack(Connection which, String why, List<PendingRequest<?>> unanswered) {
+    List<PendingRequest<?>> again = new ArrayList<>();
     long now = ports.nanoTime();
-    for (Pending<?> pending : unanswered) {
+    for (PendingRequest<?> pending : unanswered) {
       SessionState end = endFor(pending);
       if (pending.repeatable() && end != null) {
         pending.fail(new SessionEndedException(end));

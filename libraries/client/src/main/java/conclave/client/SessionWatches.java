@@ -57,16 +57,16 @@ final class SessionWatches {
   }
 
   /** Records a request before it is sent, and returns the form in which to send it. */
-  Request asking(Pending<?> pending) {
+  Request asking(PendingRequest<?> pending) {
     return table.asking(pending);
   }
 
   /** Records that a request will never be answered. */
-  void notAnswered(Pending<?> pending) {
+  void notAnswered(PendingRequest<?> pending) {
     table.noLongerInFlight(pending);
   }
 
-  void answered(Pending<?> pending, long zxid, ErrorCode error) {
+  void answered(PendingRequest<?> pending, long zxid, ErrorCode error) {
     if (zxid > 0) {
       lastZxid = zxid;
       // A server sends the events of a transaction before any reply that shows it.
@@ -105,7 +105,8 @@ final class SessionWatches {
     restored = requests.isEmpty();
     for (int i = 0; i < requests.size(); i++) {
       boolean isLast = i == requests.size() - 1;
-      Pending<Pending.Answer> restoring = Pending.own(requests.get(i), Xid.SET_WATCHES);
+      PendingRequest<PendingRequest.Answer> restoring =
+          PendingRequest.own(requests.get(i), Xid.SET_WATCHES);
       restoring.future().thenAccept(answer -> restored(on, answer, isLast));
       on.send(restoring);
     }
@@ -115,7 +116,7 @@ final class SessionWatches {
    * Closes the connection if the server refuses to restore the watches, since the client would miss
    * events.
    */
-  private void restored(Connection on, Pending.Answer answer, boolean isLast) {
+  private void restored(Connection on, PendingRequest.Answer answer, boolean isLast) {
     ErrorCode error = ErrorCode.of(answer.header().err());
     if (error == ErrorCode.UNIMPLEMENTED) {
       LOG.warn("{} has no persistent watches: it is older than ZooKeeper 3.6", on.server());
@@ -160,7 +161,8 @@ final class SessionWatches {
     table.forgotten(path);
     Connection current = connection.get();
     if (current != null) {
-      current.send(Pending.own(new Request.Watches(OpCode.REMOVE_WATCHES, path, ANY_KIND), 0));
+      current.send(
+          PendingRequest.own(new Request.Watches(OpCode.REMOVE_WATCHES, path, ANY_KIND), 0));
     }
   }
 
@@ -172,13 +174,13 @@ final class SessionWatches {
     Connection current = connection.get();
     Request.AddWatch again = table.addAgain(path);
     if (again != null && current != null) {
-      Pending<Pending.Answer> adding = Pending.own(again, 0);
+      PendingRequest<PendingRequest.Answer> adding = PendingRequest.own(again, 0);
       adding.future().thenAccept(answer -> addedAgain(current, path, answer));
       current.send(adding);
     }
   }
 
-  private void addedAgain(Connection on, String path, Pending.Answer answer) {
+  private void addedAgain(Connection on, String path, PendingRequest.Answer answer) {
     ErrorCode error = ErrorCode.of(answer.header().err());
     if (error == ErrorCode.OK) {
       notifyOfGap(table.persistentListeners(path));

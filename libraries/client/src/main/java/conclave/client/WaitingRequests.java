@@ -10,41 +10,43 @@ import org.jspecify.annotations.Nullable;
 
 /** Requests that wait for a connection, in the order of their calls. Confined to the event loop. */
 final class WaitingRequests {
-  private final Deque<Pending<?>> waiting = new ArrayDeque<>();
+  private final Deque<PendingRequest<?>> waiting = new ArrayDeque<>();
 
   boolean isEmpty() {
     return waiting.isEmpty();
   }
 
-  void add(Pending<?> pending) {
+  void add(PendingRequest<?> pending) {
     waiting.add(pending);
   }
 
   /** Adds requests to repeat, which are older than all waiting ones. */
-  void addFirst(List<Pending<?>> again) {
+  void addFirst(List<PendingRequest<?>> again) {
     for (int i = again.size() - 1; i >= 0; i--) {
       waiting.addFirst(again.get(i));
     }
   }
 
   /** Removes the next request that may be sent on the connection; null for none. */
-  @Nullable Pending<?> next(Connection connection) {
+  @Nullable PendingRequest<?> next(Connection connection) {
     while (!waiting.isEmpty() && waiting.peek().future().isDone()) {
       // The caller has cancelled the request.
       waiting.remove();
     }
-    Pending<?> next = waiting.peek();
+    PendingRequest<?> next = waiting.peek();
     return next != null && connection.accepts(next) ? waiting.remove() : null;
   }
 
-  boolean contains(Predicate<Pending<?>> condition) {
+  boolean contains(Predicate<PendingRequest<?>> condition) {
     return waiting.stream().anyMatch(condition);
   }
 
   /** Removes and fails the requests that meet the condition. */
-  void fail(Predicate<Pending<?>> condition, Function<Pending<?>, ConclaveException> cause) {
+  void fail(
+      Predicate<PendingRequest<?>> condition,
+      Function<PendingRequest<?>, ConclaveException> cause) {
     // Removed first, since a callback may add requests.
-    List<Pending<?>> failed = new ArrayList<>();
+    List<PendingRequest<?>> failed = new ArrayList<>();
     waiting.removeIf(pending -> condition.test(pending) && failed.add(pending));
     failed.forEach(pending -> pending.fail(cause.apply(pending)));
   }
@@ -52,7 +54,7 @@ final class WaitingRequests {
   /** The earliest deadline; {@link Long#MAX_VALUE} for none. */
   long earliestDeadlineNanos() {
     long earliest = Long.MAX_VALUE;
-    for (Pending<?> pending : waiting) {
+    for (PendingRequest<?> pending : waiting) {
       earliest = Session.earlier(earliest, pending.deadlineNanos());
     }
     return earliest;

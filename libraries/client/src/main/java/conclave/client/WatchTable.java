@@ -51,7 +51,7 @@ final class WatchTable {
   private final Set<String> contested = new HashSet<>();
 
   /** Records a request before it is sent, and returns the form in which to send it. */
-  Request asking(Pending<?> pending) {
+  Request asking(PendingRequest<?> pending) {
     Request request = pending.request();
     if (!leavesWatch(pending)) {
       return request;
@@ -68,7 +68,7 @@ final class WatchTable {
     return atServer.containsKey(path) ? withoutWatch(request) : request;
   }
 
-  private static boolean leavesWatch(Pending<?> pending) {
+  private static boolean leavesWatch(PendingRequest<?> pending) {
     return pending.event() != null || pending.listener() != null;
   }
 
@@ -84,7 +84,7 @@ final class WatchTable {
   }
 
   /** Records that a request was answered, or never will be. */
-  void noLongerInFlight(Pending<?> pending) {
+  void noLongerInFlight(PendingRequest<?> pending) {
     if (leavesWatch(pending)) {
       inFlight.computeIfPresent(pending.path(), (path, count) -> count == 1 ? null : count - 1);
       if (pending.request() instanceof Request.AddWatch) {
@@ -98,7 +98,7 @@ final class WatchTable {
    *
    * @return whether the server now has an unused watch there
    */
-  boolean answered(Pending<?> pending, ErrorCode error) {
+  boolean answered(PendingRequest<?> pending, ErrorCode error) {
     if (!leavesWatch(pending)) {
       return false;
     }

@@ -53,20 +53,20 @@ class WatchTableTest {
 
   @Test
   void watchOfATimedOutRequestIsNotKept() {
-    Pending<?> late = asked(new Request.GetData("/a", true), true);
+    PendingRequest<?> late = asked(new Request.GetData("/a", true), true);
     late.fail(new DeadlineException("too late"));
     watches.answered(late, ErrorCode.OK);
     assertThat(watches.restore(7)).isEmpty();
   }
 
-  private static Pending<?> asked(Request request, boolean watched) {
+  private static PendingRequest<?> asked(Request request, boolean watched) {
     return request instanceof Request.AddWatch
         ? asked(request, event -> {})
-        : new Pending<>(
+        : new PendingRequest<>(
             request,
             0,
             Long.MAX_VALUE,
-            Pending.ANY_SESSION,
+            PendingRequest.ANY_SESSION,
             true,
             0,
             watched ? new CompletableFuture<>() : null,
@@ -75,12 +75,12 @@ class WatchTableTest {
             new CompletableFuture<>());
   }
 
-  private static Pending<?> asked(Request request, WatchListener listener) {
-    return new Pending<>(
+  private static PendingRequest<?> asked(Request request, WatchListener listener) {
+    return new PendingRequest<>(
         request,
         0,
         Long.MAX_VALUE,
-        Pending.ANY_SESSION,
+        PendingRequest.ANY_SESSION,
         true,
         0,
         null,

@@ -129,7 +129,7 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
   private void countMembers(Created mine) {
     mark.read(
         session,
-        () -> Reads.names(session, path),
+        () -> RetriedReads.names(session, path),
         names -> {
           if (isSettled()) {
             return;
@@ -229,7 +229,7 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
   }
 
   private CompletableFuture<List<Stat>> stats() {
-    return Reads.children(session, path)
+    return RetriedReads.children(session, path)
         .thenApply(
             all -> {
               all.remove(DoubleBarrier.READY);

@@ -90,7 +90,7 @@ public final class Configuration {
 
   /** The value of a setting, or its default. */
   public <T> CompletableFuture<T> get(Setting<T> setting) {
-    return Reads.node(client, valuePath(setting)).thenApply(found -> value(setting, found));
+    return RetriedReads.node(client, valuePath(setting)).thenApply(found -> value(setting, found));
   }
 
   private <T> T value(Setting<T> setting, Optional<Node> found) {
@@ -98,7 +98,7 @@ public final class Configuration {
       return setting.whenUnset();
     }
     try {
-      return setting.parse(Reads.text(found.get()));
+      return setting.parse(RetriedReads.text(found.get()));
     } catch (IllegalArgumentException e) {
       throw new IllegalStateException(valuePath(setting) + ": " + e.getMessage(), e);
     }
@@ -171,7 +171,7 @@ public final class Configuration {
     AtomicReference<@Nullable T> told = new AtomicReference<>();
     Registration end = client.onEnd(refused::accept);
     Registration values =
-        Reads.follow(
+        RetriedReads.follow(
             client,
             valuePath(setting),
             found -> {
@@ -245,7 +245,7 @@ public final class Configuration {
   private CompletableFuture<Boolean> isAsExpected(Change change) {
     return change.expected().isEmpty()
         ? CompletableFuture.completedFuture(true)
-        : Reads.names(client, historyPath(change.setting()))
+        : RetriedReads.names(client, historyPath(change.setting()))
             .thenApply(Configuration::inOrder)
             .thenApply(
                 names ->
@@ -331,8 +331,8 @@ public final class Configuration {
 
   private CompletableFuture<List<Entry>> entries(Setting<?> setting) {
     String path = historyPath(setting);
-    return Reads.names(client, path)
-        .thenCompose(names -> Reads.nodes(client, path, inOrder(names)))
+    return RetriedReads.names(client, path)
+        .thenCompose(names -> RetriedReads.nodes(client, path, inOrder(names)))
         .thenApply(
             found ->
                 found.entrySet().stream()
@@ -340,7 +340,7 @@ public final class Configuration {
                         entry ->
                             parse(
                                 entry.getKey(),
-                                Reads.text(entry.getValue()),
+                                RetriedReads.text(entry.getValue()),
                                 entry.getValue().stat().ctimeMs()))
                     .toList());
   }
@@ -381,7 +381,7 @@ public final class Configuration {
   /** Deletes the oldest revisions. If that fails, the next change tries again. */
   private void trim(Setting<?> setting) {
     String path = historyPath(setting);
-    Reads.names(client, path)
+    RetriedReads.names(client, path)
         .thenApply(Configuration::inOrder)
         .thenAccept(
             names -> {

@@ -133,10 +133,12 @@ public final class GatheringQueue {
       watching.read(
           session,
           () ->
-              Reads.names(session, path)
+              RetriedReads.names(session, path)
                   .thenApply(names -> names.stream().filter(n -> n.startsWith(MEMBER)).toList())
                   .thenCompose(
-                      names -> Reads.nodes(session, path, names.size() < size ? List.of() : names)),
+                      names ->
+                          RetriedReads.nodes(
+                              session, path, names.size() < size ? List.of() : names)),
           found -> {
             if (found.size() >= size) {
               start(found, failures);
@@ -177,16 +179,16 @@ public final class GatheringQueue {
     }
 
     private CompletableFuture<Start> readStart() {
-      return Reads.node(session, startPath)
-          .thenApply(found -> found.map(Reads::text).map(text -> text.split("\n")))
+      return RetriedReads.node(session, startPath)
+          .thenApply(found -> found.map(RetriedReads::text).map(text -> text.split("\n")))
           .thenApply(names -> List.of(names.orElse(new String[0])))
           .thenCompose(
               names ->
-                  Reads.nodes(session, startPath, names)
+                  RetriedReads.nodes(session, startPath, names)
                       .thenApply(
                           members ->
                               new Start(
-                                  members.values().stream().map(Reads::data).toList(),
+                                  members.values().stream().map(RetriedReads::data).toList(),
                                   names.indexOf(Paths.name(member)))));
     }
 

@@ -217,7 +217,7 @@ public final class Group implements AutoCloseable {
   private static Member memberOf(String at, Node node) {
     return new Member(
         Paths.name(at),
-        Reads.data(node),
+        RetriedReads.data(node),
         node.stat().ephemeralOwner(),
         node.stat().czxid(),
         node.stat().ctimeMs());

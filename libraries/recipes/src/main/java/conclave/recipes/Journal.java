@@ -320,7 +320,7 @@ final class Journal {
   }
 
   private void removeStale(long nowMs) {
-    Reads.sample(client, directory)
+    RetriedReads.sample(client, directory)
         .thenAccept(
             names -> names.forEach(name -> removeIfStale(Paths.child(directory, name), nowMs)));
   }

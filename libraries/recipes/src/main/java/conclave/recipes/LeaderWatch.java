@@ -43,13 +43,13 @@ final class LeaderWatch {
   }
 
   static CompletableFuture<List<Leader>> candidates(ConclaveClient client, ContenderQueue queue) {
-    return Reads.names(client, queue.path())
-        .thenCompose(names -> Reads.nodes(client, queue.path(), queue.inOrder(names)))
+    return RetriedReads.names(client, queue.path())
+        .thenCompose(names -> RetriedReads.nodes(client, queue.path(), queue.inOrder(names)))
         .thenApply(found -> found.values().stream().map(LeaderWatch::leader).toList());
   }
 
   private static Leader leader(Node node) {
-    return new Leader(Reads.text(node), node.stat().czxid());
+    return new Leader(RetriedReads.text(node), node.stat().czxid());
   }
 
   private void look() {

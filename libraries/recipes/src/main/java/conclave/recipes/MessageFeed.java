@@ -134,7 +134,7 @@ final class MessageFeed {
             : all.names().higher(PREFIX + (int) position);
     if (name != null) {
       busy = true;
-      Reads.node(client, Paths.child(messages, name))
+      RetriedReads.node(client, Paths.child(messages, name))
           .thenCompose(node -> deliver(name, node))
           .whenComplete((done, failure) -> delivered(name, failure));
     }
@@ -155,7 +155,7 @@ final class MessageFeed {
       return CompletableFuture.completedFuture(null);
     }
     Instant time = Instant.ofEpochMilli(found.get().stat().ctimeMs());
-    Message message = new Message(number(name, position), Reads.data(found.get()), time);
+    Message message = new Message(number(name, position), RetriedReads.data(found.get()), time);
     return UserCode.call(() -> subscriber.apply(message).thenApply(done -> done));
   }
 

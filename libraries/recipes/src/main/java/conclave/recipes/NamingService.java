@@ -105,7 +105,7 @@ public final class NamingService {
 
   /** The current value of a name. */
   public CompletableFuture<Optional<Binding>> lookup(String name) {
-    return Reads.node(client, pathOf(name))
+    return RetriedReads.node(client, pathOf(name))
         .thenApply(found -> found.map(node -> bindingOf(name, node)));
   }
 
@@ -138,7 +138,7 @@ public final class NamingService {
 
   /** The names directly below a name, sorted; for the empty name, those at the top. */
   public CompletableFuture<List<String>> list(String name) {
-    return Reads.names(client, name.isEmpty() ? root : pathOf(name))
+    return RetriedReads.names(client, name.isEmpty() ? root : pathOf(name))
         .thenApply(names -> names.stream().sorted().toList());
   }
 
@@ -147,7 +147,7 @@ public final class NamingService {
    * name isn't bound.
    */
   public Registration follow(String name, Consumer<Optional<Binding>> listener) {
-    return Reads.follow(
+    return RetriedReads.follow(
         client, pathOf(name), found -> listener.accept(found.map(node -> bindingOf(name, node))));
   }
 
@@ -184,6 +184,6 @@ public final class NamingService {
   }
 
   private static Binding bindingOf(String name, Node node) {
-    return new Binding(name, Reads.text(node), node.stat().version());
+    return new Binding(name, RetriedReads.text(node), node.stat().version());
   }
 }

@@ -253,7 +253,7 @@ public final class PartitionConsumer implements AutoCloseable {
       return new TreeMap<>();
     }
     try {
-      return PartitionGroup.readAssignment(Reads.text(node));
+      return PartitionGroup.readAssignment(RetriedReads.text(node));
     } catch (IllegalArgumentException e) {
       LOG.warn(
           "Replacing the invalid partition assignment in {}: {}",
@@ -267,7 +267,7 @@ public final class PartitionConsumer implements AutoCloseable {
     SortedSet<Partition> all = new TreeSet<>();
     for (String topic : cache.children(group.topicsPath())) {
       Node node = cache.get(Paths.child(group.topicsPath(), topic)).orElse(null);
-      String count = node == null ? "" : Reads.text(node);
+      String count = node == null ? "" : RetriedReads.text(node);
       if (count.matches("\\d{1,6}")) {
         for (int i = 0; i < Integer.parseInt(count); i++) {
           all.add(new Partition(topic, i));

@@ -93,14 +93,15 @@ public final class PartitionGroup {
 
   /** The current owners. A partition that is being reassigned has none. */
   public CompletableFuture<SortedMap<Partition, Owner>> owners() {
-    return Reads.children(client, ownersPath())
+    return RetriedReads.children(client, ownersPath())
         .thenApply(
             found -> {
               SortedMap<Partition, Owner> owners = new TreeMap<>();
               found.forEach(
                   (name, node) ->
                       owners.put(
-                          Partition.parse(name), new Owner(Reads.text(node), node.stat().czxid())));
+                          Partition.parse(name),
+                          new Owner(RetriedReads.text(node), node.stat().czxid())));
               return owners;
             });
   }

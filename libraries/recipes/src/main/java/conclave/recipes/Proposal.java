@@ -109,14 +109,14 @@ record Proposal(ConclaveClient client, String root) {
   /** Reads the state from a server that has everything written before this call. */
   CompletableFuture<State> state() {
     return RecipeCalls.untilAnswered(client, () -> client.sync(root))
-        .thenCompose(synced -> Reads.children(client, root))
+        .thenCompose(synced -> RetriedReads.children(client, root))
         .thenCompose(
             parts ->
                 parts.containsKey(PARTICIPANTS)
-                    ? Reads.children(client, path(VOTES))
+                    ? RetriedReads.children(client, path(VOTES))
                         .thenCombine(
-                            Reads.names(client, path(DONE))
-                                .thenCombine(Reads.node(client, root), Map::entry),
+                            RetriedReads.names(client, path(DONE))
+                                .thenCombine(RetriedReads.node(client, root), Map::entry),
                             (votes, rest) ->
                                 state(parts, votes, new HashSet<>(rest.getKey()), rest.getValue()))
                     : CompletableFuture.completedFuture(
@@ -126,11 +126,11 @@ record Proposal(ConclaveClient client, String root) {
   private State state(
       Map<String, Node> parts, Map<String, Node> votes, Set<String> done, Optional<Node> proposal) {
     Map<String, Boolean> said = new HashMap<>();
-    votes.forEach((name, vote) -> said.put(name, Reads.text(vote).equals(YES)));
+    votes.forEach((name, vote) -> said.put(name, RetriedReads.text(vote).equals(YES)));
     return new State(
-        proposal.map(Reads::data).orElse(new byte[0]),
+        proposal.map(RetriedReads::data).orElse(new byte[0]),
         Optional.ofNullable(parts.get(PARTICIPANTS))
-            .map(node -> Set.of(Reads.text(node).split("\n")))
+            .map(node -> Set.of(RetriedReads.text(node).split("\n")))
             .orElse(Set.of()),
         said,
         done,
@@ -139,7 +139,7 @@ record Proposal(ConclaveClient client, String root) {
   }
 
   private TwoPhaseCommit.Decision decision(Node node) {
-    String[] lines = Reads.text(node).split("\n", 2);
+    String[] lines = RetriedReads.text(node).split("\n", 2);
     return new TwoPhaseCommit.Decision(
         id(), lines[0].equals("commit"), lines.length > 1 ? lines[1] : "");
   }
@@ -215,7 +215,7 @@ record Proposal(ConclaveClient client, String root) {
    * participants have finished, deletes everything except the decision in one transaction.
    */
   CompletableFuture<Void> cleanUp() {
-    return Reads.gone(client, path(COORDINATOR))
+    return RetriedReads.gone(client, path(COORDINATOR))
         .thenCompose(gone -> state())
         .thenCompose(
             state ->
@@ -233,7 +233,7 @@ record Proposal(ConclaveClient client, String root) {
    * knows the decision, no other client needs it.
    */
   void deleteWhenFinished() {
-    Reads.gone(client, path(PARTICIPANTS)).thenCompose(finished -> client.deleteTree(root));
+    RetriedReads.gone(client, path(PARTICIPANTS)).thenCompose(finished -> client.deleteTree(root));
   }
 
   private Transaction removal(State state) {

@@ -228,7 +228,7 @@ public final class PublishSubscribe {
 
     private CompletableFuture<?> waitForTurn() {
       if (!stopped) {
-        waiting = Reads.gone(client, active);
+        waiting = RetriedReads.gone(client, active);
       }
       return waiting;
     }
@@ -242,7 +242,7 @@ public final class PublishSubscribe {
         return CompletableFuture.completedFuture(START);
       }
       return RecipeCalls.untilAnswered(client, () -> client.sync(messages))
-          .thenCompose(synced -> Reads.names(client, messages))
+          .thenCompose(synced -> RetriedReads.names(client, messages))
           .thenApply(
               names ->
                   names.stream()
@@ -296,7 +296,7 @@ public final class PublishSubscribe {
         return RecipeCalls.untilAnswered(bound, () -> bound.existsAndWatch(active))
             .thenCombine(
                 RecipeCalls.untilAnswered(bound, () -> bound.sync(cursor))
-                    .thenCompose(synced -> Reads.node(bound, cursor)),
+                    .thenCompose(synced -> RetriedReads.node(bound, cursor)),
                 (watched, read) -> {
                   if (stopped) {
                     stop();
@@ -369,7 +369,7 @@ public final class PublishSubscribe {
 
   /** Deletes the messages that all named subscribers have processed, except for the newest. */
   private CompletableFuture<?> trim() {
-    return Reads.children(client, subscribers)
+    return RetriedReads.children(client, subscribers)
         .thenCombine(
             RecipeCalls.untilAnswered(client, () -> client.getChildren(messages)),
             (cursors, found) -> {
@@ -413,7 +413,7 @@ public final class PublishSubscribe {
   }
 
   private static long position(Node cursor) {
-    String text = Reads.text(cursor).trim();
+    String text = RetriedReads.text(cursor).trim();
     return text.isEmpty() ? START : Long.parseLong(text);
   }
 

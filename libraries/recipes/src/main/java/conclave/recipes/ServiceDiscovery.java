@@ -43,6 +43,6 @@ public final class ServiceDiscovery {
 
   /** The names of all services that have a znode, sorted. */
   public CompletableFuture<List<String>> services() {
-    return Reads.names(client, root).thenApply(names -> names.stream().sorted().toList());
+    return RetriedReads.names(client, root).thenApply(names -> names.stream().sorted().toList());
   }
 }

@@ -112,7 +112,7 @@ public final class ServiceProvider implements AutoCloseable {
 
   private static Optional<ServiceInstance> read(String at, Node node) {
     try {
-      return Optional.of(ServiceInstance.fromJson(Reads.data(node)));
+      return Optional.of(ServiceInstance.fromJson(RetriedReads.data(node)));
     } catch (IllegalArgumentException e) {
       LOG.warn("Ignoring the invalid provider in {}: {}", at, e.getMessage());
       return Optional.empty();

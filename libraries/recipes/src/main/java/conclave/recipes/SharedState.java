@@ -75,12 +75,12 @@ final class SharedState<T> {
   }
 
   CompletableFuture<At<T>> read() {
-    return Reads.node(client, path).thenApply(this::at);
+    return RetriedReads.node(client, path).thenApply(this::at);
   }
 
   At<T> at(Optional<Node> found) {
     return found
-        .map(node -> new At<>(decode.apply(Reads.data(node)), node.stat().version(), true))
+        .map(node -> new At<>(decode.apply(RetriedReads.data(node)), node.stat().version(), true))
         .orElseGet(() -> new At<>(initial, ABSENT, false));
   }
 

@@ -26,21 +26,21 @@ public final class Task {
 
   /** Completes when there is a result, even if connections or sessions are lost. */
   public CompletableFuture<TaskResult> result() {
-    return Reads.first(
+    return RetriedReads.first(
         client,
         work.at(TaskDistribution.RESULTS, name),
-        found -> found.map(node -> TaskResult.parse(Reads.data(node))));
+        found -> found.map(node -> TaskResult.parse(RetriedReads.data(node))));
   }
 
   /** The latest progress report of its worker; empty if there is none. */
   public CompletableFuture<Optional<String>> progress() {
-    return Reads.node(client, work.at(TaskDistribution.PROGRESS, name))
-        .thenApply(found -> found.map(Reads::text).filter(text -> !text.isEmpty()));
+    return RetriedReads.node(client, work.at(TaskDistribution.PROGRESS, name))
+        .thenApply(found -> found.map(RetriedReads::text).filter(text -> !text.isEmpty()));
   }
 
   /** The worker of the task; empty while none is assigned, and when the task is finished. */
   public CompletableFuture<Optional<String>> worker() {
-    return Reads.node(client, work.at(TaskDistribution.ASSIGNMENTS, name))
+    return RetriedReads.node(client, work.at(TaskDistribution.ASSIGNMENTS, name))
         .thenApply(found -> found.map(node -> TaskDistribution.Assignee.of(node).worker()));
   }
 

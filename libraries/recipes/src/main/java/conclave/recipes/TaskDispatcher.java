@@ -188,7 +188,7 @@ public final class TaskDispatcher implements AutoCloseable {
         .nodes()
         .forEach(
             (at, node) -> {
-              String capacity = Reads.text(node);
+              String capacity = RetriedReads.text(node);
               if (node.stat().ephemeralOwner() != 0 && capacity.matches("\\d{1,9}")) {
                 room.put(
                     new Assignee(Paths.name(at), node.stat().ephemeralOwner()),

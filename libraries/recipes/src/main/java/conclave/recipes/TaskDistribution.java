@@ -113,7 +113,7 @@ public final class TaskDistribution {
   }
 
   private CompletableFuture<Optional<String>> find(String part, String mark) {
-    return Reads.names(client, at(part))
+    return RetriedReads.names(client, at(part))
         .thenApply(names -> names.stream().filter(name -> name.startsWith(mark)).findFirst());
   }
 
@@ -193,7 +193,7 @@ public final class TaskDistribution {
   }
 
   private CompletableFuture<List<String>> namesOf(String part) {
-    return Reads.names(client, at(part)).thenApply(TaskDistribution::inOrder);
+    return RetriedReads.names(client, at(part)).thenApply(TaskDistribution::inOrder);
   }
 
   static List<String> inOrder(List<String> names) {
@@ -222,7 +222,7 @@ public final class TaskDistribution {
 
     /** If the znode has other data, the result is a worker that doesn't exist. */
     static Assignee of(Node assignment) {
-      String[] lines = Reads.text(assignment).split("\n", 2);
+      String[] lines = RetriedReads.text(assignment).split("\n", 2);
       try {
         return new Assignee(lines[0], Long.parseUnsignedLong(lines[lines.length - 1], 16));
       } catch (NumberFormatException e) {

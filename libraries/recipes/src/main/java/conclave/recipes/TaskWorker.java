@@ -154,11 +154,11 @@ public final class TaskWorker implements AutoCloseable {
   private void begin(String task, int attempt) {
     Job job = new Job(client, work, task, attempt);
     jobs.put(task, job);
-    Reads.node(client, work.at(TaskDistribution.TASKS, task))
+    RetriedReads.node(client, work.at(TaskDistribution.TASKS, task))
         .whenComplete(
             (found, failure) -> {
               if (found != null && found.isPresent()) {
-                job.begin(Reads.data(found.get()));
+                job.begin(RetriedReads.data(found.get()));
                 UserCode.run(() -> runOn.execute(() -> run(job)), refused -> ended(job, refused));
               } else if (found != null) {
                 // The task already has a result, and its assignment is about to be deleted.

@@ -121,7 +121,7 @@ public final class TwoPhaseCommit {
 
   /** Decides all proposals without a coordinator and a decision, and returns the decisions. */
   public CompletableFuture<List<Decision>> recover() {
-    return Reads.names(client, path)
+    return RetriedReads.names(client, path)
         .thenCompose(
             ids -> {
               List<CompletableFuture<Optional<Decision>>> all =
@@ -194,13 +194,13 @@ public final class TwoPhaseCommit {
   }
 
   private void forgetOld() {
-    Reads.sample(client, path)
+    RetriedReads.sample(client, path)
         .thenAccept(
             ids ->
                 ids.forEach(
                     id -> {
                       String root = Paths.child(path, id);
-                      Reads.children(client, root)
+                      RetriedReads.children(client, root)
                           .thenAccept(
                               parts -> {
                                 Node decision = parts.get(Proposal.DECISION);

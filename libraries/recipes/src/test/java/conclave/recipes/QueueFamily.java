@@ -407,7 +407,7 @@ final class QueueFamily implements RecipeFamily {
                 RecipeTest.soon(queue.offer(DATA));
                 // After a lost session the item may be delivered again.
                 while (!RecipeTest.soon(RecipeTest.soon(queue.take()).done())) {
-                  if (RecipeTest.soon(Reads.names(client, path + "/items")).isEmpty()) {
+                  if (RecipeTest.soon(RetriedReads.names(client, path + "/items")).isEmpty()) {
                     break;
                   }
                 }

@@ -4,7 +4,7 @@ import conclave.server.ConclaveServer;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
-import conclave.server.loop.Fate;
+import conclave.server.loop.FatalErrorHandler;
 import conclave.storage.Disk;
 import conclave.storage.RealDisk;
 import java.io.IOException;
@@ -41,17 +41,19 @@ public final class TestServer implements AutoCloseable {
   private final List<String> settings;
   private final Disk disk;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
-  private final Fate fate;
+  private final FatalErrorHandler fatalErrors;
   private @Nullable ConclaveServer server;
 
   /** 0 before the first start. */
   private int port;
 
-  private TestServer(Path home, List<String> settings, Disk disk, @Nullable Fate fate) {
+  private TestServer(
+      Path home, List<String> settings, Disk disk, @Nullable FatalErrorHandler fatalErrors) {
     this.home = home;
     this.settings = settings;
     this.disk = disk;
-    this.fate = fate == null ? (code, what, cause) -> failures.add(cause) : fate;
+    this.fatalErrors =
+        fatalErrors == null ? (code, what, cause) -> failures.add(cause) : fatalErrors;
   }
 
   /**
@@ -67,13 +69,14 @@ public final class TestServer implements AutoCloseable {
   /**
    * Starts a server on a given disk.
    *
-   * @param fate called if the server can't continue; if null, {@link #close} reports the failure
-   *     instead
+   * @param fatalErrors called if the server can't continue; if null, {@link #close} reports the
+   *     failure instead
    */
-  static TestServer start(Disk disk, @Nullable Fate fate, String... settings) {
+  static TestServer start(Disk disk, @Nullable FatalErrorHandler fatalErrors, String... settings) {
     try {
       TestServer test =
-          new TestServer(Files.createTempDirectory("conclave-test"), List.of(settings), disk, fate);
+          new TestServer(
+              Files.createTempDirectory("conclave-test"), List.of(settings), disk, fatalErrors);
       test.launch();
       return test;
     } catch (IOException e) {
@@ -182,17 +185,18 @@ public final class TestServer implements AutoCloseable {
     }
     lines.addAll(settings);
     Path file = Files.write(home.resolve("zoo.cfg"), lines);
-    server = start(file, fate, disk);
+    server = start(file, fatalErrors, disk);
   }
 
   /**
    * Starts a server whose threads don't keep the JVM alive if it is never closed. Threads inherit
    * this from the thread that creates them.
    */
-  static ConclaveServer start(Path file, Fate fate, Disk disk) throws IOException {
+  static ConclaveServer start(Path file, FatalErrorHandler fatalErrors, Disk disk)
+      throws IOException {
     ServerConfig config = load(file);
     FutureTask<ConclaveServer> start =
-        new FutureTask<>(() -> ConclaveServer.start(config, fate, disk));
+        new FutureTask<>(() -> ConclaveServer.start(config, fatalErrors, disk));
     Thread starter = new Thread(start, "conclave-start");
     starter.setDaemon(true);
     starter.start();

@@ -147,7 +147,7 @@ final class AuthMethods {
                     request.getRole(),
                     new conclave.keyspace.Permission(
                         conclave.keyspace.Permission.Type.READ,
-                        Requests.range(request.getKey(), request.getRangeEnd()))),
+                        RequestTranslator.range(request.getKey(), request.getRangeEnd()))),
             header -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(header).build()),
         unary("UserGet", AuthUserGetRequest.getDefaultInstance(), this::getUser),
         unary("UserList", AuthUserListRequest.getDefaultInstance(), this::listUsers),
@@ -369,7 +369,7 @@ final class AuthMethods {
           case READ, UNRECOGNIZED -> conclave.keyspace.Permission.Type.READ;
         };
     return new conclave.keyspace.Permission(
-        type, Requests.range(message.getKey(), message.getRangeEnd()));
+        type, RequestTranslator.range(message.getKey(), message.getRangeEnd()));
   }
 
   private static Permission message(conclave.keyspace.Permission permission) {

@@ -26,7 +26,7 @@ final class JsonCall<Q extends Message> extends Call<Q> {
   /** As text and as bytes, both in base64. */
   private static final int COPIES = 4;
 
-  private final HttpConnection connection;
+  private final GatewayConnection connection;
   private final ChannelHandlerContext context;
   private final JsonInput input;
   private final boolean isKeptAlive;
@@ -36,7 +36,7 @@ final class JsonCall<Q extends Message> extends Call<Q> {
   private boolean hasSentHeaders;
 
   JsonCall(
-      HttpConnection connection,
+      GatewayConnection connection,
       ChannelHandlerContext context,
       RpcMethod<Q> method,
       RpcMethods methods,

@@ -40,23 +40,23 @@ final class KeyValueMethods {
   }
 
   private void range(RangeRequest request, ReplyStream replies) {
-    read(Requests.range(request), request.getSerializable(), replies);
+    read(RequestTranslator.range(request), request.getSerializable(), replies);
   }
 
   private void put(PutRequest request, ReplyStream replies) {
-    change(request, Requests.put(request), replies);
+    change(request, RequestTranslator.put(request), replies);
   }
 
   private void delete(DeleteRangeRequest request, ReplyStream replies) {
-    change(request, Requests.delete(request), replies);
+    change(request, RequestTranslator.delete(request), replies);
   }
 
   private void compact(CompactionRequest request, ReplyStream replies) {
-    change(request, Requests.compact(request), replies);
+    change(request, RequestTranslator.compact(request), replies);
   }
 
   private void txn(TxnRequest request, ReplyStream replies) {
-    Request.Txn txn = Requests.txn(request);
+    Request.Txn txn = RequestTranslator.txn(request);
     if (txn.isRead()) {
       read(txn, isSerializable(request), replies);
     } else {

@@ -26,7 +26,7 @@ final class LeaderStream implements CallHandler<LeaderRequest>, WatcherOwner {
   private final ReplyStream replies;
   private byte[] name = {};
   private long reportedRevision;
-  private @Nullable Watcher watcher;
+  private @Nullable KeyWatcher watcher;
   private boolean hasEnded;
 
   LeaderStream(KeyspaceService service, EtcdOptions options, WatchHub hub, ReplyStream replies) {
@@ -40,7 +40,7 @@ final class LeaderStream implements CallHandler<LeaderRequest>, WatcherOwner {
 
   @Override
   public void onMessage(LeaderRequest request) {
-    name = Requests.bytes(request.getName());
+    name = RequestTranslator.bytes(request.getName());
     replies.await(service.latest(), latest -> check());
   }
 
@@ -61,7 +61,7 @@ final class LeaderStream implements CallHandler<LeaderRequest>, WatcherOwner {
       report(range.kvs().get(0), keyspace.revision());
     }
     KeyRange queue = LockKeys.queue(name);
-    watcher = new Watcher(this, 0, queue, keyspace.revision() + 1, EVERYTHING);
+    watcher = new KeyWatcher(this, 0, queue, keyspace.revision() + 1, EVERYTHING);
     hub.add(watcher);
   }
 
@@ -77,12 +77,12 @@ final class LeaderStream implements CallHandler<LeaderRequest>, WatcherOwner {
   }
 
   @Override
-  public void deliver(Watcher from, List<WatchEvent> events, long nextRevision) {
+  public void deliver(KeyWatcher from, List<TranslatedEvent> events, long nextRevision) {
     suspend(from, nextRevision);
   }
 
   @Override
-  public void suspend(Watcher from, long nextRevision) {
+  public void suspend(KeyWatcher from, long nextRevision) {
     hub.remove(from);
     watcher = null;
     replies.eventLoop().execute(this::check);

@@ -98,18 +98,24 @@ final class LockMethods {
         .start(request.getLease());
   }
 
-  private Turn queue(
+  private LockQueueEntry queue(
       ReplyStream replies,
       ByteString name,
       ByteString value,
-      BiFunction<Turn, Long, Message> answer) {
+      BiFunction<LockQueueEntry, Long, Message> answer) {
     WatchHub hub = hubs.apply(replies.eventLoop());
-    return new Turn(
-        service, options, hub, replies, Requests.bytes(name), Requests.bytes(value), answer);
+    return new LockQueueEntry(
+        service,
+        options,
+        hub,
+        replies,
+        RequestTranslator.bytes(name),
+        RequestTranslator.bytes(value),
+        answer);
   }
 
   private void unlock(UnlockRequest request, ReplyStream replies) {
-    KeyRange key = KeyRange.of(Requests.bytes(request.getKey()));
+    KeyRange key = KeyRange.of(RequestTranslator.bytes(request.getKey()));
     execute(
         new Request.DeleteRange(key, false),
         replies,
@@ -135,8 +141,8 @@ final class LockMethods {
 
   private void proclaim(ProclaimRequest request, ReplyStream replies) {
     LeaderKey leader = request.getLeader();
-    byte[] key = Requests.bytes(leader.getKey());
-    byte[] value = Requests.bytes(request.getValue());
+    byte[] key = RequestTranslator.bytes(leader.getKey());
+    byte[] value = RequestTranslator.bytes(request.getValue());
     execute(
         LockKeys.ifCreatedAt(
             key,
@@ -149,13 +155,13 @@ final class LockMethods {
   private void resign(ResignRequest request, ReplyStream replies) {
     LeaderKey leader = request.getLeader();
     execute(
-        LockKeys.deleteIfCreatedAt(Requests.bytes(leader.getKey()), leader.getRev()),
+        LockKeys.deleteIfCreatedAt(RequestTranslator.bytes(leader.getKey()), leader.getRev()),
         replies,
         reply -> ResignResponse.newBuilder().setHeader(header(reply.revision())).build());
   }
 
   private void leader(LeaderRequest request, ReplyStream replies) {
-    Request.Range first = LockKeys.first(Requests.bytes(request.getName()));
+    Request.Range first = LockKeys.first(RequestTranslator.bytes(request.getName()));
     replies.await(
         service.latest(),
         (Keyspace keyspace) -> {

@@ -80,7 +80,7 @@ final class Protocols extends ChannelInitializer<Channel> {
       pipeline.addLast(
           new HttpServerCodec(),
           new HttpServerExpectContinueHandler(),
-          new HttpConnection(methods, commonName));
+          new GatewayConnection(methods, commonName));
     }
   }
 

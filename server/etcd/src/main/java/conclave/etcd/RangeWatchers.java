@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * range begins with the common prefix of the range's two ends, so watchers are indexed by that.
  */
 final class RangeWatchers {
-  private final TreeMap<Integer, Map<ByteBuffer, Set<Watcher>>> byPrefixLength = new TreeMap<>();
+  private final TreeMap<Integer, Map<ByteBuffer, Set<KeyWatcher>>> byPrefixLength = new TreeMap<>();
 
   private static ByteBuffer prefix(KeyRange range) {
     boolean isOpen = range.end().length == 1 && range.end()[0] == 0;
@@ -23,7 +23,7 @@ final class RangeWatchers {
     return ByteBuffer.wrap(range.key(), 0, length);
   }
 
-  void add(Watcher watcher) {
+  void add(KeyWatcher watcher) {
     ByteBuffer prefix = prefix(watcher.range);
     byPrefixLength
         .computeIfAbsent(prefix.remaining(), length -> new HashMap<>())
@@ -31,13 +31,13 @@ final class RangeWatchers {
         .add(watcher);
   }
 
-  void remove(Watcher watcher) {
+  void remove(KeyWatcher watcher) {
     ByteBuffer prefix = prefix(watcher.range);
-    Map<ByteBuffer, Set<Watcher>> byPrefix = byPrefixLength.get(prefix.remaining());
+    Map<ByteBuffer, Set<KeyWatcher>> byPrefix = byPrefixLength.get(prefix.remaining());
     if (byPrefix == null) {
       return;
     }
-    Set<Watcher> watchers = byPrefix.get(prefix);
+    Set<KeyWatcher> watchers = byPrefix.get(prefix);
     if (watchers != null && watchers.remove(watcher) && watchers.isEmpty()) {
       byPrefix.remove(prefix);
     }
@@ -46,19 +46,19 @@ final class RangeWatchers {
     }
   }
 
-  void forEach(Consumer<Watcher> action) {
-    for (Map<ByteBuffer, Set<Watcher>> byPrefix : byPrefixLength.values()) {
+  void forEach(Consumer<KeyWatcher> action) {
+    for (Map<ByteBuffer, Set<KeyWatcher>> byPrefix : byPrefixLength.values()) {
       byPrefix.values().forEach(watchers -> watchers.forEach(action));
     }
   }
 
   /** Passes the watchers whose range contains a key. */
-  void forEachOf(byte[] key, Consumer<Watcher> action) {
+  void forEachOf(byte[] key, Consumer<KeyWatcher> action) {
     byPrefixLength
         .headMap(key.length, true)
         .forEach(
             (length, byPrefix) -> {
-              for (Watcher watcher :
+              for (KeyWatcher watcher :
                   byPrefix.getOrDefault(ByteBuffer.wrap(key, 0, length), Set.of())) {
                 if (watcher.range.contains(key)) {
                   action.accept(watcher);

@@ -27,7 +27,7 @@ final class WatchHub {
 
   private final KeyspaceService service;
   private final EventExecutor eventLoop;
-  private final Map<ByteBuffer, Set<Watcher>> byKey = new HashMap<>();
+  private final Map<ByteBuffer, Set<KeyWatcher>> byKey = new HashMap<>();
   private final RangeWatchers byRange = new RangeWatchers();
 
   /** Keyspaces that arrived since the last delivery; guarded by itself. */
@@ -102,7 +102,7 @@ final class WatchHub {
   // --- event loop
 
   /** From now on, a watcher gets the events after those of {@link #update}. */
-  void add(Watcher watcher) {
+  void add(KeyWatcher watcher) {
     watcher.isSynced = true;
     if (watcher.range.end().length == 0) {
       byKey
@@ -113,14 +113,14 @@ final class WatchHub {
     }
   }
 
-  void remove(Watcher watcher) {
+  void remove(KeyWatcher watcher) {
     watcher.isSynced = false;
     if (watcher.range.end().length > 0) {
       byRange.remove(watcher);
       return;
     }
     ByteBuffer key = ByteBuffer.wrap(watcher.range.key());
-    Set<Watcher> watchers = byKey.get(key);
+    Set<KeyWatcher> watchers = byKey.get(key);
     if (watchers != null && watchers.remove(watcher) && watchers.isEmpty()) {
       byKey.remove(key);
     }
@@ -135,13 +135,13 @@ final class WatchHub {
         suspendAll(from);
         return;
       }
-      List<Watcher> receivers = new ArrayList<>();
+      List<KeyWatcher> receivers = new ArrayList<>();
       for (conclave.keyspace.Event event : batch.events()) {
-        match(new WatchEvent(event), receivers);
+        match(new TranslatedEvent(event), receivers);
       }
       from = batch.nextRevision();
-      for (Watcher watcher : receivers) {
-        List<WatchEvent> events = List.copyOf(watcher.fresh);
+      for (KeyWatcher watcher : receivers) {
+        List<TranslatedEvent> events = List.copyOf(watcher.fresh);
         watcher.fresh.clear();
         watcher.owner.deliver(watcher, events, from);
       }
@@ -149,20 +149,20 @@ final class WatchHub {
   }
 
   private void suspendAll(long nextRevision) {
-    List<Watcher> all = new ArrayList<>();
+    List<KeyWatcher> all = new ArrayList<>();
     byRange.forEach(all::add);
     byKey.values().forEach(all::addAll);
     all.forEach(watcher -> watcher.owner.suspend(watcher, nextRevision));
   }
 
-  private void match(WatchEvent event, List<Watcher> receivers) {
-    for (Watcher watcher : byKey.getOrDefault(ByteBuffer.wrap(event.key()), Set.of())) {
+  private void match(TranslatedEvent event, List<KeyWatcher> receivers) {
+    for (KeyWatcher watcher : byKey.getOrDefault(ByteBuffer.wrap(event.key()), Set.of())) {
       pass(event, watcher, receivers);
     }
     byRange.forEachOf(event.key(), watcher -> pass(event, watcher, receivers));
   }
 
-  private static void pass(WatchEvent event, Watcher watcher, List<Watcher> receivers) {
+  private static void pass(TranslatedEvent event, KeyWatcher watcher, List<KeyWatcher> receivers) {
     if (watcher.wants(event)) {
       if (watcher.fresh.isEmpty()) {
         receivers.add(watcher);

@@ -39,8 +39,8 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   private final WatchHub hub;
   private final Budget memory;
   private final ReplyStream replies;
-  private final Map<Long, Watcher> watchers = new HashMap<>();
-  private final ArrayDeque<Watcher> suspended = new ArrayDeque<>();
+  private final Map<Long, KeyWatcher> watchers = new HashMap<>();
+  private final ArrayDeque<KeyWatcher> suspended = new ArrayDeque<>();
   private @Nullable ScheduledFuture<?> progressTimer;
   private long nextId;
   private boolean isCatchingUp;
@@ -80,9 +80,9 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
 
   private void end() {
     isEnded = true;
-    for (Watcher watcher : watchers.values()) {
+    for (KeyWatcher watcher : watchers.values()) {
       hub.remove(watcher);
-      memory.release(Watcher.sizeBytes(watcher.range));
+      memory.release(KeyWatcher.sizeBytes(watcher.range));
     }
     replies.watchers().release(watchers.size());
     watchers.clear();
@@ -109,7 +109,8 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
       return;
     }
     long start = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
-    Watcher watcher = new Watcher(this, chooseId(request.getWatchId()), range, start, request);
+    KeyWatcher watcher =
+        new KeyWatcher(this, chooseId(request.getWatchId()), range, start, request);
     watchers.put(watcher.id, watcher);
     replies.send(response(revision, watcher.id).setCreated(true).build());
     if (watcher.hasProgress && progressTimer == null) {
@@ -129,8 +130,9 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   }
 
   private static KeyRange range(WatchCreateRequest request) {
-    byte[] key = Requests.bytes(request.getKey());
-    return new KeyRange(key.length == 0 ? ZERO : key, Requests.bytes(request.getRangeEnd()));
+    byte[] key = RequestTranslator.bytes(request.getKey());
+    return new KeyRange(
+        key.length == 0 ? ZERO : key, RequestTranslator.bytes(request.getRangeEnd()));
   }
 
   private @Nullable String refusal(WatchCreateRequest request, KeyRange range) {
@@ -147,7 +149,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     if (denial != null) {
       return denial;
     }
-    long bytes = Watcher.sizeBytes(range);
+    long bytes = KeyWatcher.sizeBytes(range);
     if (memory.take(bytes)) {
       if (replies.watchers().take(1)) {
         return null;
@@ -180,7 +182,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   }
 
   private void cancel(long id) {
-    Watcher watcher = watchers.get(id);
+    KeyWatcher watcher = watchers.get(id);
     if (watcher != null) {
       remove(watcher);
       replies.send(response(hub.update().revision(), id).setCanceled(true).build());
@@ -188,11 +190,11 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     }
   }
 
-  private void remove(Watcher watcher) {
+  private void remove(KeyWatcher watcher) {
     watchers.remove(watcher.id);
     suspended.remove(watcher);
     hub.remove(watcher);
-    memory.release(Watcher.sizeBytes(watcher.range));
+    memory.release(KeyWatcher.sizeBytes(watcher.range));
     replies.watchers().release(1);
   }
 
@@ -200,7 +202,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
 
   /** Sends new events, or suspends the watcher if the client is slow. */
   @Override
-  public void deliver(Watcher watcher, List<WatchEvent> events, long nextRevision) {
+  public void deliver(KeyWatcher watcher, List<TranslatedEvent> events, long nextRevision) {
     if (!watcher.isSynced) {
       return;
     }
@@ -211,7 +213,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   }
 
   @Override
-  public void suspend(Watcher watcher, long nextRevision) {
+  public void suspend(KeyWatcher watcher, long nextRevision) {
     if (isEnded) {
       return;
     }
@@ -239,7 +241,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   private void catchUp() {
     isCatchingUp = false;
     Keyspace keyspace = hub.update();
-    Watcher watcher = replies.isWritable() ? suspended.poll() : null;
+    KeyWatcher watcher = replies.isWritable() ? suspended.poll() : null;
     if (watcher == null) {
       return;
     }
@@ -260,8 +262,8 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
               .setCompactRevision(keyspace.compactRevision())
               .build());
     } else {
-      List<WatchEvent> events =
-          batch.events().stream().map(WatchEvent::new).filter(watcher::wants).toList();
+      List<TranslatedEvent> events =
+          batch.events().stream().map(TranslatedEvent::new).filter(watcher::wants).toList();
       watcher.nextRevision = send(watcher, events, batch.nextRevision());
       if (isEnded) {
         return;
@@ -285,7 +287,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
    *
    * @return the first revision that wasn't sent, at most {@code nextRevision}
    */
-  private long send(Watcher watcher, List<WatchEvent> events, long nextRevision) {
+  private long send(KeyWatcher watcher, List<TranslatedEvent> events, long nextRevision) {
     int from = 0;
     while (from < events.size()) {
       if (!replies.isWritable()) {
@@ -356,7 +358,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
 
   private void notifyProgress() {
     long revision = hub.update().revision();
-    for (Watcher watcher : List.copyOf(watchers.values())) {
+    for (KeyWatcher watcher : List.copyOf(watchers.values())) {
       if (watcher.hasProgress
           && watcher.isSynced
           && !watcher.isActive

@@ -10,8 +10,8 @@ interface WatcherOwner {
    *
    * @param nextRevision there are no other events before it
    */
-  void deliver(Watcher watcher, List<WatchEvent> events, long nextRevision);
+  void deliver(KeyWatcher watcher, List<TranslatedEvent> events, long nextRevision);
 
   /** The hub can't deliver events from a revision on: the owner must look into the history. */
-  void suspend(Watcher watcher, long nextRevision);
+  void suspend(KeyWatcher watcher, long nextRevision);
 }

@@ -24,25 +24,25 @@ class RangeWatchersTest {
   @Test
   void findsTheSameWatchersAsAFullSearch() {
     RangeWatchers index = new RangeWatchers();
-    List<Watcher> all = new ArrayList<>();
+    List<KeyWatcher> all = new ArrayList<>();
     for (int step = 0; step < 3_000; step++) {
       if (all.size() > random.nextInt(60)) {
         index.remove(all.remove(random.nextInt(all.size())));
       } else {
         KeyRange range = new KeyRange(key(), key());
-        Watcher watcher =
-            new Watcher(null, step, range, 1, WatchCreateRequest.getDefaultInstance());
+        KeyWatcher watcher =
+            new KeyWatcher(null, step, range, 1, WatchCreateRequest.getDefaultInstance());
         all.add(watcher);
         index.add(watcher);
       }
       byte[] key = key();
-      List<Watcher> found = new ArrayList<>();
+      List<KeyWatcher> found = new ArrayList<>();
       index.forEachOf(key, found::add);
       assertThat(found)
           .containsExactlyInAnyOrderElementsOf(
               all.stream().filter(watcher -> watcher.range.contains(key)).toList());
     }
-    List<Watcher> listed = new ArrayList<>();
+    List<KeyWatcher> listed = new ArrayList<>();
     index.forEach(listed::add);
     assertThat(listed).containsExactlyInAnyOrderElementsOf(all);
   }

@@ -5,42 +5,29 @@ import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.FourLetterWords;
-import conclave.server.admin.Recorder;
-import conclave.server.admin.ServerMetrics;
 import conclave.server.admin.SlowedTenants;
-import conclave.server.admin.Summary;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.Identities;
 import conclave.server.auth.SaslLogin;
 import conclave.server.config.ServerConfig;
 import conclave.server.http.AdminRestore;
 import conclave.server.http.AdminSnapshot;
-import conclave.server.http.Permission;
+import conclave.server.http.RootPermission;
 import conclave.server.loop.Clock;
-import conclave.server.loop.Fate;
+import conclave.server.loop.FatalErrorHandler;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.server.loop.SnapshotKeeper;
 import conclave.server.pipeline.Admission;
 import conclave.server.quorum.QuorumNetwork;
-import conclave.server.quorum.QuorumSettings;
 import conclave.server.transport.ClientPort;
+import conclave.server.transport.FourLetterWordHandler;
 import conclave.server.transport.IoLoops;
-import conclave.state.AuthSchemes;
-import conclave.state.Notices;
-import conclave.state.StateConfig;
-import conclave.state.StateLimits;
-import conclave.state.StateMachine;
-import conclave.storage.Compression;
 import conclave.storage.Disk;
-import conclave.storage.EpochFiles;
 import conclave.storage.Member;
 import conclave.storage.RealDisk;
 import conclave.storage.Recovered;
-import conclave.storage.SnapshotCadence;
-import conclave.storage.SnapshotStreamDecoder;
 import conclave.storage.Storage;
-import conclave.storage.StorageOptions;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.BindException;
@@ -57,7 +44,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * ServerConfig config = ZooCfg.load(file, properties);
- * try (ConclaveServer server = ConclaveServer.start(config, fate)) { ... }
+ * try (ConclaveServer server = ConclaveServer.start(config, fatalErrors)) { ... }
  * }</pre>
  */
 public final class ConclaveServer implements AutoCloseable {
@@ -80,28 +67,45 @@ public final class ConclaveServer implements AutoCloseable {
   /**
    * Starts a server; clients can connect when this returns.
    *
-   * @param fate called by any thread if the server can't continue; the caller must then close it
+   * @param fatalErrors called by any thread if the server can't continue; the caller must then
+   *     close it
    * @throws conclave.server.auth.TlsException if the key or trust stores are unusable
    * @throws conclave.server.auth.SaslSetupException if the JAAS configuration is unusable
    * @throws IOException if a port can't be bound
    * @throws conclave.storage.StorageException if the data is unusable; the message names the file
    */
-  public static ConclaveServer start(ServerConfig config, Fate fate) throws IOException {
-    return start(config, fate, new RealDisk());
+  public static ConclaveServer start(ServerConfig config, FatalErrorHandler fatalErrors)
+      throws IOException {
+    return start(config, fatalErrors, new RealDisk());
   }
 
   /** Starts a server on a given disk, for tests of failures. */
-  public static ConclaveServer start(ServerConfig config, Fate fate, Disk disk) throws IOException {
+  public static ConclaveServer start(ServerConfig config, FatalErrorHandler fatalErrors, Disk disk)
+      throws IOException {
     // First everything that can fail without changing the disk.
     ClientTls tls = usesTls(config) ? new ClientTls(config.clientTls()) : null;
     SaslLogin sasl = SaslLogin.open(config.security());
-    Storage storage = Storage.open(storageOptions(config), disk);
+    Storage storage = Storage.open(PartFactory.storageOptions(config), disk);
     try {
-      return new ConclaveServer(config, fate, tls, sasl, storage);
+      return new ConclaveServer(config, fatalErrors, tls, sasl, storage);
     } catch (IOException | RuntimeException e) {
       storage.close();
       throw e;
     }
+  }
+
+  /** As {@link #start(ServerConfig, FatalErrorHandler)}, with the handler's former name. */
+  @SuppressWarnings("deprecation")
+  public static ConclaveServer start(ServerConfig config, conclave.server.loop.Fate fatalErrors)
+      throws IOException {
+    return start(config, (FatalErrorHandler) fatalErrors);
+  }
+
+  /** As {@link #start(ServerConfig, FatalErrorHandler, Disk)}, with the handler's former name. */
+  @SuppressWarnings("deprecation")
+  public static ConclaveServer start(
+      ServerConfig config, conclave.server.loop.Fate fatalErrors, Disk disk) throws IOException {
+    return start(config, (FatalErrorHandler) fatalErrors, disk);
   }
 
   private static boolean usesTls(ServerConfig config) {
@@ -112,7 +116,7 @@ public final class ConclaveServer implements AutoCloseable {
 
   private ConclaveServer(
       ServerConfig config,
-      Fate fate,
+      FatalErrorHandler fatalErrors,
       @Nullable ClientTls tls,
       @Nullable SaslLogin sasl,
       Storage storage)
@@ -120,79 +124,23 @@ public final class ConclaveServer implements AutoCloseable {
     this.tls = tls;
     this.storage = storage;
     config.warnings().forEach(LOG::warn);
-    Clock clock = Clock.SYSTEM;
-    long beganMs = clock.monotonicMs();
-    StateConfig stateConfig = stateConfig(config);
-    boolean prometheus = config.metrics().provider() == ServerConfig.MetricsProvider.PROMETHEUS;
-    ServerMetrics metrics = new ServerMetrics(prometheus);
-    Notices notices = new LoggedNotices(clock::nanos, metrics.newRecorder());
-    Member member = recover(config, storage, stateConfig, notices);
-    Recovered recovered = member.recovered();
-    recovered.warnings().forEach(LOG::warn);
-    LOG.info(
-        "Recovered up to zxid 0x{}, from the snapshot at 0x{} and {} transactions in the log",
-        Long.toHexString(recovered.lastZxid()),
-        Long.toHexString(recovered.snapshotZxid()),
-        recovered.replayed());
-    this.tree = new SharedTree(recovered.state());
-    Recorder startup = metrics.newRecorder();
-    startup.record(Summary.DBINITTIME, clock.monotonicMs() - beganMs);
-    startup.record(Summary.STARTUP_TXNS_LOADED, recovered.replayed());
-    boolean isAlone = !config.ensemble().isDistributed();
-    DynamicConfiguration changing =
-        !isAlone && config.ensemble().reconfigEnabled() ? new DynamicConfiguration(config) : null;
-    this.loops = new IoLoops(ioThreads(config), clock, metrics);
-    loops.watchTables().forEach(tree::attach);
-    SnapshotKeeper snapshots =
-        new SnapshotKeeper(tree, storage, config.purge().snapRetainCount(), metrics, clock);
+    PartFactory factory = new PartFactory(config, storage, fatalErrors);
+    Member member = factory.recover();
+    DynamicConfiguration changing = factory.dynamicConfiguration();
+    this.tree = new SharedTree(member.recovered().state());
+    this.loops = factory.ioLoops(tree);
     this.audit = config.features().auditEnabled() ? new AuditLog() : null;
+    SnapshotKeeper snapshots = factory.snapshotKeeper(tree);
     EventLoop replicaLoop = ReplicaLoop.newEventLoop();
-    this.peers =
-        isAlone
-            ? null
-            : new QuorumNetwork(
-                changing == null
-                    ? QuorumSettings.of(config)
-                    : QuorumSettings.of(config).withMembers(changing.members()),
-                replicaLoop,
-                new QuorumNetwork.Parts(
-                    changing,
-                    snapshots::forLearner,
-                    () ->
-                        new SnapshotStreamDecoder(
-                            StateMachine.restore(stateConfig, notices),
-                            config.limits().maxRecordBytes()),
-                    metrics.newRecorder(),
-                    clock::nanos,
-                    bound -> ThreadLocalRandom.current().nextInt(bound)));
+    this.peers = factory.quorumNetwork(changing, replicaLoop, snapshots);
     ReplicaLoop.Parts parts =
-        new ReplicaLoop.Parts(
-            replicaLoop,
-            ReplicaConfigs.of(config, member, changing),
-            ReplicaConfigs.logOptions(config.storage()),
-            tree,
-            storage,
-            config.storage().snapshotSizeFactor(),
-            stateConfig,
-            notices,
-            isLogging(config.ensemble()),
-            cadence(config),
-            snapshots,
-            peers,
-            loops,
-            member.epochs(),
-            metrics,
-            audit,
-            clock,
-            fate);
+        factory.replicaParts(replicaLoop, member, changing, tree, snapshots, peers, loops, audit);
     this.replica = new ReplicaLoop(parts);
-    schedulePurges(config.purge(), loops, snapshots);
-    SlowedTenants slowed = new SlowedTenants(loops::tenants);
-    loops.every(SlowedTenants.PERIOD, "Check for slowed clients", slowed::check);
     Admission admission = new Admission(config, ThreadLocalRandom.current()::nextDouble);
     this.status = new ServerStatus(config, changing, parts, replica, peers, loops, admission);
     FourLetterWords words = new FourLetterWords(config.enabledWords());
-    Identities identities = new Identities(config.security(), metrics);
+    Identities identities = new Identities(config.security(), parts.metrics());
+    FourLetterWordHandler answers = (letters, rest) -> words.answer(letters, rest, status);
     this.clients =
         new ClientPort(
             new ClientPort.Parts(
@@ -202,10 +150,37 @@ public final class ConclaveServer implements AutoCloseable {
                 replica,
                 identities,
                 admission,
-                (letters, rest) -> words.answer(letters, rest, status),
+                answers,
                 sasl,
                 audit,
-                clock));
+                parts.clock()));
+
+    schedulePeriodicTasks(config.purge(), snapshots);
+    startReplica(member.recovered());
+    try {
+      joinEnsemble(config.ensemble(), parts.clock());
+      openHttpPorts(config, words, identities, parts);
+      openClientPorts(config, changing);
+      if (audit != null) {
+        audit.started();
+      }
+    } catch (IOException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void schedulePeriodicTasks(ServerConfig.Purge purge, SnapshotKeeper snapshots) {
+    // At startup and at fixed intervals, as in ZooKeeper, but not after each snapshot.
+    if (purge.intervalHours() > 0) {
+      loops.every(
+          Duration.ofHours(purge.intervalHours()), "Purge of old snapshots", snapshots::purge);
+    }
+    SlowedTenants slowed = new SlowedTenants(loops::tenants);
+    loops.every(SlowedTenants.PERIOD, "Check for slowed clients", slowed::check);
+  }
+
+  private void startReplica(Recovered recovered) {
     if (peers == null) {
       // A client may connect before the replica's thread has enabled this.
       loops.serve(Serving.ALL);
@@ -215,33 +190,37 @@ public final class ConclaveServer implements AutoCloseable {
       // As in ZooKeeper, so that a member's latest snapshot is complete after each start.
       replica.submitNow(Replica::snapshotDue);
     }
+  }
+
+  /** Starts to accept connections from other members, and to connect to them. */
+  private void joinEnsemble(ServerConfig.Ensemble ensemble, Clock clock) throws IOException {
+    if (peers == null) {
+      return;
+    }
     try {
-      if (peers != null) {
-        open(peers, replica);
-        Path oraclePath = config.ensemble().oraclePath();
-        oracle = oraclePath == null ? null : OracleFile.open(oraclePath, replica, clock);
+      peers.start(event -> replica.submitNow(event::accept)).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof IOException cause) {
+        throw cause;
       }
-      Permission permission = new Permission(tree, identities, config.features().skipAcl());
-      http.openMetrics(config, loops, status);
-      http.openAdmin(
-          config,
-          loops,
-          status,
-          words,
-          new AdminSnapshot(config.adminServer(), permission, replica, parts),
-          new AdminRestore(config, permission, replica, parts));
-      ServerConfig.Listener etcdPort = config.ports().etcd().port();
-      if (etcdPort != null) {
-        openEtcdPort(etcdPort);
-      }
-      listen(config, changing);
-      if (audit != null) {
-        audit.started();
-      }
-    } catch (IOException | RuntimeException e) {
-      close();
       throw e;
     }
+    Path oraclePath = ensemble.oraclePath();
+    oracle = oraclePath == null ? null : OracleFile.open(oraclePath, replica, clock);
+  }
+
+  private void openHttpPorts(
+      ServerConfig config, FourLetterWords words, Identities identities, ReplicaLoop.Parts parts)
+      throws IOException {
+    RootPermission permission = new RootPermission(tree, identities, config.features().skipAcl());
+    http.openMetrics(config, loops, status);
+    http.openAdmin(
+        config,
+        loops,
+        status,
+        words,
+        new AdminSnapshot(config.adminServer(), permission, replica, parts),
+        new AdminRestore(config, permission, replica, parts));
   }
 
   /**
@@ -257,11 +236,16 @@ public final class ConclaveServer implements AutoCloseable {
     ServerConfig config = status.config();
     ClientTls encryption = config.ports().etcd().tls() ? tls : null;
     status.boundEtcd(
-        new EtcdPort(config, listener, encryption, ioThreads(config), replica, tree, status));
+        new EtcdPort(
+            config, listener, encryption, PartFactory.ioThreads(config), replica, tree, status));
   }
 
-  private void listen(ServerConfig config, @Nullable DynamicConfiguration changing)
+  private void openClientPorts(ServerConfig config, @Nullable DynamicConfiguration changing)
       throws IOException {
+    ServerConfig.Listener etcd = config.ports().etcd().port();
+    if (etcd != null) {
+      openEtcdPort(etcd);
+    }
     ServerConfig.Listener plain = config.ports().client();
     if (plain != null) {
       ClientTls unified = config.clientTls().portUnification() ? tls : null;
@@ -348,104 +332,5 @@ public final class ConclaveServer implements AutoCloseable {
       tls.close();
     }
     storage.close();
-  }
-
-  /**
-   * Whether this server writes a transaction log. An observer needs none, unless it can become a
-   * voter.
-   */
-  private static boolean isLogging(ServerConfig.Ensemble ensemble) {
-    return !ensemble.isDistributed()
-        || !ensemble.observer()
-        || ensemble.observerSyncEnabled()
-        || ensemble.reconfigEnabled();
-  }
-
-  private static Member recover(
-      ServerConfig config, Storage storage, StateConfig stateConfig, Notices notices) {
-    if (config.ensemble().isDistributed()) {
-      return storage.recoverMember(stateConfig, notices);
-    }
-    return new Member(
-        storage.recover(stateConfig, notices),
-        new EpochFiles.Epochs(0, 0),
-        Member.Standing.WHOLE,
-        false);
-  }
-
-  /** Starts to accept connections from other members, and to connect to them. */
-  private static void open(QuorumNetwork peers, ReplicaLoop replica) throws IOException {
-    try {
-      peers.start(event -> replica.submitNow(event::accept)).join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof IOException cause) {
-        throw cause;
-      }
-      throw e;
-    }
-  }
-
-  /** Purges at startup and at fixed intervals, as in ZooKeeper, but not after each snapshot. */
-  private static void schedulePurges(
-      ServerConfig.Purge purge, IoLoops loops, SnapshotKeeper snapshots) {
-    if (purge.intervalHours() > 0) {
-      loops.every(
-          Duration.ofHours(purge.intervalHours()), "Purge of old snapshots", snapshots::purge);
-    }
-  }
-
-  /** A small number suffices: one event loop serves several hundred thousand requests a second. */
-  private static int ioThreads(ServerConfig config) {
-    int threads = config.limits().selectorThreads();
-    return threads > 0 ? threads : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-  }
-
-  private static SnapshotCadence cadence(ServerConfig config) {
-    return new SnapshotCadence(
-        config.snapshots().snapCount(),
-        config.snapshots().snapSizeLimitKiB() * 1024,
-        bound -> ThreadLocalRandom.current().nextLong(bound));
-  }
-
-  private static StateConfig stateConfig(ServerConfig config) {
-    ServerConfig.Features features = config.features();
-    return new StateConfig(
-        features.extendedTypesEnabled(),
-        features.enforceQuota(),
-        features.skipAcl(),
-        features.closeSessionTxnEnabled(),
-        config.storage().digestEnabled(),
-        config.ensemble().reconfigEnabled(),
-        config.ensemble().isDistributed() && features.localSessionsEnabled(),
-        new AuthSchemes(config.security().authSchemes(), config.security().letAnySaslUserDo()),
-        stateLimits(config));
-  }
-
-  private static StateLimits stateLimits(ServerConfig config) {
-    ServerConfig.Limits limits = config.limits();
-    long ephemeralBytes = limits.growth().ephemeralBytes();
-    return new StateLimits(
-        limits.maxRecordBytes(),
-        ephemeralBytes < 0 ? Long.MAX_VALUE : ephemeralBytes,
-        limits.growth().aclEntries(),
-        config.ports().etcd().quotaBytes(),
-        limits.growth().treeBytes());
-  }
-
-  private static StorageOptions storageOptions(ServerConfig config) {
-    ServerConfig.Directories directories = config.directories();
-    ServerConfig.Limits limits = config.limits();
-    return new StorageOptions(
-        directories.dataDir(),
-        directories.dataLogDir(),
-        directories.dataDirAutocreate(),
-        directories.dbAutocreate(),
-        config.snapshots().trustEmpty(),
-        config.storage().forceSync(),
-        config.storage().preAllocKiB() * 1024,
-        limits.maxRecordBytes(),
-        Compression.valueOf(config.snapshots().compression().name()),
-        config.storage().digestEnabled(),
-        config.snapshots().serializeLastProcessedZxid());
   }
 }

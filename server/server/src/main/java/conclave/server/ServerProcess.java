@@ -2,7 +2,7 @@ package conclave.server;
 
 import conclave.server.admin.DaemonThreads;
 import conclave.server.config.ServerConfig;
-import conclave.server.loop.Fate;
+import conclave.server.loop.FatalErrorHandler;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * and exits with 0 within two seconds, even during startup. A second one ends the process
  * immediately.
  */
-public final class ServerProcess implements Fate {
+public final class ServerProcess implements FatalErrorHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
   private static final long LONGEST_STOP_MS = 1_800;
 

@@ -7,7 +7,7 @@ import conclave.replica.HostedObservers;
 import conclave.replica.LeaderFigures;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.JvmEnvironment;
 import conclave.server.admin.ServerMetrics;
@@ -350,7 +350,7 @@ final class ServerStatus implements ServerView {
   }
 
   @Override
-  public Map<String, TenantUse> tenants() {
+  public Map<String, TenantUsage> tenants() {
     return loops.tenants();
   }
 

@@ -109,7 +109,7 @@ final class ClientLoad {
       load.ask(i);
     }
     load.pass(warmUp);
-    long cpuBefore = ProcessFigures.cpuMicros(ProcessHandle.current().pid());
+    long cpuBefore = ProcessUsage.cpuMicros(ProcessHandle.current().pid());
     long answeredBefore = load.answered.get();
     long begun = System.nanoTime();
     do {
@@ -119,7 +119,7 @@ final class ClientLoad {
         new Result(
             load.answered.get() - answeredBefore,
             System.nanoTime() - begun,
-            ProcessFigures.cpuMicros(ProcessHandle.current().pid()) - cpuBefore);
+            ProcessUsage.cpuMicros(ProcessHandle.current().pid()) - cpuBefore);
     load.stopped = true;
     return result;
   }

@@ -285,7 +285,7 @@ final class CompareCommand implements Callable<Integer> {
                 choice.title(),
                 new LatencyScenario(
                     Size.ONE,
-                    new LatencyScenario.Figures(
+                    new LatencyScenario.Metrics(
                         Metric.LATENCY_GET_P50,
                         Metric.LATENCY_GET_P99,
                         Metric.LATENCY_SET_P50,
@@ -313,7 +313,7 @@ final class CompareCommand implements Callable<Integer> {
     return new PipelinedScenario(
         Size.ONE,
         PipelinedScenario.Operation.valueOf(name),
-        new PipelinedScenario.Figures(
+        new PipelinedScenario.Metrics(
             Metric.valueOf(name + "_OPS"),
             Metric.valueOf(name + "_CPU"),
             Metric.valueOf(name + "_P50"),

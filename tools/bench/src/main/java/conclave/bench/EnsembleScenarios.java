@@ -39,7 +39,7 @@ final class EnsembleScenarios {
       case LATENCY ->
           new LatencyScenario(
               Size.THREE,
-              new LatencyScenario.Figures(
+              new LatencyScenario.Metrics(
                   Metric.FOLLOWER_GET_P50,
                   Metric.FOLLOWER_GET_P99,
                   Metric.FOLLOWER_SET_P50,
@@ -59,7 +59,7 @@ final class EnsembleScenarios {
     return new PipelinedScenario(
         Size.THREE,
         Operation.valueOf(operation),
-        new PipelinedScenario.Figures(
+        new PipelinedScenario.Metrics(
             Metric.valueOf(prefix + "_OPS"),
             Metric.valueOf(prefix + "_CPU"),
             Metric.valueOf(prefix + "_P50"),

@@ -32,7 +32,7 @@ final class LatencyScenario implements Scenario {
    *
    * @param getMedian in microseconds, like all of them
    */
-  record Figures(Metric getMedian, Metric getTail, Metric setMedian, Metric setTail) {}
+  record Metrics(Metric getMedian, Metric getTail, Metric setMedian, Metric setTail) {}
 
   /** One implementation's servers with the session. */
   private record Side(
@@ -70,11 +70,11 @@ final class LatencyScenario implements Scenario {
   }
 
   private final Size size;
-  private final Figures figures;
+  private final Metrics metrics;
 
-  LatencyScenario(Size size, Figures figures) {
+  LatencyScenario(Size size, Metrics metrics) {
     this.size = size;
-    this.figures = figures;
+    this.metrics = metrics;
   }
 
   @Override
@@ -88,8 +88,8 @@ final class LatencyScenario implements Scenario {
         this::warmUp,
         sides -> {
           measure(
-              sides, settings, BlockingSession::getData, figures.getMedian(), figures.getTail());
-          measure(sides, settings, set, figures.setMedian(), figures.setTail());
+              sides, settings, BlockingSession::getData, metrics.getMedian(), metrics.getTail());
+          measure(sides, settings, set, metrics.setMedian(), metrics.setTail());
         });
   }
 

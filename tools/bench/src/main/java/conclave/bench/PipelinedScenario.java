@@ -20,16 +20,16 @@ final class PipelinedScenario implements OneByOne {
   }
 
   /** The metrics of an operation. */
-  record Figures(Metric rate, Metric cpu, Metric median, Metric tail) {}
+  record Metrics(Metric rate, Metric cpu, Metric median, Metric tail) {}
 
   private final Size size;
   private final Operation operation;
-  private final Figures figures;
+  private final Metrics metrics;
 
-  PipelinedScenario(Size size, Operation operation, Figures figures) {
+  PipelinedScenario(Size size, Operation operation, Metrics metrics) {
     this.size = size;
     this.operation = operation;
-    this.figures = figures;
+    this.metrics = metrics;
   }
 
   @Override
@@ -40,10 +40,10 @@ final class PipelinedScenario implements OneByOne {
       long limit = operation == Operation.CREATE ? settings.createLimit() : Long.MAX_VALUE / 2;
       Window window =
           load.run(Bench.nanos(size.warmUp(settings)), Bench.nanos(settings.measured()), limit);
-      bench.record(figures.rate(), window.perSecond());
-      bench.record(figures.cpu(), window.serverMicrosPerOperation());
-      bench.record(figures.median(), window.latencyMicros(50));
-      bench.record(figures.tail(), window.latencyMicros(99));
+      bench.record(metrics.rate(), window.perSecond());
+      bench.record(metrics.cpu(), window.serverMicrosPerOperation());
+      bench.record(metrics.median(), window.latencyMicros(50));
+      bench.record(metrics.tail(), window.latencyMicros(99));
       if (operation == Operation.GET) {
         bench.record(Metric.GENERATOR_CPU, window.generatorMicrosPerOperation());
       }
@@ -52,7 +52,7 @@ final class PipelinedScenario implements OneByOne {
 
   @Override
   public Scenario forBaseline() {
-    return new BaselineScenario(size, this::open, figures.rate(), figures.cpu());
+    return new BaselineScenario(size, this::open, metrics.rate(), metrics.cpu());
   }
 
   private BaselineScenario.Load open(UnderLoad server, Settings settings) throws IOException {

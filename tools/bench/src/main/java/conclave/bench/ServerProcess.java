@@ -67,11 +67,11 @@ final class ServerProcess implements Servers {
 
   @Override
   public long cpuMicros() throws IOException {
-    return ProcessFigures.cpuMicros(jvmPid());
+    return ProcessUsage.cpuMicros(jvmPid());
   }
 
   long residentBytes() throws IOException {
-    return ProcessFigures.residentBytes(jvmPid());
+    return ProcessUsage.residentBytes(jvmPid());
   }
 
   long liveHeapBytes() throws IOException, InterruptedException {

@@ -2,7 +2,7 @@ package conclave.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.bench.PipelinedScenario.Figures;
+import conclave.bench.PipelinedScenario.Metrics;
 import conclave.bench.PipelinedScenario.Operation;
 import conclave.server.ConclaveServer;
 import conclave.server.config.ZooCfg;
@@ -42,7 +42,7 @@ final class ScenariosTest {
   @TempDir private Path directory;
 
   static Stream<Arguments> scenarios() {
-    Figures figures = new Figures(Metric.SET_OPS, Metric.SET_CPU, Metric.SET_P50, Metric.SET_P99);
+    Metrics figures = new Metrics(Metric.SET_OPS, Metric.SET_CPU, Metric.SET_P50, Metric.SET_P99);
     return Stream.of(
         Arguments.of(new PipelinedScenario(Size.ONE, Operation.SET, figures), Metric.SET_OPS),
         Arguments.of(new PipelinedScenario(Size.ONE, Operation.CREATE, figures), Metric.SET_OPS),

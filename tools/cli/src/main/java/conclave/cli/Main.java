@@ -248,7 +248,7 @@ public final class Main {
     commands.put("ls", () -> OneCommand.of("ls"));
     commands.put("stat", () -> OneCommand.of("stat"));
     commands.put("delete", () -> OneCommand.of("delete"));
-    commands.put("shell", () -> new ShellEntry(Version.text()));
+    commands.put("shell", () -> new ShellEntry(VersionProvider.text()));
     commands.put("lock", LockCommand::new);
     commands.put("elect", ElectCommand::new);
     commands.put("barrier", BarrierCommand::new);

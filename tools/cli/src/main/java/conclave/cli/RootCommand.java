@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 /** The top-level command, which only prints the help. */
 @Command(
     name = "conclave",
-    versionProvider = Version.class,
+    versionProvider = VersionProvider.class,
     header = "Conclave, a coordination service that is compatible with ZooKeeper",
     synopsisSubcommandLabel = "COMMAND",
     footer = {

@@ -8,8 +8,8 @@ import conclave.server.Version;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ConfigException;
+import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
-import conclave.server.config.Words;
 import conclave.server.config.ZooCfg;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.StorageException;
@@ -187,7 +187,7 @@ final class ServerCommand implements Callable<Integer> {
       settings.put("etcdClientPort", etcdPort);
     }
     if (!properties.containsKey("zookeeper.4lw.commands.whitelist")) {
-      settings.put("4lw.commands.whitelist", String.join(",", Words.READ_ONLY));
+      settings.put("4lw.commands.whitelist", String.join(",", FourLetterWordNames.READ_ONLY));
     }
     try {
       return ZooCfg.withoutFile(settings, properties);

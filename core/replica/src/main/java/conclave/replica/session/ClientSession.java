@@ -101,13 +101,13 @@ public class ClientSession implements Client {
   }
 
   @Override
-  public Object tenant() {
-    return use().name();
+  public Object tenantKey() {
+    return tenant().name();
   }
 
   @Override
   public WatchCount watchCount() {
-    return use().watches();
+    return tenant().watches();
   }
 
   @Override
@@ -182,9 +182,9 @@ public class ClientSession implements Client {
 
   /** The client has sent bytes, complete frames or not. */
   public void bytesReceived(int bytes) {
-    use().received(bytes, loop.nowNanos());
+    tenant().received(bytes, loop.nowNanos());
     touch();
-    if (isServing() && loop.hasTooManyBytes(use())) {
+    if (isServing() && loop.hasTooManyBytes(tenant())) {
       requests.throttle();
     }
   }
@@ -296,9 +296,9 @@ public class ClientSession implements Client {
 
   /** The replica has answered a request. */
   void answered(Submission submission) {
-    use().waited(submission.waitedMs() * 1_000_000);
+    tenant().waited(submission.waitedMs() * 1_000_000);
     submission.delivered();
-    use().fired(submission.events());
+    tenant().fired(submission.events());
     requests.answered(submission.requestBytes());
     if (submission.request() instanceof Request.CreateSession) {
       handshake.answered(submission.isLost(), submission.session());
@@ -325,7 +325,7 @@ public class ClientSession implements Client {
             || settings.skipAcl()
             || AclRules.permits(event.acl(), Acl.READ, ids, settings.schemes()))) {
       byte[] frame = loop.frameOf(event);
-      use().sent(frame.length, loop.nowNanos());
+      tenant().sent(frame.length, loop.nowNanos());
       link.sendEvent(event, frame);
     }
   }
@@ -341,7 +341,7 @@ public class ClientSession implements Client {
 
   void endReply(JuteWriter writer) {
     writer.putInt(0, writer.length() - Integer.BYTES);
-    use().sent(writer.length(), loop.nowNanos());
+    tenant().sent(writer.length(), loop.nowNanos());
     link.sendReply(writer.array(), writer.length());
     loop.charge(this, Math.max(writer.length(), SessionLoop.REPLY_BYTES));
   }
@@ -384,7 +384,7 @@ public class ClientSession implements Client {
   /** A reply has left that shows the tree at this zxid. */
   void replied(boolean isWrite, OpCode op, int xid, long zxid, long receivedNanos) {
     newestZxid = zxid;
-    use().answered();
+    tenant().answered();
     link.answered(isWrite, op, xid, zxid, receivedNanos);
   }
 
@@ -425,7 +425,7 @@ public class ClientSession implements Client {
   void connected(SessionExpiry.Handle handle) {
     stage = Stage.OPEN;
     session = handle;
-    use().answered();
+    tenant().answered();
     newestZxid = loop.lastAppliedZxid();
     touch();
   }
@@ -442,10 +442,10 @@ public class ClientSession implements Client {
 
   /** What the clients of this tenant may use. */
   public ClientQuota quota() {
-    return use().quota();
+    return tenant().quota();
   }
 
-  Tenant use() {
+  Tenant tenant() {
     return tenancy.tenant();
   }
 

@@ -65,10 +65,10 @@ final class Handshake {
       link.refuse(refusal);
       return;
     }
-    if (request.sessionId() == 0 && !session.use().beginSession(loop.nowNanos())) {
+    if (request.sessionId() == 0 && !session.tenant().beginSession(loop.nowNanos())) {
       link.refuse(
           "too many new sessions of client %s (quota: sessionsPerSecond=%s)"
-              .formatted(session.tenant(), session.quota().sessionsPerSecond()));
+              .formatted(session.tenantKey(), session.quota().sessionsPerSecond()));
       return;
     }
     loop.count(SessionFigure.CONNECTION_REQUESTS, 1);

@@ -162,7 +162,8 @@ final class RequestQueue {
   private boolean mustWaitForQuota(@Nullable Request request) {
     // The end of a session makes room for others.
     boolean isOver =
-        !(request instanceof Request.CloseSession) && session.use().exceedsQuota(loop.nowNanos());
+        !(request instanceof Request.CloseSession)
+            && session.tenant().exceedsQuota(loop.nowNanos());
     if (isOver && waits.begin(Reason.QUOTA, loop.nowNanos())) {
       loop.exceedsQuota(session);
     }
@@ -170,7 +171,7 @@ final class RequestQueue {
   }
 
   private boolean mustWaitForEvents() {
-    boolean areTooMany = session.use().expectedEvents() > loop.eventsPerTurn();
+    boolean areTooMany = session.tenant().expectedEvents() > loop.eventsPerTurn();
     if (areTooMany) {
       waits.begin(Reason.EVENTS, loop.nowNanos());
     }
@@ -186,7 +187,7 @@ final class RequestQueue {
   }
 
   private void process(int xid, @Nullable Request request, int bytes, long receivedNanos) {
-    session.use().started(loop.nowNanos());
+    session.tenant().started(loop.nowNanos());
     if (request == null) {
       // As in ZooKeeper, with zxid -1.
       session.reply(xid, -1, ErrorCode.UNIMPLEMENTED, Reply.NOTHING);
@@ -194,7 +195,7 @@ final class RequestQueue {
     } else if (isSettled() && exceedsEphemerals(request)) {
       link.reportRefusal(
           "too many ephemerals of client %s (quota: ephemerals=%s)"
-              .formatted(session.tenant(), session.quota().ephemerals()));
+              .formatted(session.tenantKey(), session.quota().ephemerals()));
       session.replyWithNewestZxid(xid, ErrorCode.BAD_ARGUMENTS);
       release(bytes);
     } else if (isWrite(request)) {
@@ -247,7 +248,7 @@ final class RequestQueue {
   }
 
   void unthrottle() {
-    session.use().waited(waits.end(Reason.CAPACITY, loop.nowNanos()));
+    session.tenant().waited(waits.end(Reason.CAPACITY, loop.nowNanos()));
     // The server has read nothing of the client meanwhile, pings among it.
     session.touch();
   }
@@ -257,7 +258,7 @@ final class RequestQueue {
   void submit(int xid, Request request, int bytes, long receivedNanos) {
     Caller caller = new Caller(session.sessionId(), xid, session.ids());
     submit(new Submission(session, caller, request, receivedNanos, bytes));
-    if (loop.exceedsLimits(session.use())) {
+    if (loop.exceedsLimits(session.tenant())) {
       throttle();
     }
   }
@@ -265,7 +266,7 @@ final class RequestQueue {
   void submit(Submission submission) {
     writesSubmitted++;
     session.tenancy().submitted(submission);
-    loop.countInFlight(session.use(), 1, submission.requestBytes());
+    loop.countInFlight(session.tenant(), 1, submission.requestBytes());
     loop.submit(submission);
   }
 
@@ -276,7 +277,7 @@ final class RequestQueue {
     if (isSettled()) {
       session.tenancy().settled();
       if (waits.isActive(Reason.EVENTS)) {
-        session.use().waited(waits.end(Reason.EVENTS, loop.nowNanos()));
+        session.tenant().waited(waits.end(Reason.EVENTS, loop.nowNanos()));
       }
       if (!waiting.isEmpty()) {
         loop.ready(session);
@@ -290,7 +291,7 @@ final class RequestQueue {
   void proceed() {
     if (waits.isActive(Reason.TURN)) {
       framesWaitForTurn = false;
-      session.use().waited(waits.end(Reason.TURN, loop.nowNanos()));
+      session.tenant().waited(waits.end(Reason.TURN, loop.nowNanos()));
     }
     while (session.isServing() && !link.isBackedUp() && processFirst()) {
       continue;
@@ -301,7 +302,7 @@ final class RequestQueue {
 
   /** The tenant is within its quota again; {@link #proceed} follows. */
   void withinQuota() {
-    session.use().waitedForQuota(waits.end(Reason.QUOTA, loop.nowNanos()));
+    session.tenant().waitedForQuota(waits.end(Reason.QUOTA, loop.nowNanos()));
   }
 
   /** The request throttle lets requests pass; {@link #proceed} follows. */
@@ -332,7 +333,7 @@ final class RequestQueue {
     }
     waiting.removeFirst();
     if (first.throttled()) {
-      session.use().waited(waitedMs * 1_000_000);
+      session.tenant().waited(waitedMs * 1_000_000);
       loop.count(SessionFigure.THROTTLE_QUEUE_TIME_MS, waitedMs);
       loop.count(SessionFigure.STALE_REQUESTS, isStale ? 1 : 0);
     }

@@ -176,7 +176,7 @@ public abstract class SessionLoop {
   void charge(ClientSession session, long bytes) {
     turnBytes += bytes;
     if (bytes >= COUNTED_BYTES || hasReady()) {
-      ready.charge(session.tenant(), bytes);
+      ready.charge(session.tenantKey(), bytes);
     }
   }
 
@@ -201,7 +201,7 @@ public abstract class SessionLoop {
       ClientSession session = (ClientSession) delivery.client();
       count += delivery instanceof Delivery.Events fired ? fired.watchers().size() : 1;
       if (delivery instanceof Submission submission) {
-        countInFlight(session.use(), -1, -submission.requestBytes());
+        countInFlight(session.tenant(), -1, -submission.requestBytes());
         answeredSinceThrottling++;
         session.answered(submission);
       } else if (delivery instanceof Delivery.Event fired) {
@@ -223,7 +223,7 @@ public abstract class SessionLoop {
 
   /** The session can continue; {@link #processDeliveries} does that. */
   public void ready(ClientSession session) {
-    ready.add(session.tenant(), session);
+    ready.add(session.tenantKey(), session);
   }
 
   /** Releases all sessions, because one without requests in process would wait for ever. */
@@ -276,7 +276,7 @@ public abstract class SessionLoop {
   public void releaseWithinQuota() {
     for (int i = overQuota.size(); i > 0; i--) {
       ClientSession next = overQuota.removeFirst();
-      if (next.use().exceedsQuota(nowNanos())) {
+      if (next.tenant().exceedsQuota(nowNanos())) {
         overQuota.addLast(next);
       } else {
         next.requests().withinQuota();
@@ -286,7 +286,7 @@ public abstract class SessionLoop {
   }
 
   void countNewSession(ClientSession session) {
-    session.use().newSessions().add(sessionPeriod());
+    session.tenant().newSessions().add(sessionPeriod());
   }
 
   /**
@@ -294,7 +294,7 @@ public abstract class SessionLoop {
    * although their connections have ended.
    */
   protected final int recentSessionsOfTenant(ClientSession session) {
-    return session.use().newSessions().get(sessionPeriod());
+    return session.tenant().newSessions().get(sessionPeriod());
   }
 
   private long sessionPeriod() {
@@ -429,8 +429,8 @@ public abstract class SessionLoop {
   // --- limits and figures
 
   /** What a session's tenant uses on all event loops of the server. */
-  protected TenantUse usedByTenantOf(ClientSession session) {
-    return session.use().use();
+  protected TenantUsage usedByTenantOf(ClientSession session) {
+    return session.tenant().usage();
   }
 
   /** Why a client can't have a session at the moment, or null. */

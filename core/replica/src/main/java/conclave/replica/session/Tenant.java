@@ -145,8 +145,8 @@ final class Tenant {
   }
 
   /** Any thread. */
-  TenantUse use() {
-    return new TenantUse(
+  TenantUsage usage() {
+    return new TenantUsage(
         figures.getOpaque(OPERATIONS),
         figures.getOpaque(RECEIVED_BYTES),
         figures.getOpaque(SENT_BYTES),

@@ -46,13 +46,13 @@ public final class Tenants {
   }
 
   /** What one tenant uses; any thread. */
-  public TenantUse use(String name) {
+  public TenantUsage usage(String name) {
     Tenant tenant = byName.get(name);
-    return tenant == null ? TenantUse.NONE : tenant.use();
+    return tenant == null ? TenantUsage.NONE : tenant.usage();
   }
 
   /** Adds the use of each tenant to {@code all}; any thread. */
-  public void addTo(Map<String, TenantUse> all) {
-    byName.forEach((name, tenant) -> all.merge(name, tenant.use(), TenantUse::plus));
+  public void addTo(Map<String, TenantUsage> all) {
+    byName.forEach((name, tenant) -> all.merge(name, tenant.usage(), TenantUsage::plus));
   }
 }

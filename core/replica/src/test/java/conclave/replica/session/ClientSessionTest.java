@@ -346,10 +346,10 @@ class ClientSessionTest {
     }
   }
 
-  private TenantUse use(String tenant) {
-    Map<String, TenantUse> all = new HashMap<>();
+  private TenantUsage usage(String tenant) {
+    Map<String, TenantUsage> all = new HashMap<>();
     server.tenants().addTo(all);
-    return all.getOrDefault(tenant, TenantUse.NONE);
+    return all.getOrDefault(tenant, TenantUsage.NONE);
   }
 
   @Test
@@ -363,7 +363,7 @@ class ClientSessionTest {
     first.request(1, WRITE, 0);
     answer(5);
 
-    TenantUse use = use("127.0.0.1");
+    TenantUsage use = usage("127.0.0.1");
     assertThat(use.operations()).isEqualTo(4);
     assertThat(use.receivedBytes()).isEqualTo(100);
     assertThat(use.sentBytes()).isPositive();
@@ -374,7 +374,7 @@ class ClientSessionTest {
     session.disconnected();
     first.disconnected();
     session.disconnected();
-    assertThat(use("127.0.0.1").since(use)).isEqualTo(TenantUse.NONE);
+    assertThat(usage("127.0.0.1").since(use)).isEqualTo(TenantUsage.NONE);
   }
 
   @Test
@@ -387,7 +387,7 @@ class ClientSessionTest {
     server.nowNanos = 70_000_000;
     answer(5);
     answer(6);
-    assertThat(use("127.0.0.1").waitedMs()).isEqualTo(70);
+    assertThat(usage("127.0.0.1").waitedMs()).isEqualTo(70);
   }
 
   @Test
@@ -395,7 +395,7 @@ class ClientSessionTest {
     for (int i = 0; i < 2 * Tenants.MOST_IDLE; i++) {
       new ClientSession(server, link, List.of(new Id("ip", "client" + i)), true).disconnected();
     }
-    Map<String, TenantUse> all = new HashMap<>();
+    Map<String, TenantUsage> all = new HashMap<>();
     server.tenants().addTo(all);
     all.remove("127.0.0.1");
     assertThat(all.size()).isEqualTo(Tenants.MOST_IDLE);
@@ -428,7 +428,7 @@ class ClientSessionTest {
     session.request(-2, new Request.Ping(), 0);
     assertThat(link.news()).hasSize(1);
     assertThat(answeredWithin(10)).isBetween(98, 102);
-    assertThat(use("127.0.0.1").quotaMs()).isBetween(9_000L, 10_100L);
+    assertThat(usage("127.0.0.1").quotaMs()).isBetween(9_000L, 10_100L);
 
     server.updateQuotas(Map.of());
     while (!server.submitted.isEmpty()) {
@@ -471,21 +471,21 @@ class ClientSessionTest {
     session.request(1, WRITE, 0);
     limit("/a", new ClientQuota(10, -1, -1, 7));
     session.request(2, WRITE, 0);
-    assertThat(session.tenant()).isEqualTo("127.0.0.1");
+    assertThat(session.tenantKey()).isEqualTo("127.0.0.1");
     answer(5);
     answer(6);
     session.updateTenant();
     session.request(3, new Request.Exists("/a/b", true), 0);
-    assertThat(session.tenant()).isEqualTo("/a");
-    assertThat(use("/a").sessions()).isEqualTo(1);
-    assertThat(use("/a").watches()).isEqualTo(1);
-    assertThat(use("127.0.0.1").connections()).isZero();
+    assertThat(session.tenantKey()).isEqualTo("/a");
+    assertThat(usage("/a").sessions()).isEqualTo(1);
+    assertThat(usage("/a").watches()).isEqualTo(1);
+    assertThat(usage("127.0.0.1").connections()).isZero();
 
     limit("ip:127.0.0.0/8", new ClientQuota(10, -1, -1, 7));
-    assertThat(use("ip:127.0.0.0/8").watches()).isEqualTo(1);
-    assertThat(use("/a").watches()).isZero();
+    assertThat(usage("ip:127.0.0.0/8").watches()).isEqualTo(1);
+    assertThat(usage("/a").watches()).isZero();
     session.disconnected();
-    assertThat(use("ip:127.0.0.0/8").watches()).isZero();
+    assertThat(usage("ip:127.0.0.0/8").watches()).isZero();
   }
 
   @Test

@@ -1,7 +1,7 @@
 package conclave.server.admin;
 
+import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
-import conclave.server.config.Words;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ public final class FourLetterWords {
     }
     byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(firstBytes).array();
     String word = new String(bytes, StandardCharsets.ISO_8859_1);
-    return Words.ALL.contains(word) ? word : null;
+    return FourLetterWordNames.ALL.contains(word) ? word : null;
   }
 
   /**
@@ -124,7 +124,9 @@ public final class FourLetterWords {
       case "wchs" -> watchSummary(view);
       case "wchc" -> groups(view.dataWatches(), FourLetterWords::hex, path -> path) + "\n";
       case "wchp" -> groups(byPath(view.dataWatches()), path -> path, FourLetterWords::hex) + "\n";
-      default -> throw new IllegalArgumentException("word=" + word + " is not one of " + Words.ALL);
+      default ->
+          throw new IllegalArgumentException(
+              "word=" + word + " is not one of " + FourLetterWordNames.ALL);
     };
   }
 

@@ -21,7 +21,7 @@ public final class Monitor {
   }
 
   /** Passes all current metrics to {@code sink}. */
-  public static void visit(ServerView view, MetricSink sink) {
+  public static void request(ServerView view, MetricSink sink) {
     Monitor monitor = new Monitor(view, sink);
     sink.word("version", view.version());
     sink.word("server_state", view.mode());

@@ -13,14 +13,14 @@ public final class MonitorLines implements MetricSink {
   }
 
   /** Passes all names and values to {@code line}. */
-  public static void visit(ServerView view, BiConsumer<String, Object> line) {
-    Monitor.visit(view, new MonitorLines(line));
+  public static void request(ServerView view, BiConsumer<String, Object> line) {
+    Monitor.request(view, new MonitorLines(line));
   }
 
   /** The answer to {@code mntr}: name and value, separated by a tab. */
   static String text(ServerView view) {
     StringBuilder out = new StringBuilder(32 * 1024);
-    visit(
+    request(
         view,
         (key, value) -> out.append("zk_").append(key).append('\t').append(value).append('\n'));
     return out.toString();

@@ -1,6 +1,6 @@
 package conclave.server.admin;
 
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.config.ServerConfig;
 import conclave.server.pipeline.Admission;
 import conclave.state.QuotaUse;
@@ -165,7 +165,7 @@ public interface ServerView {
   List<ConnectionView> connections();
 
   /** What the clients of each tenant have used, by the tenant's name. */
-  Map<String, TenantUse> tenants();
+  Map<String, TenantUsage> tenants();
 
   /** The children of the root that occupy the most memory, the largest first. */
   List<Subtrees.Size> largestSubtrees();

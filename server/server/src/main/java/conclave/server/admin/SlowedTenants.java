@@ -1,6 +1,6 @@
 package conclave.server.admin;
 
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,20 +23,20 @@ public final class SlowedTenants {
 
   private static final int PERIODS_TO_REPEAT = 6;
 
-  private final Supplier<Map<String, TenantUse>> tenants;
-  private Map<String, TenantUse> before = Map.of();
+  private final Supplier<Map<String, TenantUsage>> tenants;
+  private Map<String, TenantUsage> before = Map.of();
   private String logged = "";
   private int periodsSinceLogged;
 
-  public SlowedTenants(Supplier<Map<String, TenantUse>> tenants) {
+  public SlowedTenants(Supplier<Map<String, TenantUsage>> tenants) {
     this.tenants = tenants;
   }
 
   public void check() {
-    Map<String, TenantUse> now = tenants.get();
-    Map<String, TenantUse> recent = new HashMap<>();
+    Map<String, TenantUsage> now = tenants.get();
+    Map<String, TenantUsage> recent = new HashMap<>();
     now.forEach(
-        (name, use) -> recent.put(name, use.since(before.getOrDefault(name, TenantUse.NONE))));
+        (name, use) -> recent.put(name, use.since(before.getOrDefault(name, TenantUsage.NONE))));
     before = now;
     periodsSinceLogged++;
     recent.entrySet().stream()
@@ -47,14 +47,14 @@ public final class SlowedTenants {
         .ifPresent(tenant -> log(tenant.getKey(), tenant.getValue(), recent));
   }
 
-  private static long waitedMs(TenantUse use) {
+  private static long waitedMs(TenantUsage use) {
     return use.waitedMs() + use.quotaMs();
   }
 
-  private void log(String name, TenantUse use, Map<String, TenantUse> recent) {
+  private void log(String name, TenantUsage use, Map<String, TenantUsage> recent) {
     logged = name;
     periodsSinceLogged = 0;
-    long total = recent.values().stream().mapToLong(TenantUse::cost).sum();
+    long total = recent.values().stream().mapToLong(TenantUsage::cost).sum();
     LOG.info(
         "Client {} is slowed: it caused {} % of the load of the last {} s, and its requests waited"
             + " {} ms for their turn and {} ms because of its quota. Operations: {}, received bytes:"

@@ -37,7 +37,7 @@ final class EnsembleLines {
     }
   }
 
-  static EnsembleLines read(Options options, boolean multiAddressEnabled) {
+  static EnsembleLines read(SettingLookup options, boolean multiAddressEnabled) {
     EnsembleLines lines = new EnsembleLines();
     options
         .inFileStarting("server.")
@@ -176,7 +176,7 @@ final class EnsembleLines {
     weights.put(server, line.whole(1, 0));
   }
 
-  private void checkGroups(Options options, Map<Long, Long> groupOfServer) {
+  private void checkGroups(SettingLookup options, Map<Long, Long> groupOfServer) {
     if (groups.isEmpty() && weights.isEmpty()) {
       return;
     }

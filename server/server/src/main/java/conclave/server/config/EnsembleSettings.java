@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 /** The members of the ensemble, and the settings for the connections between them. */
 final class EnsembleSettings {
   private final @Nullable Path file;
-  private final Options options;
+  private final SettingLookup options;
 
   /**
    * @param file the static configuration file, if there is one
    */
-  EnsembleSettings(@Nullable Path file, Options options) {
+  EnsembleSettings(@Nullable Path file, SettingLookup options) {
     this.file = file;
     this.options = options;
   }
@@ -78,7 +78,7 @@ final class EnsembleSettings {
       options.inFile("dynamicConfigFile").refuse("use a readable file (" + e + ")");
       return new EnsembleLines();
     }
-    Options dynamic = new Options(PropertiesText.parse(name, text), Map.of());
+    SettingLookup dynamic = new SettingLookup(PropertiesText.parse(name, text), Map.of());
     if (dynamic.inFile("version").isGiven()) {
       dynamic.inFile("version").refuse("remove it; the file's name contains the version");
     }
@@ -172,7 +172,7 @@ final class EnsembleSettings {
     Setting maxInterval = options.property("fastleader.maxNotificationInterval").lenient();
     int maxIntervalMs = maxInterval.integer(60_000, 1);
     if (maxIntervalMs < minIntervalMs) {
-      Options.either(maxInterval, minInterval)
+      SettingLookup.either(maxInterval, minInterval)
           .warn("makes the maximum interval shorter than the minimum; both are " + minIntervalMs);
     }
     return new QuorumTiming(

@@ -14,7 +14,7 @@ final class EtcdSettings {
   /**
    * @param port null for none
    */
-  static Etcd read(Options options, @Nullable Listener port) {
+  static Etcd read(SettingLookup options, @Nullable Listener port) {
     return new Etcd(
         // By default, only this machine can connect, because the port has no authentication.
         port == null || port.host() != null ? port : new Listener("127.0.0.1", port.port()),

@@ -15,9 +15,9 @@ import java.util.TreeSet;
 
 /** The settings for the authentication of clients. */
 final class SecuritySettings {
-  private final Options options;
+  private final SettingLookup options;
 
-  SecuritySettings(Options options) {
+  SecuritySettings(SettingLookup options) {
     this.options = options;
   }
 

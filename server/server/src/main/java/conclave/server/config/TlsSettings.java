@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of the client port or of the ports between members. */
 final class TlsSettings {
-  private final Options options;
+  private final SettingLookup options;
 
-  TlsSettings(Options options) {
+  TlsSettings(SettingLookup options) {
     this.options = options;
   }
 

@@ -1,29 +1,16 @@
 package conclave.server.config;
 
-import java.util.Collections;
-import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
-/** The names of the four-letter words. */
+/**
+ * The name of {@link FourLetterWordNames} in 0.1.0 and 0.2.0.
+ *
+ * @deprecated use {@link FourLetterWordNames}
+ */
+@Deprecated
 public final class Words {
-
-  /** The words that the whitelist {@code *} enables. */
-  public static final SortedSet<String> ALL =
-      Collections.unmodifiableSortedSet(
-          new TreeSet<>(
-              List.of(
-                  "conf", "cons", "crst", "dirs", "dump", "envi", "gtmk", "hash", "isro", "mntr",
-                  "ruok", "srst", "srvr", "stat", "stmk", "wchc", "wchp", "wchs")));
-
-  /** The words that change nothing on the server. */
-  public static final SortedSet<String> READ_ONLY = readOnly();
+  public static final SortedSet<String> ALL = FourLetterWordNames.ALL;
+  public static final SortedSet<String> READ_ONLY = FourLetterWordNames.READ_ONLY;
 
   private Words() {}
-
-  private static SortedSet<String> readOnly() {
-    SortedSet<String> words = new TreeSet<>(ALL);
-    words.removeAll(List.of("crst", "srst", "stmk"));
-    return Collections.unmodifiableSortedSet(words);
-  }
 }

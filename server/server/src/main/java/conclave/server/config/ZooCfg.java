@@ -53,14 +53,14 @@ public final class ZooCfg {
 
   private final @Nullable Path file;
   private final boolean isToRun;
-  private final Options options;
+  private final SettingLookup options;
   private final List<String> warnings;
   private final long heapBytes = Runtime.getRuntime().maxMemory();
 
   /**
    * @param isToRun whether a server will use it on this machine, so that host names must resolve
    */
-  ZooCfg(@Nullable Path file, boolean isToRun, Options options) {
+  ZooCfg(@Nullable Path file, boolean isToRun, SettingLookup options) {
     this.file = file;
     this.isToRun = isToRun;
     this.options = options;
@@ -133,7 +133,7 @@ public final class ZooCfg {
     if (text.entries().isEmpty() && !text.problems().isEmpty()) {
       throw new ConfigException(subject, text.problems());
     }
-    Options options = new Options(text, systemProperties);
+    SettingLookup options = new SettingLookup(text, systemProperties);
     options.warnAboutComments(text.entries());
     ServerConfig config = new ZooCfg(file, isToRun, options).read();
     if (!options.problems().isEmpty()) {
@@ -339,7 +339,7 @@ public final class ZooCfg {
             minMs == NOT_GIVEN ? 2 * tickMs : minMs,
             maxMs == NOT_GIVEN ? 20 * tickMs : maxMs);
     if (timing.minSessionTimeoutMs() > timing.maxSessionTimeoutMs()) {
-      Options.either(min, max)
+      SettingLookup.either(min, max)
           .refuse(
               "minSessionTimeout=%d must not exceed maxSessionTimeout=%d"
                   .formatted(timing.minSessionTimeoutMs(), timing.maxSessionTimeoutMs()));
@@ -426,7 +426,7 @@ public final class ZooCfg {
   private Storage storage() {
     long flushDelayMs = options.property("flushDelay").lenient().whole(0, 0);
     Setting fsyncWarning =
-        Options.either(
+        SettingLookup.either(
             options.property("fsync.warningthresholdms").lenient(),
             options.onCommandLine("fsync.warningthresholdms").lenient());
     return new Storage(
@@ -516,11 +516,11 @@ public final class ZooCfg {
     SortedSet<String> enabled = new TreeSet<>();
     for (String word : setting.list()) {
       if (word.equals("*")) {
-        enabled.addAll(Words.ALL);
+        enabled.addAll(FourLetterWordNames.ALL);
         break;
       }
-      if (!Words.ALL.contains(word)) {
-        setting.warn(word + " is unknown; the four-letter words are " + Words.ALL);
+      if (!FourLetterWordNames.ALL.contains(word)) {
+        setting.warn(word + " is unknown; the four-letter words are " + FourLetterWordNames.ALL);
       }
       enabled.add(word);
     }
@@ -586,7 +586,7 @@ public final class ZooCfg {
     KnownNames.GROUPS_WITHOUT_EFFECT.forEach(options::inFileStarting);
     SortedMap<String, String> extra = new TreeMap<>();
     for (PropertiesText.Entry entry : options.unknown()) {
-      extra.put(Options.PREFIX + entry.key(), entry.value());
+      extra.put(SettingLookup.PREFIX + entry.key(), entry.value());
       options.warnAtLine(
           entry.line(), entry.key() + " is not a setting of this server" + hint(entry.key()));
     }
@@ -604,6 +604,6 @@ public final class ZooCfg {
     }
     String near = options.nearest(key);
     String question = near == null ? "" : "; did you mean " + near + "?";
-    return question + "; it is kept as the property " + Options.PREFIX + key;
+    return question + "; it is kept as the property " + SettingLookup.PREFIX + key;
   }
 }

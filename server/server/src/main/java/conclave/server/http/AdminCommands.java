@@ -1,7 +1,7 @@
 package conclave.server.http;
 
 import conclave.protocol.Zxid;
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.Counter;
 import conclave.server.admin.FourLetterWords;
@@ -103,7 +103,7 @@ public final class AdminCommands {
     serving((m, p) -> m.put("read_only", view.isReadOnly()), "is_read_only", "isro");
     serving((m, p) -> lastSnapshot(m), "last_snapshot", "lsnp");
     serving((m, p) -> leader(m), "leader", "lead");
-    always((m, p) -> MonitorLines.visit(view, m::put), "monitor", "mntr");
+    always((m, p) -> MonitorLines.request(view, m::put), "monitor", "mntr");
     serving((m, p) -> view.resetObserverStats(), "observer_connection_stat_reset", "orst");
     serving((m, p) -> observers(m), "observers", "obsr");
     serving((m, p) -> {}, "ruok");
@@ -208,7 +208,7 @@ public final class AdminCommands {
 
   /** Those that have caused the most load come first. */
   private void tenants(Map<String, @Nullable Object> members) {
-    Comparator<Map.Entry<String, TenantUse>> byCost =
+    Comparator<Map.Entry<String, TenantUsage>> byCost =
         Comparator.comparingLong(tenant -> tenant.getValue().cost());
     members.put(
         "tenants",
@@ -227,7 +227,7 @@ public final class AdminCommands {
     return members;
   }
 
-  private static Map<String, Object> tenant(String name, TenantUse use) {
+  private static Map<String, Object> tenant(String name, TenantUsage use) {
     Map<String, Object> members = new LinkedHashMap<>();
     members.put("tenant", name);
     members.put("operations", use.operations());

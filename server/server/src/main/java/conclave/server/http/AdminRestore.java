@@ -58,7 +58,7 @@ public final class AdminRestore {
   private static final long MOST_UNPACKED_BYTES = Runtime.getRuntime().maxMemory();
 
   private final ServerConfig config;
-  private final Permission permission;
+  private final RootPermission permission;
   private final ReplicaLoop replica;
   private final ReplicaLoop.Parts parts;
   private final Recorder recorder;
@@ -67,7 +67,10 @@ public final class AdminRestore {
   private long doneMs;
 
   public AdminRestore(
-      ServerConfig config, Permission permission, ReplicaLoop replica, ReplicaLoop.Parts parts) {
+      ServerConfig config,
+      RootPermission permission,
+      ReplicaLoop replica,
+      ReplicaLoop.Parts parts) {
     this.config = config;
     this.permission = permission;
     this.replica = replica;
@@ -76,8 +79,8 @@ public final class AdminRestore {
   }
 
   /** Accepts or refuses the body of a request. */
-  Reception receive(Visit visit) {
-    Page refusal = permission.refusal(COMMAND, visit);
+  UploadDecision receive(RequestHead request) {
+    Page refusal = permission.refusal(COMMAND, request);
     if (refusal != null) {
       return refusal;
     }
@@ -107,7 +110,7 @@ public final class AdminRestore {
     // that is written from it: a full disk would stop the server.
     long freeBytes = config.directories().dataDir().toFile().getUsableSpace();
     long mostBytes = Math.min(MOST_UNPACKED_BYTES, freeBytes / 2);
-    if (visit.bodyBytes() > mostBytes) {
+    if (request.bodyBytes() > mostBytes) {
       return tooLarge(mostBytes);
     }
     try {
@@ -142,7 +145,7 @@ public final class AdminRestore {
   }
 
   /** The body of a request, stored piece by piece. {@link #abandon} must be called at the end. */
-  final class Upload implements Reception {
+  final class Upload implements UploadDecision {
     private final SnapshotIntake intake;
     private final long mostBytes;
 

@@ -14,8 +14,8 @@ public record AdminSite(
     String commandUrl, AdminCommands commands, AdminSnapshot snapshot, AdminRestore restore)
     implements Site {
   @Override
-  public Workload workload(Visit visit) {
-    String name = nameOf(visit.path());
+  public Workload workload(RequestHead request) {
+    String name = nameOf(request.path());
     if (name == null) {
       return Workload.SMALL;
     }
@@ -25,35 +25,35 @@ public record AdminSite(
   }
 
   @Override
-  public Page show(Visit visit) {
-    if (visit.method().equals("TRACE")) {
+  public Page show(RequestHead request) {
+    if (request.method().equals("TRACE")) {
       return Page.FORBIDDEN;
     }
-    String name = nameOf(visit.path());
+    String name = nameOf(request.path());
     if (name == null) {
       return Page.NOT_FOUND;
     }
-    if (!visit.isRead()) {
+    if (!request.isRead()) {
       return Page.WRONG_METHOD;
     }
     if (AdminSnapshot.NAMES.contains(name)) {
-      return visit.method().equals("GET") ? snapshot.show(visit) : Page.WRONG_METHOD;
+      return request.method().equals("GET") ? snapshot.show(request) : Page.WRONG_METHOD;
     }
     if (AdminRestore.NAMES.contains(name)) {
       return Page.WRONG_METHOD;
     }
-    return name.isEmpty() ? listing() : commands.run(name, visit.parameters());
+    return name.isEmpty() ? listing() : commands.run(name, request.parameters());
   }
 
   @Override
-  public boolean takesBody(Visit visit) {
-    String name = nameOf(visit.path());
-    return visit.method().equals("POST") && name != null && AdminRestore.NAMES.contains(name);
+  public boolean takesBody(RequestHead request) {
+    String name = nameOf(request.path());
+    return request.method().equals("POST") && name != null && AdminRestore.NAMES.contains(name);
   }
 
   @Override
-  public Reception receive(Visit visit) {
-    return restore.receive(visit);
+  public UploadDecision receive(RequestHead request) {
+    return restore.receive(request);
   }
 
   /** The command in a path, empty for the list of them; null for other pages. */

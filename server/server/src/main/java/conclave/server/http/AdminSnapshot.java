@@ -30,7 +30,7 @@ public final class AdminSnapshot {
   static final List<String> NAMES = List.of(COMMAND, "snap");
 
   private final AdminServer settings;
-  private final Permission permission;
+  private final RootPermission permission;
   private final ReplicaLoop replica;
   private final Recorder recorder;
   private final Clock clock;
@@ -38,7 +38,10 @@ public final class AdminSnapshot {
   private long takenMs;
 
   public AdminSnapshot(
-      AdminServer settings, Permission permission, ReplicaLoop replica, ReplicaLoop.Parts parts) {
+      AdminServer settings,
+      RootPermission permission,
+      ReplicaLoop replica,
+      ReplicaLoop.Parts parts) {
     this.settings = settings;
     this.permission = permission;
     this.replica = replica;
@@ -46,11 +49,11 @@ public final class AdminSnapshot {
     this.clock = parts.clock();
   }
 
-  Page show(Visit visit) {
+  Page show(RequestHead request) {
     if (!settings.snapshotEnabled()) {
       return refused(503, "snapshot is disabled (admin.snapshot.enabled=false)");
     }
-    Page refusal = permission.refusal(COMMAND, visit);
+    Page refusal = permission.refusal(COMMAND, request);
     if (refusal != null) {
       return refusal;
     }
@@ -66,7 +69,7 @@ public final class AdminSnapshot {
     }
     taken = true;
     takenMs = nowMs;
-    return take(!"false".equalsIgnoreCase(visit.parameters().get("streaming")));
+    return take(!"false".equalsIgnoreCase(request.parameters().get("streaming")));
   }
 
   private Page take(boolean streaming) {

@@ -58,9 +58,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
       answer(ctx, Page.plain(400, ""), false);
       return;
     }
-    Visit visit;
+    RequestHead head;
     try {
-      visit = Visit.of(request, ctx.channel(), client);
+      head = RequestHead.of(request, ctx.channel(), client);
     } catch (IllegalArgumentException e) {
       // Malformed percent-encoding.
       answer(ctx, Page.plain(400, ""), keepAlive);
@@ -68,10 +68,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
     busy = true;
     try {
-      Executor thread = threads.of(site.workload(visit));
+      Executor thread = threads.of(site.workload(head));
       thread.execute(
           () -> {
-            Page page = show(visit);
+            Page page = show(head);
             ctx.executor().execute(() -> shown(ctx, page, keepAlive));
           });
     } catch (RejectedExecutionException e) {
@@ -79,11 +79,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     }
   }
 
-  private Page show(Visit visit) {
+  private Page show(RequestHead head) {
     try {
-      return site.show(visit);
+      return site.show(head);
     } catch (RuntimeException e) {
-      LOG.error("Internal error while responding to {}", visit.path(), e);
+      LOG.error("Internal error while responding to {}", head.path(), e);
       return Page.FAILED;
     }
   }

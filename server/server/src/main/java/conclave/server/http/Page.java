@@ -19,7 +19,7 @@ record Page(
     String text,
     @Nullable FileChannel file,
     Map<String, String> headers)
-    implements Reception {
+    implements UploadDecision {
 
   static final Page NOT_FOUND = plain(404, "Not found.\n");
   static final Page FORBIDDEN = plain(403, "");

@@ -30,11 +30,11 @@ public final class PrometheusSite implements Site {
   }
 
   @Override
-  public Page show(Visit visit) {
-    if (!visit.isRead()) {
+  public Page show(RequestHead request) {
+    if (!request.isRead()) {
       return Page.WRONG_METHOD;
     }
-    return visit.path().equals("/metrics")
+    return request.path().equals("/metrics")
         ? new Page(200, CONTENT_TYPE, metrics())
         : Page.NOT_FOUND;
   }
@@ -42,7 +42,7 @@ public final class PrometheusSite implements Site {
   private String metrics() {
     PrometheusText text = new PrometheusText();
     quantiles.update();
-    Monitor.visit(view, new Sink(text, quantiles));
+    Monitor.request(view, new Sink(text, quantiles));
     tenants.write(view.tenants(), text);
     writeSubtrees(view.largestSubtrees(), text);
     if (servesNoObservers(view.member())) {
@@ -50,7 +50,7 @@ public final class PrometheusSite implements Site {
       text.gauge("synced_observers", 0);
     }
     if (allocations != null) {
-      JvmFigures.write(text);
+      JvmMetrics.write(text);
       allocations.write(text);
     }
     return text.toString();

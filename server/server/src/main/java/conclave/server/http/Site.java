@@ -17,20 +17,20 @@ interface Site {
   }
 
   /** The kind of work for this request; for any thread. */
-  default Workload workload(Visit visit) {
+  default Workload workload(RequestHead request) {
     return Workload.SMALL;
   }
 
   /** The answer to a request. */
-  Page show(Visit visit);
+  Page show(RequestHead request);
 
   /** Whether {@link #receive} handles the request's body; for any thread. */
-  default boolean takesBody(Visit visit) {
+  default boolean takesBody(RequestHead request) {
     return false;
   }
 
   /** Accepts or refuses a body, on the thread for snapshots. */
-  default Reception receive(Visit visit) {
+  default UploadDecision receive(RequestHead request) {
     return Page.WRONG_METHOD;
   }
 }

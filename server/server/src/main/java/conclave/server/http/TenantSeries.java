@@ -1,6 +1,6 @@
 package conclave.server.http;
 
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,52 +27,53 @@ final class TenantSeries {
   /** Tenants with less load than this count as equally idle. */
   private static final long NEGLIGIBLE_BYTES = 1000;
 
-  private Map<String, TenantUse> before = Map.of();
+  private Map<String, TenantUsage> before = Map.of();
 
   /** Recent load by tenant; each request for the metrics halves what came earlier. */
   private final Map<String, Long> load = new HashMap<>();
 
   /** What was counted for each series. */
-  private final Map<String, TenantUse> series = new TreeMap<>();
+  private final Map<String, TenantUsage> series = new TreeMap<>();
 
   TenantSeries() {
-    series.put(OTHER, TenantUse.NONE);
+    series.put(OTHER, TenantUsage.NONE);
   }
 
-  synchronized void write(Map<String, TenantUse> now, PrometheusText text) {
+  synchronized void write(Map<String, TenantUsage> now, PrometheusText text) {
     update(now);
-    family(text, "tenant_operations", "counter", TenantUse::operations);
-    family(text, "tenant_received_bytes", "counter", TenantUse::receivedBytes);
-    family(text, "tenant_sent_bytes", "counter", TenantUse::sentBytes);
-    family(text, "tenant_waited_ms", "counter", TenantUse::waitedMs);
-    family(text, "tenant_quota_ms", "counter", TenantUse::quotaMs);
-    family(text, "tenant_connections", "gauge", TenantUse::connections);
-    family(text, "tenant_sessions", "gauge", TenantUse::sessions);
-    family(text, "tenant_watches", "gauge", TenantUse::watches);
-    family(text, "tenant_ephemerals", "gauge", TenantUse::ephemerals);
+    family(text, "tenant_operations", "counter", TenantUsage::operations);
+    family(text, "tenant_received_bytes", "counter", TenantUsage::receivedBytes);
+    family(text, "tenant_sent_bytes", "counter", TenantUsage::sentBytes);
+    family(text, "tenant_waited_ms", "counter", TenantUsage::waitedMs);
+    family(text, "tenant_quota_ms", "counter", TenantUsage::quotaMs);
+    family(text, "tenant_connections", "gauge", TenantUsage::connections);
+    family(text, "tenant_sessions", "gauge", TenantUsage::sessions);
+    family(text, "tenant_watches", "gauge", TenantUsage::watches);
+    family(text, "tenant_ephemerals", "gauge", TenantUsage::ephemerals);
   }
 
   private void family(
-      PrometheusText text, String name, String type, ToLongFunction<TenantUse> figure) {
+      PrometheusText text, String name, String type, ToLongFunction<TenantUsage> figure) {
     text.family(name, type);
     series.forEach((tenant, use) -> text.sample(name, figure.applyAsLong(use), "tenant", tenant));
   }
 
-  private void update(Map<String, TenantUse> now) {
-    Map<String, TenantUse> recent = new HashMap<>();
+  private void update(Map<String, TenantUsage> now) {
+    Map<String, TenantUsage> recent = new HashMap<>();
     now.forEach(
-        (name, use) -> recent.put(name, use.since(before.getOrDefault(name, TenantUse.NONE))));
+        (name, use) -> recent.put(name, use.since(before.getOrDefault(name, TenantUsage.NONE))));
     before = now;
     load.keySet().retainAll(now.keySet());
     recent.forEach((name, use) -> load.merge(name, use.cost(), (old, add) -> old / 2 + add));
     choose();
     series.replaceAll((name, use) -> withoutGauges(use));
     recent.forEach(
-        (name, use) -> series.merge(series.containsKey(name) ? name : OTHER, use, TenantUse::plus));
+        (name, use) ->
+            series.merge(series.containsKey(name) ? name : OTHER, use, TenantUsage::plus));
   }
 
-  private static TenantUse withoutGauges(TenantUse use) {
-    return new TenantUse(
+  private static TenantUsage withoutGauges(TenantUsage use) {
+    return new TenantUsage(
         use.operations(),
         use.receivedBytes(),
         use.sentBytes(),
@@ -101,6 +102,6 @@ final class TenantSeries {
             .limit(MOST)
             .toList();
     named.stream().filter(name -> !chosen.contains(name)).forEach(series::remove);
-    chosen.forEach(name -> series.putIfAbsent(name, TenantUse.NONE));
+    chosen.forEach(name -> series.putIfAbsent(name, TenantUsage.NONE));
   }
 }

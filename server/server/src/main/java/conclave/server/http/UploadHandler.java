@@ -75,12 +75,12 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (stage == Stage.NONE) {
-      Visit visit = visit(ctx, message);
-      if (visit == null) {
+      RequestHead head = head(ctx, message);
+      if (head == null) {
         ctx.fireChannelRead(message);
         return;
       }
-      begin(ctx, visit, (HttpRequest) message);
+      begin(ctx, head, (HttpRequest) message);
       if (!(message instanceof HttpContent)) {
         return;
       }
@@ -106,27 +106,27 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     }
   }
 
-  private @Nullable Visit visit(ChannelHandlerContext ctx, Object message) {
+  private @Nullable RequestHead head(ChannelHandlerContext ctx, Object message) {
     if (!(message instanceof HttpRequest request) || !request.decoderResult().isSuccess()) {
       return null;
     }
     try {
-      Visit visit = Visit.of(request, ctx.channel(), client);
-      return site.takesBody(visit) ? visit : null;
+      RequestHead head = RequestHead.of(request, ctx.channel(), client);
+      return site.takesBody(head) ? head : null;
     } catch (IllegalArgumentException badPercentSign) {
       return null;
     }
   }
 
-  private void begin(ChannelHandlerContext ctx, Visit visit, HttpRequest request) {
+  private void begin(ChannelHandlerContext ctx, RequestHead head, HttpRequest request) {
     stage = Stage.BEGINNING;
     continueExpected = HttpUtil.is100ContinueExpected(request);
     pause(ctx);
     onUploads(
         ctx,
         () -> {
-          Reception reception = receive(visit);
-          ctx.executor().execute(() -> begun(ctx, reception));
+          UploadDecision decision = receive(head);
+          ctx.executor().execute(() -> begun(ctx, decision));
         });
   }
 
@@ -141,22 +141,22 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     ctx.channel().config().setAutoRead(true);
   }
 
-  private Reception receive(Visit visit) {
+  private UploadDecision receive(RequestHead head) {
     try {
-      return site.receive(visit);
+      return site.receive(head);
     } catch (RuntimeException e) {
-      LOG.error("Internal error in a request to {}", visit.path(), e);
+      LOG.error("Internal error in a request to {}", head.path(), e);
       return Page.FAILED;
     }
   }
 
-  private void begun(ChannelHandlerContext ctx, Reception reception) {
+  private void begun(ChannelHandlerContext ctx, UploadDecision decision) {
     busy = false;
-    if (reception instanceof Page page) {
+    if (decision instanceof Page page) {
       answer(ctx, page);
       return;
     }
-    upload = (AdminRestore.Upload) reception;
+    upload = (AdminRestore.Upload) decision;
     if (!ctx.channel().isActive() || stage == Stage.ANSWERED) {
       abandon();
       return;

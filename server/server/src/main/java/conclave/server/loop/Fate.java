@@ -1,14 +1,12 @@
 package conclave.server.loop;
 
 /**
- * Ends the process after a failure that the server can't survive: a failed disk, or a broken
- * invariant. May be called several times, from any thread. The caller does no further work.
+ * The name of {@link FatalErrorHandler} in 0.1.0 and 0.2.0.
+ *
+ * @deprecated use {@link FatalErrorHandler}
  */
-public interface Fate {
-
-  /**
-   * @param exitCode the exit code of the process, see docs/running.md
-   * @param what the message for the operator
-   */
+@Deprecated
+public interface Fate extends FatalErrorHandler {
+  @Override
   void stop(int exitCode, String what, Throwable cause);
 }

@@ -41,7 +41,7 @@ final class LogThread implements Executor {
   private final Runnable snapshotDue;
   private final Recorder recorder;
   private final Clock clock;
-  private final Fate fate;
+  private final FatalErrorHandler fatalErrors;
   private final LogOptions options;
   private final Thread thread = new Thread(this::run, "conclave-log");
   private boolean isStopping;
@@ -65,7 +65,7 @@ final class LogThread implements Executor {
       Runnable snapshotDue,
       Recorder recorder,
       Clock clock,
-      Fate fate) {
+      FatalErrorHandler fatalErrors) {
     this.storage = storage;
     this.cadence = cadence;
     this.snapshotDue = snapshotDue;
@@ -73,7 +73,7 @@ final class LogThread implements Executor {
     this.durable = durable;
     this.recorder = recorder;
     this.clock = clock;
-    this.fate = fate;
+    this.fatalErrors = fatalErrors;
   }
 
   void start() {
@@ -127,11 +127,12 @@ final class LogThread implements Executor {
         }
       }
     } catch (InterruptedException e) {
-      fate.stop(1, "The log thread was interrupted.", e);
+      fatalErrors.stop(1, "The log thread was interrupted.", e);
     } catch (StorageException e) {
-      fate.stop(e.exitCode(), "The transaction log can't be written; nothing more is accepted.", e);
+      fatalErrors.stop(
+          e.exitCode(), "The transaction log can't be written; nothing more is accepted.", e);
     } catch (RuntimeException | Error e) {
-      fate.stop(1, "Internal error in the log thread; please report the stack trace.", e);
+      fatalErrors.stop(1, "Internal error in the log thread; please report the stack trace.", e);
     }
   }
 

@@ -63,12 +63,12 @@ public final class ReplicaLoop {
 
   private final LogThread log;
   private final SnapshotKeeper snapshots;
-  private final ReplicaFigures figures;
+  private final ReplicaMetrics figures;
   private final Replica replica;
   private final Parts parts;
   private final ServerHost host;
   private final Clock clock;
-  private final Fate fate;
+  private final FatalErrorHandler fatalErrors;
   private final long maxSleepMs;
 
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -121,15 +121,15 @@ public final class ReplicaLoop {
       ServerMetrics metrics,
       @Nullable AuditLog audit,
       Clock clock,
-      Fate fate) {}
+      FatalErrorHandler fatalErrors) {}
 
   public ReplicaLoop(Parts parts) {
     this.parts = parts;
     this.loop = parts.loop();
     this.clock = parts.clock();
-    this.fate = parts.fate();
+    this.fatalErrors = parts.fatalErrors();
     this.snapshots = parts.snapshots();
-    this.figures = new ReplicaFigures(parts.metrics().newRecorder(), parts.audit());
+    this.figures = new ReplicaMetrics(parts.metrics().newRecorder(), parts.audit());
     this.maxSleepMs = Math.max(1, parts.config().tickTimeMs() / 4);
     this.log =
         new LogThread(
@@ -354,10 +354,10 @@ public final class ReplicaLoop {
       }
     } catch (StorageException e) {
       // A member that can't store its promises must not send any.
-      fate.stop(e.exitCode(), "The data directory has failed.", e);
+      fatalErrors.stop(e.exitCode(), "The data directory has failed.", e);
       end();
     } catch (RuntimeException | Error e) {
-      fate.stop(1, "Internal error in the replica; please report the stack trace.", e);
+      fatalErrors.stop(1, "Internal error in the replica; please report the stack trace.", e);
       end();
     }
   }
@@ -488,7 +488,7 @@ public final class ReplicaLoop {
   private void logFailed(int exitCode, String what, Throwable cause) {
     logFailed = true;
     schedule();
-    fate.stop(exitCode, what, cause);
+    fatalErrors.stop(exitCode, what, cause);
   }
 
   private void durable(long zxid) {

@@ -26,8 +26,8 @@ final class ServerHost implements Host {
 
   private final Storage storage;
   private final LogThread log;
-  private final ReplicaFigures figures;
-  private final EnsembleFigures ensembleFigures;
+  private final ReplicaMetrics figures;
+  private final EnsembleMetrics ensembleFigures;
   private final ReplacementListener listener;
   private final DiskLog diskLog;
   private long appendedZxid;
@@ -43,13 +43,13 @@ final class ServerHost implements Host {
   ServerHost(
       ReplicaLoop.Parts parts,
       LogThread log,
-      ReplicaFigures figures,
+      ReplicaMetrics figures,
       ReplacementListener listener) {
     this.parts = parts;
     this.storage = parts.storage();
     this.log = log;
     this.figures = figures;
-    this.ensembleFigures = new EnsembleFigures(parts.metrics().newRecorder(), parts.clock());
+    this.ensembleFigures = new EnsembleMetrics(parts.metrics().newRecorder(), parts.clock());
     this.listener = listener;
     this.diskLog = new StoredTransactions(storage, parts.snapshotSizeFactor());
   }

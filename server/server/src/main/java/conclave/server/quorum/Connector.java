@@ -36,7 +36,7 @@ final class Connector {
     void failed(String why);
   }
 
-  private final PortContext context;
+  private final PeerTransport context;
   private final int timeoutMs;
   private final Outcome outcome;
   private final ArrayDeque<InetSocketAddress> untried = new ArrayDeque<>();
@@ -46,7 +46,7 @@ final class Connector {
   private boolean done;
   private String lastFailure = "no address";
 
-  Connector(PortContext context, int timeoutMs, Outcome outcome) {
+  Connector(PeerTransport context, int timeoutMs, Outcome outcome) {
     this.context = context;
     this.timeoutMs = timeoutMs;
     this.outcome = outcome;

@@ -39,7 +39,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
   }
 
   private final ElectionPort port;
-  private final PortContext context;
+  private final PeerTransport context;
   private final Channel channel;
   private Stage stage = Stage.GREETING;
   private @Nullable ElectionGreeting greeted;
@@ -50,7 +50,7 @@ final class ElectionConnection extends ByteToMessageDecoder {
   private byte @Nullable [] unsent;
   private boolean writing;
 
-  ElectionConnection(ElectionPort port, PortContext context, Channel channel) {
+  ElectionConnection(ElectionPort port, PeerTransport context, Channel channel) {
     this.port = port;
     this.context = context;
     this.channel = channel;

@@ -53,7 +53,7 @@ final class ElectionPeer {
   private static final long CONTACT_INTERVAL_NANOS = 50_000_000;
 
   private final ElectionPort port;
-  private final PortContext context;
+  private final PeerTransport context;
   private final long sid;
   private final boolean opensConnection;
   private final boolean nonMember;
@@ -102,7 +102,7 @@ final class ElectionPeer {
    */
   ElectionPeer(
       ElectionPort port,
-      PortContext context,
+      PeerTransport context,
       long sid,
       List<HostPort> addresses,
       boolean nonMember) {
@@ -425,7 +425,7 @@ final class ElectionPeer {
     connectedNanos = context.nanos();
     // Otherwise, after a network failure, the operating system would keep the connection for up to
     // a quarter of an hour and retransmit ever less often.
-    PortContext.closeWhenUnresponsive(established.channel(), cnxTimeoutMs);
+    PeerTransport.closeWhenUnresponsive(established.channel(), cnxTimeoutMs);
     if (attempt != null) {
       attempt.cancel();
       attempt = null;

@@ -24,14 +24,14 @@ final class ElectionPort {
   /** How many servers outside the configuration may take part in elections. */
   private static final int MAX_NON_MEMBERS = 16;
 
-  private final PortContext context;
+  private final PeerTransport context;
   private final Map<Long, ElectionPeer> members = new HashMap<>();
   private final LinkedHashMap<Long, ElectionPeer> nonMembers = new LinkedHashMap<>();
   private final UnidentifiedConnections unidentified = new UnidentifiedConnections();
   private byte[] greeting;
   private long nextAnonymous = -1;
 
-  ElectionPort(PortContext context) {
+  ElectionPort(PeerTransport context) {
     QuorumSettings settings = context.settings();
     this.context = context;
     this.greeting = encodeGreeting(settings);

@@ -39,7 +39,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   private static final long PROGRESS_NANOS = 100_000_000;
 
   private final QuorumPort port;
-  private final PortContext context;
+  private final PeerTransport context;
   private final long id;
   private final boolean ours;
   private final QuorumPacketDecoder decoder;
@@ -71,7 +71,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   /**
    * @param ours whether this server opens the connection, to a leader
    */
-  PeerLink(QuorumPort port, PortContext context, long id, boolean ours) {
+  PeerLink(QuorumPort port, PeerTransport context, long id, boolean ours) {
     this.port = port;
     this.context = context;
     this.id = id;

@@ -28,7 +28,7 @@ final class PortBinding {
   /** ZooKeeper's constant pause. */
   private static final long LONGEST_PAUSE_MS = 1000;
 
-  private final PortContext context;
+  private final PeerTransport context;
   private final ServerBootstrap bootstrap;
   private final HostPort address;
   private final boolean everywhere;
@@ -46,7 +46,7 @@ final class PortBinding {
    * @param origin says where the address is configured, for the log
    */
   PortBinding(
-      PortContext context,
+      PeerTransport context,
       ServerBootstrap bootstrap,
       HostPort address,
       boolean everywhere,

@@ -49,7 +49,7 @@ public final class QuorumNetwork implements Peers {
   /** The settings with the current members. On the event loop only. */
   private QuorumSettings settings;
 
-  private final PortContext context;
+  private final PeerTransport context;
   private final Parts parts;
 
   /** Receives all events; set before the first connection. */
@@ -91,7 +91,7 @@ public final class QuorumNetwork implements Peers {
     this.settings = settings;
     this.parts = parts;
     this.context =
-        new PortContext(
+        new PeerTransport(
             loop,
             () -> this.settings,
             new HostResolver(),

@@ -40,7 +40,7 @@ final class QuorumPort {
   /** For connecting to a leader: a new one may not be listening yet. */
   private static final int MOST_ATTEMPTS = 9;
 
-  private final PortContext context;
+  private final PeerTransport context;
   private final Supplier<SnapshotStreamDecoder> snapshotDecoders;
   private final MemberAddresses addressesOfMembers;
   private final LongObjectHashMap<PeerLink> links = new LongObjectHashMap<>();
@@ -70,7 +70,7 @@ final class QuorumPort {
   private final Set<PeerLink> others = new HashSet<>();
 
   QuorumPort(
-      PortContext context,
+      PeerTransport context,
       Supplier<SnapshotStreamDecoder> snapshotDecoders,
       MemberAddresses addressesOfMembers) {
     this.context = context;

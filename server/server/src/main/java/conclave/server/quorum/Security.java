@@ -147,7 +147,7 @@ final class Security implements AutoCloseable {
     }
     Executor steps = waiting == null ? Runnable::run : waiting;
     channel.pipeline().addLast(new SaslClientHandler(sasl.newProof(host), steps, done));
-    PortContext.afterUnlessClosed(
+    PeerTransport.afterUnlessClosed(
         channel,
         timeoutMs,
         () -> {

@@ -29,7 +29,7 @@ final class UnidentifiedConnections {
    * @return the connection that must be closed for it, or null
    */
   @Nullable Channel add(Channel channel, int timeoutMs, Runnable late) {
-    PortContext.afterUnlessClosed(
+    PeerTransport.afterUnlessClosed(
         channel,
         timeoutMs,
         () -> {

@@ -84,7 +84,7 @@ public final class ClientPort implements AutoCloseable {
       ReplicaLoop replica,
       Identities identities,
       Admission admission,
-      Words words,
+      FourLetterWordHandler words,
       @Nullable SaslLogin sasl,
       @Nullable AuditLog audit,
       Clock clock) {}

@@ -12,7 +12,7 @@ import conclave.replica.session.ClientSession;
 import conclave.replica.session.SessionFigure;
 import conclave.replica.session.SessionLoop;
 import conclave.replica.session.SessionSettings;
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
@@ -334,12 +334,12 @@ final class IoLoop extends SessionLoop {
     long most = session.quota().sessions();
     if (!renewed && most >= 0 && usedByTenantOf(session).sessions() >= most) {
       return "too many sessions of client %s (quota: sessions=%s)"
-          .formatted(session.tenant(), most);
+          .formatted(session.tenantKey(), most);
     }
     long limit = server().config().limits().clientMemory().sessions();
     if (!renewed && exceedsSessions(session, limit)) {
       return "too many sessions, and client %s has many of them (maxSessions=%s)"
-          .formatted(session.tenant(), limit);
+          .formatted(session.tenantKey(), limit);
     }
     return server().admission().session(renewed, nowNanos / 1_000_000);
   }
@@ -356,15 +356,16 @@ final class IoLoop extends SessionLoop {
   }
 
   @Override
-  protected TenantUse usedByTenantOf(ClientSession session) {
-    return server().loops().use((String) session.tenant());
+  protected TenantUsage usedByTenantOf(ClientSession session) {
+    return server().loops().usage((String) session.tenantKey());
   }
 
   @Override
   protected @Nullable String refusalOfWatches(ClientSession session, boolean renewed) {
     long most = session.quota().watches();
     if (!renewed && most >= 0 && usedByTenantOf(session).watches() >= most) {
-      return "too many watches of client %s (quota: watches=%s)".formatted(session.tenant(), most);
+      return "too many watches of client %s (quota: watches=%s)"
+          .formatted(session.tenantKey(), most);
     }
     ServerConfig.ClientMemory limits = server().config().limits().clientMemory();
     if (watches.bytes(session) > limits.clientWatchBytes()) {

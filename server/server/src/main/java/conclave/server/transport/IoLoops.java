@@ -2,7 +2,7 @@ package conclave.server.transport;
 
 import conclave.protocol.HostPort;
 import conclave.replica.Serving;
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.loop.Clients;
@@ -114,15 +114,15 @@ public final class IoLoops implements Clients, AutoCloseable {
   }
 
   /** What the clients of one tenant have used. */
-  TenantUse use(String tenant) {
+  TenantUsage usage(String tenant) {
     return loops.values().stream()
-        .map(loop -> loop.tenants().use(tenant))
-        .reduce(TenantUse.NONE, TenantUse::plus);
+        .map(loop -> loop.tenants().usage(tenant))
+        .reduce(TenantUsage.NONE, TenantUsage::plus);
   }
 
   /** What the clients of each tenant have used. */
-  public Map<String, TenantUse> tenants() {
-    Map<String, TenantUse> all = new HashMap<>();
+  public Map<String, TenantUsage> tenants() {
+    Map<String, TenantUsage> all = new HashMap<>();
     for (IoLoop loop : loops.values()) {
       loop.tenants().addTo(all);
     }

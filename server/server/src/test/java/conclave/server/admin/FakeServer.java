@@ -1,6 +1,6 @@
 package conclave.server.admin;
 
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.config.ServerConfig;
 import conclave.server.pipeline.Admission;
 import conclave.server.pipeline.ConnectionCount;
@@ -186,7 +186,7 @@ class FakeServer implements ServerView {
   }
 
   @Override
-  public Map<String, TenantUse> tenants() {
+  public Map<String, TenantUsage> tenants() {
     return Map.of();
   }
 

@@ -2,8 +2,8 @@ package conclave.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
-import conclave.server.config.Words;
 import conclave.state.ZxidDigest;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +23,7 @@ class FourLetterWordsTest {
   private static final int STMK = 0x73746d6b;
 
   private final FakeServer server = new FakeServer();
-  private final FourLetterWords words = new FourLetterWords(Words.ALL);
+  private final FourLetterWords words = new FourLetterWords(FourLetterWordNames.ALL);
 
   private String answer(String word) {
     return words.answer(word, server);
@@ -329,7 +329,7 @@ class FourLetterWordsTest {
 
   @Test
   void everyWordHasAResponse() {
-    for (String word : Words.ALL) {
+    for (String word : FourLetterWordNames.ALL) {
       if (!word.equals("stmk")) {
         assertThat(answer(word)).as(word).isNotNull();
       }

@@ -2,7 +2,7 @@ package conclave.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.server.config.Words;
+import conclave.server.config.FourLetterWordNames;
 import conclave.state.QuotaUse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,7 +21,7 @@ class MonitorTest {
 
   private Map<String, String> mntr() {
     Map<String, String> values = new LinkedHashMap<>();
-    new FourLetterWords(Words.ALL)
+    new FourLetterWords(FourLetterWordNames.ALL)
         .answer("mntr", server)
         .lines()
         .map(line -> line.split("\t", -1))

@@ -2,18 +2,18 @@ package conclave.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import conclave.server.LogLines;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SlowedTenantsTest {
-  private final Map<String, TenantUse> tenants = new HashMap<>();
+  private final Map<String, TenantUsage> tenants = new HashMap<>();
   private final SlowedTenants slowed = new SlowedTenants(() -> Map.copyOf(tenants));
 
   private void use(String name, long bytes, long waitedMs) {
-    tenants.merge(name, new TenantUse(1, bytes, 0, waitedMs, 0, 1, 1, 0, 0), TenantUse::plus);
+    tenants.merge(name, new TenantUsage(1, bytes, 0, waitedMs, 0, 1, 1, 0, 0), TenantUsage::plus);
   }
 
   @Test

@@ -121,11 +121,11 @@ class ConfigurationPageTest {
           }
         };
     PropertiesText text = PropertiesText.parse("zoo.cfg", "dataDir=/data");
-    Options options = new Options(text, recorder);
+    SettingLookup options = new SettingLookup(text, recorder);
     new ZooCfg(null, false, options).read();
     Map<String, Source> known = new HashMap<>();
     for (String key : options.known()) {
-      boolean isProperty = properties.remove(Options.PREFIX + key);
+      boolean isProperty = properties.remove(SettingLookup.PREFIX + key);
       known.put(key, isProperty ? Source.FILE_OR_PROPERTY : Source.FILE);
     }
     properties.forEach(name -> known.putIfAbsent(name, Source.PROPERTY));

@@ -513,7 +513,7 @@ class ZooCfgTest {
                 .enabledWords())
         .containsExactly("mntr", "ruok", "srvr", "stat");
     assertThat(ZooCfg.parse(MINIMAL + "4lw.commands.whitelist=*\n", Map.of()).enabledWords())
-        .containsExactlyElementsOf(Words.ALL);
+        .containsExactlyElementsOf(FourLetterWordNames.ALL);
     assertThat(ZooCfg.parse(MINIMAL, Map.of("readonlymode.enabled", "true")).enabledWords())
         .containsExactly("isro", "srvr");
     assertThat(ZooCfg.parse(MINIMAL + "4lw.commands.whitelist=kill\n", Map.of()).warnings())

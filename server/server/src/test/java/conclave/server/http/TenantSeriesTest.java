@@ -2,7 +2,7 @@ package conclave.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.replica.session.TenantUse;
+import conclave.replica.session.TenantUsage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,10 +10,10 @@ import org.junit.jupiter.api.Test;
 
 class TenantSeriesTest {
   private final TenantSeries series = new TenantSeries();
-  private final Map<String, TenantUse> tenants = new HashMap<>();
+  private final Map<String, TenantUsage> tenants = new HashMap<>();
 
   private void use(String tenant, long operations) {
-    tenants.merge(tenant, new TenantUse(operations, 0, 0, 0, 0, 0, 1, 0, 0), TenantUse::plus);
+    tenants.merge(tenant, new TenantUsage(operations, 0, 0, 0, 0, 0, 1, 0, 0), TenantUsage::plus);
   }
 
   private Map<String, Double> read(String metric) {

@@ -30,13 +30,13 @@ class LogThreadTest {
 
   private final SimulatedDisk disk = new SimulatedDisk(Faults.NONE);
   private final Storage storage = Storage.open(OPTIONS, disk);
-  private final List<Integer> fates = new CopyOnWriteArrayList<>();
+  private final List<Integer> exitCodes = new CopyOnWriteArrayList<>();
   private volatile long durable;
   private long appended;
 
   @AfterEach
   void close() {
-    if (fates.isEmpty()) {
+    if (exitCodes.isEmpty()) {
       storage.close();
     }
   }
@@ -52,7 +52,7 @@ class LogThreadTest {
             () -> {},
             new ServerMetrics().newRecorder(),
             Clock.SYSTEM,
-            (code, what, cause) -> fates.add(code));
+            (code, what, cause) -> exitCodes.add(code));
     log.start();
     return log;
   }
@@ -101,11 +101,11 @@ class LogThreadTest {
     Awaitility.await().until(() -> durable == 2);
     disk.faults((operation, path, call) -> Faults.Fault.ERROR);
     append(log, 1);
-    Awaitility.await().until(() -> !fates.isEmpty());
+    Awaitility.await().until(() -> !exitCodes.isEmpty());
     disk.faults(Faults.NONE);
     append(log, 100);
     log.stop();
     assertThat(durable).isEqualTo(2);
-    assertThat(fates).hasSize(1);
+    assertThat(exitCodes).hasSize(1);
   }
 }

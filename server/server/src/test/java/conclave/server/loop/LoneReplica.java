@@ -18,9 +18,13 @@ public final class LoneReplica {
    * @param storage recovered into {@code tree}
    */
   public static ReplicaLoop over(
-      Storage storage, SharedTree tree, Clients clients, ServerMetrics metrics, Fate fate) {
+      Storage storage,
+      SharedTree tree,
+      Clients clients,
+      ServerMetrics metrics,
+      FatalErrorHandler fatalErrors) {
     ReplicaConfig config = new ReplicaConfig(1, 2000, 60_000, 1, 0, Long.MAX_VALUE, null);
-    return over(config, storage, tree, null, clients, metrics, fate);
+    return over(config, storage, tree, null, clients, metrics, fatalErrors);
   }
 
   static ReplicaLoop over(
@@ -30,7 +34,7 @@ public final class LoneReplica {
       @Nullable Peers peers,
       Clients clients,
       ServerMetrics metrics,
-      Fate fate) {
+      FatalErrorHandler fatalErrors) {
     return new ReplicaLoop(
         new ReplicaLoop.Parts(
             ReplicaLoop.newEventLoop(),
@@ -50,6 +54,6 @@ public final class LoneReplica {
             metrics,
             null,
             Clock.SYSTEM,
-            fate));
+            fatalErrors));
   }
 }

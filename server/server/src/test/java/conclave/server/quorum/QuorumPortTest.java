@@ -752,7 +752,7 @@ class QuorumPortTest {
     leader.send(new QuorumPacket(QuorumPacketType.SNAP, 500));
     leader.send(new byte[] {-1, -1, -1, -1, 0, 0, 0, 0});
     assertThat(inbox.await(LeaderClosed.class).why())
-        .contains("malformed message: part=SESSION_COUNT");
+        .contains("malformed message: section=SESSION_COUNT");
     assertThat(leader.isHungUpOn()).isTrue();
   }
 

@@ -84,8 +84,8 @@ public final class OneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    Sessions sessions =
-        new Sessions(
+    SessionOpener sessions =
+        new SessionOpener(
             sessionTimeoutMs, readOnly, false, waitSeconds * 1_000L, credentials.read(), null);
     Console console = new PipeConsole(StandardOutput.open(false), System.err);
     try (Shell shell = new Shell(console, sessions, commands, servers, Format.PLAIN, false)) {

@@ -18,7 +18,7 @@ final class RedoCommand implements ShellCommand {
       throw shell.wrong("Command index out of range");
     }
     String line = lines.get(number);
-    if (Words.of(line).get(0).equalsIgnoreCase("redo")) {
+    if (LineSplitter.of(line).get(0).equalsIgnoreCase("redo")) {
       throw shell.wrong("No redoing redos");
     }
     shell.replaceLastInHistory(line);

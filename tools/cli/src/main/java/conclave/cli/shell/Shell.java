@@ -110,7 +110,7 @@ final class Shell implements AutoCloseable {
     console.begin();
     try {
       exitCode = ExitCode.DONE;
-      runWords(Words.of(line));
+      runWords(LineSplitter.of(line));
     } catch (CommandFailure e) {
       fail(e);
     } catch (Console.Stopped e) {

@@ -122,8 +122,8 @@ public final class ShellEntry implements Callable<Integer> {
     }
     Format format = json ? Format.JSON : Format.ZKCLI;
     boolean interactive = lines.isEmpty() && words.isEmpty() && Tty.isInteractive();
-    Sessions sessions =
-        new Sessions(
+    SessionOpener sessions =
+        new SessionOpener(
             timeoutMs,
             readOnly,
             interactive,

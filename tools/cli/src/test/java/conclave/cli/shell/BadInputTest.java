@@ -150,7 +150,7 @@ class BadInputTest {
         Shell shell =
             new Shell(
                 new RecordingConsole(),
-                new Sessions(4_000, false, false, 0, List.of(), null),
+                new SessionOpener(4_000, false, false, 0, List.of(), null),
                 Commands.all("1.2.3", name -> null),
                 relay.connectString(),
                 Format.ZKCLI,

@@ -17,13 +17,14 @@ import picocli.CommandLine.ParameterException;
 class LinesTest {
   @Test
   void wordsAreSplitAsInZkCli() throws CommandFailure {
-    assertThat(Words.of("  set /a  {\"x\":1}\t-v 3 "))
+    assertThat(LineSplitter.of("  set /a  {\"x\":1}\t-v 3 "))
         .containsExactly("set", "/a", "{\"x\":1}", "-v", "3");
-    assertThat(Words.of("set /a 'it is \"so\"' \"it's\""))
+    assertThat(LineSplitter.of("set /a 'it is \"so\"' \"it's\""))
         .containsExactly("set", "/a", "it is \"so\"", "it's");
-    assertThat(Words.of("set /it's back\\slash")).containsExactly("set", "/it's", "back\\slash");
-    assertThat(Words.of("create /a ''")).containsExactly("create", "/a", "");
-    assertThatThrownBy(() -> Words.of("get \"/a")).isInstanceOf(CommandFailure.class);
+    assertThat(LineSplitter.of("set /it's back\\slash"))
+        .containsExactly("set", "/it's", "back\\slash");
+    assertThat(LineSplitter.of("create /a ''")).containsExactly("create", "/a", "");
+    assertThatThrownBy(() -> LineSplitter.of("get \"/a")).isInstanceOf(CommandFailure.class);
   }
 
   private static <T> T parsed(String name, String... arguments) {

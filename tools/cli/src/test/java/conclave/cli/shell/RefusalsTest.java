@@ -60,7 +60,7 @@ class RefusalsTest {
     try (Shell shell =
         new Shell(
             console,
-            new Sessions(10_000, false, false, 0, List.of(), null),
+            new SessionOpener(10_000, false, false, 0, List.of(), null),
             Commands.all("1.2.3", name -> null),
             server.connectString(),
             Format.ZKCLI,

@@ -75,7 +75,7 @@ class SecureShellTest {
   private static Shell shell(Console console, String file, String servers) throws CommandFailure {
     return new Shell(
         console,
-        new Sessions(10_000, false, false, 0, List.of(), file),
+        new SessionOpener(10_000, false, false, 0, List.of(), file),
         Commands.all("1.2.3", name -> null),
         servers,
         Format.ZKCLI,

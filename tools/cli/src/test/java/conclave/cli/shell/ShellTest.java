@@ -44,7 +44,7 @@ class ShellTest {
   private Shell shell(Console to, boolean json) {
     return new Shell(
         to,
-        new Sessions(10_000, false, true, 0, List.of(), null),
+        new SessionOpener(10_000, false, true, 0, List.of(), null),
         Commands.all("1.2.3", environment::get),
         "localhost",
         json ? Format.JSON : Format.ZKCLI,

@@ -7,26 +7,26 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class ProcessFiguresTest {
+final class ProcessUsageTest {
   @Test
   void cpuTimeIsUserPlusSystemForAnyProcessName() {
     String stat = "4711 (a (b) c) S 1 2 3 4 5 6 7 8 9 10 250 50 11 12 20 0 30 0 12345 99 100";
 
-    assertThat(ProcessFigures.parseCpuMicros(stat)).isEqualTo(3_000_000);
+    assertThat(ProcessUsage.parseCpuMicros(stat)).isEqualTo(3_000_000);
   }
 
   @Test
   void residentMemoryIsInBytes() {
     List<String> status = List.of("Name:\tjava", "VmHWM:\t 4096 kB", "VmRSS:\t   2048 kB");
 
-    assertThat(ProcessFigures.parseResidentBytes(status)).isEqualTo(2048 * 1024);
+    assertThat(ProcessUsage.parseResidentBytes(status)).isEqualTo(2048 * 1024);
   }
 
   @Test
   void malformedFilesAreRefused() {
-    assertThatThrownBy(() -> ProcessFigures.parseCpuMicros("nonsense"))
+    assertThatThrownBy(() -> ProcessUsage.parseCpuMicros("nonsense"))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> ProcessFigures.parseResidentBytes(List.of("Name: x")))
+    assertThatThrownBy(() -> ProcessUsage.parseResidentBytes(List.of("Name: x")))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
@@ -34,8 +34,8 @@ final class ProcessFiguresTest {
   void readsTheUsageOfThisProcess() throws IOException {
     long pid = ProcessHandle.current().pid();
 
-    assertThat(ProcessFigures.cpuMicros(pid)).isPositive();
-    assertThat(ProcessFigures.residentBytes(pid)).isGreaterThan(1 << 20);
+    assertThat(ProcessUsage.cpuMicros(pid)).isPositive();
+    assertThat(ProcessUsage.residentBytes(pid)).isGreaterThan(1 << 20);
   }
 
   @Test

@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * @param reports passes events to the replica, which processes them after all ready sockets have
  *     been read
  */
-record PortContext(
+record PeerTransport(
     EventLoop loop,
     Supplier<QuorumSettings> currentSettings,
     HostResolver hosts,

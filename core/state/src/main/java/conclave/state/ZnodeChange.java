@@ -6,14 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A change of one znode, while its watches are being fired. */
-final class Change {
+final class ZnodeChange {
   final EventType type;
   final String path;
   private final long zxid;
   private final List<Acl> acl;
   private @Nullable WatchEvent event;
 
-  Change(EventType type, String path, long zxid, List<Acl> acl) {
+  ZnodeChange(EventType type, String path, long zxid, List<Acl> acl) {
     this.type = type;
     this.path = path;
     this.zxid = zxid;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** A process's resource usage according to Linux's {@code /proc/<pid>}. */
-final class ProcessFigures {
+final class ProcessUsage {
   /** On all current architectures, Linux counts CPU time in hundredths of a second. */
   private static final long MICROS_PER_TICK = 10_000;
 
@@ -14,7 +14,7 @@ final class ProcessFigures {
   private static final int SYSTEM_TIME_FIELD = 15;
   private static final int FIRST_FIELD_AFTER_NAME = 3;
 
-  private ProcessFigures() {}
+  private ProcessUsage() {}
 
   static long cpuMicros(long pid) throws IOException {
     return parseCpuMicros(Files.readString(Path.of("/proc", Long.toString(pid), "stat")));

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  *     compacted
  * @param totalBytes the estimated memory of all entries ever added
  */
-record History(SortedTree<Entry> entries, long compactRevision, long totalBytes) {
-  static final History EMPTY = new History(SortedTree.empty(), -1, 0);
+record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long totalBytes) {
+  static final RevisionHistory EMPTY = new RevisionHistory(SortedTree.empty(), -1, 0);
 
   /** The memory of an entry beyond its events: nodes of the tree of keys that it alone keeps. */
   private static final int ENTRY_BYTES = 700;
@@ -23,7 +23,7 @@ record History(SortedTree<Entry> entries, long compactRevision, long totalBytes)
    * One revision.
    *
    * @param timeMs milliseconds since 1970; never less than that of the revision before
-   * @param bytesBefore {@link History#totalBytes} before this entry
+   * @param bytesBefore {@link RevisionHistory#totalBytes} before this entry
    * @param before the keys at the revision before
    * @param events the changes in their order
    */
@@ -35,7 +35,7 @@ record History(SortedTree<Entry> entries, long compactRevision, long totalBytes)
     }
   }
 
-  History with(long revision, long timeMs, Keys before, List<Event> events) {
+  RevisionHistory with(long revision, long timeMs, Keys before, List<Event> events) {
     long bytes = totalBytes + ENTRY_BYTES;
     for (Event event : events) {
       // The new value is still one of the keys, or was replaced by a later event.
@@ -45,12 +45,12 @@ record History(SortedTree<Entry> entries, long compactRevision, long totalBytes)
     int size = entries.size();
     long monotonicMs = size == 0 ? timeMs : Math.max(timeMs, entries.get(size - 1).timeMs);
     Entry entry = new Entry(revision, monotonicMs, totalBytes, before, events);
-    return new History(entries.with(entry), compactRevision, bytes);
+    return new RevisionHistory(entries.with(entry), compactRevision, bytes);
   }
 
   /** Discards what happened before a revision. What happened at it can still be watched. */
-  History compact(long revision) {
-    return new History(entries.without(0, indexOf(revision)), revision, totalBytes);
+  RevisionHistory compact(long revision) {
+    return new RevisionHistory(entries.without(0, indexOf(revision)), revision, totalBytes);
   }
 
   /** The estimated memory that would be free without this history. */

@@ -10,8 +10,8 @@ import java.util.List;
  * single or double quote ends at the next quote of the same kind. There are no escapes, and a quote
  * within a word is an ordinary character, so JSON can be typed unchanged.
  */
-final class Words {
-  private Words() {}
+final class LineSplitter {
+  private LineSplitter() {}
 
   static List<String> of(String line) throws CommandFailure {
     List<String> words = new ArrayList<>();

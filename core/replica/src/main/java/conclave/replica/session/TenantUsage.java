@@ -11,7 +11,7 @@ package conclave.replica.session;
  * @param sessions those that are connected
  * @param ephemerals of these sessions, as of the last second
  */
-public record TenantUse(
+public record TenantUsage(
     long operations,
     long receivedBytes,
     long sentBytes,
@@ -22,13 +22,13 @@ public record TenantUse(
     int watches,
     int ephemerals) {
 
-  public static final TenantUse NONE = new TenantUse(0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final TenantUsage NONE = new TenantUsage(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   /** An operation's share of the work, in addition to its bytes. */
   private static final int BYTES_PER_OPERATION = 256;
 
-  public TenantUse plus(TenantUse other) {
-    return new TenantUse(
+  public TenantUsage plus(TenantUsage other) {
+    return new TenantUsage(
         operations + other.operations,
         receivedBytes + other.receivedBytes,
         sentBytes + other.sentBytes,
@@ -41,8 +41,8 @@ public record TenantUse(
   }
 
   /** What was used since an earlier moment; the numbers of objects are the present ones. */
-  public TenantUse since(TenantUse earlier) {
-    return new TenantUse(
+  public TenantUsage since(TenantUsage earlier) {
+    return new TenantUsage(
         Math.max(0, operations - earlier.operations),
         Math.max(0, receivedBytes - earlier.receivedBytes),
         Math.max(0, sentBytes - earlier.sentBytes),

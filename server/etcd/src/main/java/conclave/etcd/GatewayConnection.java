@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A connection of HTTP/1.1, with JSON for the methods that gRPC has, too. Belongs to its event
  * loop.
  */
-final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+final class GatewayConnection extends SimpleChannelInboundHandler<HttpObject> {
   private static final String JSON = "application/json";
   private static final String METRICS = "text/plain; version=0.0.4";
   private static final String TEXT = "text/plain; charset=utf-8";
@@ -45,7 +45,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /**
    * @param commonName of the client's certificate, or empty
    */
-  HttpConnection(RpcMethods methods, String commonName) {
+  GatewayConnection(RpcMethods methods, String commonName) {
     this.commonName = commonName;
     this.methods = methods;
     this.watchers = methods.newWatchers();

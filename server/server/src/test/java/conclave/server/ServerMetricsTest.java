@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Metrics and four-letter words of a complete server. */
-class FiguresTest {
+class ServerMetricsTest {
 
   @TempDir Path dir;
   private ConclaveServer server;

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Repeats reads until the requested length is complete. */
-final class Reads {
-  private Reads() {}
+final class FullReads {
+  private FullReads() {}
 
   /**
    * Reads {@code length} bytes, or fewer if the file ends earlier.

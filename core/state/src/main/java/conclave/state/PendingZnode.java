@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A znode as it will be after all in-flight changes. */
-final class Pending {
+final class PendingZnode {
   private static final byte[] EMPTY = {};
 
   final String path;
@@ -41,12 +41,12 @@ final class Pending {
   long ephemeralBytes;
 
   /** A znode that doesn't exist. */
-  Pending(String path) {
+  PendingZnode(String path) {
     this.path = path;
     this.acl = List.of();
   }
 
-  Pending(String path, Znode node, List<Acl> acl) {
+  PendingZnode(String path, Znode node, List<Acl> acl) {
     this.path = path;
     this.exists = true;
     byte[] content = node.content;
@@ -66,8 +66,8 @@ final class Pending {
     this.dataLength = Content.dataLength(content);
   }
 
-  Pending copy() {
-    Pending copy = new Pending(path);
+  PendingZnode copy() {
+    PendingZnode copy = new PendingZnode(path);
     copy.exists = exists;
     copy.version = version;
     copy.aversion = aversion;

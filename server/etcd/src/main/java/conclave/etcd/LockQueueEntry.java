@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * each has a key below the name, which belongs to its lease, and the oldest key has its turn.
  * Belongs to one event loop.
  */
-final class Turn implements WatcherOwner {
+final class LockQueueEntry implements WatcherOwner {
   /** The time to live of a lease that the client leaves to the server. */
   private static final long TTL_SECONDS = 60;
 
@@ -34,27 +34,27 @@ final class Turn implements WatcherOwner {
   private final ReplyStream replies;
   private final byte[] name;
   private final byte[] value;
-  private final BiFunction<Turn, Long, Message> answer;
+  private final BiFunction<LockQueueEntry, Long, Message> answer;
   private byte[] key = {};
   private long lease;
   private long createRevision;
 
   /** While the client waits: the watchers of the preceding key and of its own. */
-  private List<Watcher> watchers = List.of();
+  private List<KeyWatcher> watchers = List.of();
 
   private boolean isSettled;
 
   /**
    * @param answer makes the answer with the revision of its header
    */
-  Turn(
+  LockQueueEntry(
       KeyspaceService service,
       EtcdOptions options,
       WatchHub hub,
       ReplyStream replies,
       byte[] name,
       byte[] value,
-      BiFunction<Turn, Long, Message> answer) {
+      BiFunction<LockQueueEntry, Long, Message> answer) {
     this.service = service;
     this.options = options;
     this.hub = hub;
@@ -157,8 +157,8 @@ final class Turn implements WatcherOwner {
     watchers.forEach(hub::add);
   }
 
-  private Watcher watcher(byte[] watched, Keyspace after) {
-    return new Watcher(this, 0, KeyRange.of(watched), after.revision() + 1, ONLY_DELETES);
+  private KeyWatcher watcher(byte[] watched, Keyspace after) {
+    return new KeyWatcher(this, 0, KeyRange.of(watched), after.revision() + 1, ONLY_DELETES);
   }
 
   /** Returns false if the client wasn't waiting. */
@@ -177,12 +177,12 @@ final class Turn implements WatcherOwner {
   }
 
   @Override
-  public void deliver(Watcher watcher, List<WatchEvent> events, long nextRevision) {
+  public void deliver(KeyWatcher watcher, List<TranslatedEvent> events, long nextRevision) {
     suspend(watcher, nextRevision);
   }
 
   @Override
-  public void suspend(Watcher watcher, long nextRevision) {
+  public void suspend(KeyWatcher watcher, long nextRevision) {
     if (stopWaiting()) {
       replies.eventLoop().execute(this::check);
     }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param skipAcl {@code skipACL}: authenticated clients may do anything
  */
-public record Permission(SharedTree tree, Identities identities, boolean skipAcl) {
+public record RootPermission(SharedTree tree, Identities identities, boolean skipAcl) {
   private static final List<Integer> ALL =
       List.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN);
 
   /** The answer to a client that may not run the command; null for a client that may. */
-  @Nullable Page refusal(String command, Visit visit) {
-    List<Id> ids = provenIds(visit);
+  @Nullable Page refusal(String command, RequestHead request) {
+    List<Id> ids = provenIds(request);
     if (ids == null) {
       return AdminSite.answer(
           401,
@@ -39,12 +39,12 @@ public record Permission(SharedTree tree, Identities identities, boolean skipAcl
    * The client's ids; null if its credentials are missing or wrong. As on the client port, all ids
    * of the connection count; ZooKeeper uses only one for a request.
    */
-  private @Nullable List<Id> provenIds(Visit visit) {
-    List<Id> ids = identities.ofAddress(visit.client());
-    if (visit.certificate() != null) {
-      ids = identities.withCertificate(ids, visit.certificate());
+  private @Nullable List<Id> provenIds(RequestHead request) {
+    List<Id> ids = identities.ofAddress(request.client());
+    if (request.certificate() != null) {
+      ids = identities.withCertificate(ids, request.certificate());
     }
-    for (String header : visit.authorizations()) {
+    for (String header : request.authorizations()) {
       String[] parts = header.strip().split(" ", 2);
       String scheme = parts[0].toLowerCase(Locale.ROOT);
       byte[] secret = parts.length < 2 ? null : parts[1].strip().getBytes(StandardCharsets.UTF_8);
@@ -55,7 +55,7 @@ public record Permission(SharedTree tree, Identities identities, boolean skipAcl
       }
       ids = proven;
     }
-    return visit.authorizations().isEmpty() ? null : ids;
+    return request.authorizations().isEmpty() ? null : ids;
   }
 
   private boolean hasAllPermissions(List<Id> ids) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param credentials sent in each session
  * @param clientConfiguration a properties file of ZooKeeper's client, or null
  */
-record Sessions(
+record SessionOpener(
     int timeoutMs,
     boolean readOnly,
     boolean renewed,

@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
 /** Splits received bytes into frames: four bytes of length, then the body. */
-final class Frames {
+final class FrameSplitter {
   /** The length of a reply's header: number, zxid and error. */
   private static final int HEADER_BYTES = 16;
 
@@ -28,7 +28,7 @@ final class Frames {
     void tooLong(int length, JuteReader header);
   }
 
-  Frames(int maxBytes) {
+  FrameSplitter(int maxBytes) {
     this.maxBytes = Math.max(maxBytes, HEADER_BYTES);
   }
 

@@ -6,10 +6,10 @@ import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.IVersionProvider;
 
 /** The version of Conclave, from a file that the build writes. */
-final class Version implements IVersionProvider {
+final class VersionProvider implements IVersionProvider {
 
   static String text() {
-    try (InputStream in = Version.class.getResourceAsStream("version.txt")) {
+    try (InputStream in = VersionProvider.class.getResourceAsStream("version.txt")) {
       if (in == null) {
         throw new IllegalStateException("version.txt is missing from the class path");
       }

@@ -4,12 +4,12 @@ import conclave.etcd.wire.Event;
 import org.jspecify.annotations.Nullable;
 
 /** An event that is translated only once for all watchers. Belongs to one event loop. */
-final class WatchEvent {
+final class TranslatedEvent {
   private final conclave.keyspace.Event event;
   private @Nullable Event plain;
   private @Nullable Event withPrevious;
 
-  WatchEvent(conclave.keyspace.Event event) {
+  TranslatedEvent(conclave.keyspace.Event event) {
     this.event = event;
   }
 

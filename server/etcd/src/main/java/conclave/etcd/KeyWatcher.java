@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A range of keys that a client watches. Belongs to one event loop. */
-final class Watcher {
+final class KeyWatcher {
   final WatcherOwner owner;
   final long id;
   final KeyRange range;
@@ -24,12 +24,13 @@ final class Watcher {
   boolean isActive;
 
   /** New events that the hub is about to deliver. */
-  final List<WatchEvent> fresh = new ArrayList<>();
+  final List<TranslatedEvent> fresh = new ArrayList<>();
 
   private final boolean hasPuts;
   private final boolean hasDeletes;
 
-  Watcher(WatcherOwner owner, long id, KeyRange range, long nextRevision, WatchCreateRequest from) {
+  KeyWatcher(
+      WatcherOwner owner, long id, KeyRange range, long nextRevision, WatchCreateRequest from) {
     this.owner = owner;
     this.id = id;
     this.range = range;
@@ -46,7 +47,7 @@ final class Watcher {
     return 400L + range.sizeBytes();
   }
 
-  boolean wants(WatchEvent event) {
+  boolean wants(TranslatedEvent event) {
     return event.revision() >= nextRevision && (event.isDelete() ? hasDeletes : hasPuts);
   }
 }

@@ -22,7 +22,7 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Metrics of the JVM and its process, with the names of Prometheus's Java client. */
-final class JvmFigures {
+final class JvmMetrics {
   private static final Map<String, ToDoubleFunction<MemoryUsage>> PARTS =
       Map.of(
           "used", MemoryUsage::getUsed,
@@ -30,7 +30,7 @@ final class JvmFigures {
           "max", MemoryUsage::getMax,
           "init", MemoryUsage::getInit);
 
-  private JvmFigures() {}
+  private JvmMetrics() {}
 
   static void write(PrometheusText text) {
     process(text);

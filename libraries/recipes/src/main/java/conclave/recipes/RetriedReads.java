@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Reads that are repeated until the server answers. A znode that doesn't exist is empty. */
-final class Reads {
-  private Reads() {}
+final class RetriedReads {
+  private RetriedReads() {}
 
   static CompletableFuture<Optional<Node>> node(ConclaveClient client, String path) {
     return RecipeCalls.untilAnswered(client, () -> client.getData(path))

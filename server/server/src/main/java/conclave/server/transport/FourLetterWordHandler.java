@@ -5,7 +5,7 @@ package conclave.server.transport;
  * frame; as a length, every word exceeds the limit.
  */
 @FunctionalInterface
-public interface Words {
+public interface FourLetterWordHandler {
 
   /**
    * Returns the answer. Called on an event loop; must not block.

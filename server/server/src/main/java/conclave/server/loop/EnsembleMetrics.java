@@ -7,7 +7,7 @@ import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
 
 /** The metrics of a member of an ensemble. Replica only. */
-final class EnsembleFigures {
+final class EnsembleMetrics {
   private final Recorder recorder;
   private final Clock clock;
   private RoleView.Kind part = RoleView.Kind.STANDALONE;
@@ -19,7 +19,7 @@ final class EnsembleFigures {
 
   private boolean available;
 
-  EnsembleFigures(Recorder recorder, Clock clock) {
+  EnsembleMetrics(Recorder recorder, Clock clock) {
     this.recorder = recorder;
     this.clock = clock;
   }

@@ -4,4 +4,4 @@ package conclave.server.http;
  * The response to the head of a request with a body: a refusal, or an upload that receives the
  * body.
  */
-sealed interface Reception permits Page, AdminRestore.Upload {}
+sealed interface UploadDecision permits Page, AdminRestore.Upload {}

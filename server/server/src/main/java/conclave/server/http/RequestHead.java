@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param authorizations the {@code Authorization} headers: {@code digest user:password}, {@code ip}
  *     or {@code x509}
  */
-public record Visit(
+public record RequestHead(
     String method,
     String path,
     Map<String, String> parameters,
@@ -42,12 +42,12 @@ public record Visit(
    * @param client the address of the connection's other end
    * @throws IllegalArgumentException for malformed percent-encoding or a malformed length
    */
-  static Visit of(HttpRequest request, Channel channel, InetAddress client) {
+  static RequestHead of(HttpRequest request, Channel channel, InetAddress client) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     Map<String, String> parameters = new LinkedHashMap<>();
     uri.parameters().forEach((name, values) -> parameters.put(name, values.get(0)));
     SslHandler tls = channel.pipeline().get(SslHandler.class);
-    return new Visit(
+    return new RequestHead(
         request.method().name(),
         uri.path(),
         parameters,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each look-up marks a key of the file as known, so that the remaining ones can be reported.
  */
-final class Options {
+final class SettingLookup {
   private static final int MOST_TYPOS = 2;
   private static final Pattern COMMENT = Pattern.compile("\\s#");
 
@@ -31,7 +31,7 @@ final class Options {
   private final List<String> problems;
   private final List<String> warnings = new ArrayList<>();
 
-  Options(PropertiesText text, Map<String, String> systemProperties) {
+  SettingLookup(PropertiesText text, Map<String, String> systemProperties) {
     this.fileName = text.fileName();
     this.systemProperties = systemProperties;
     this.problems = new ArrayList<>(text.problems());

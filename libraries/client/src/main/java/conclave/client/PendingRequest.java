@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param listener receives the events of the persistent watch that the request adds; null for none
  * @param result converts the answer to the future's result; the future fails with what it throws
  */
-record Pending<T>(
+record PendingRequest<T>(
     Request request,
     int xid,
     long deadlineNanos,
@@ -44,8 +44,8 @@ record Pending<T>(
   record Answer(ReplyHeader header, Reply body) {}
 
   /** A request that the client sends on its own behalf. */
-  static Pending<Answer> own(Request request, int xid) {
-    return new Pending<>(
+  static PendingRequest<Answer> own(Request request, int xid) {
+    return new PendingRequest<>(
         request,
         xid,
         Long.MAX_VALUE,
@@ -67,8 +67,8 @@ record Pending<T>(
    * A copy that counts one more connection that ended while this request was the next to be
    * answered.
    */
-  Pending<T> lostAgain() {
-    return new Pending<>(
+  PendingRequest<T> lostAgain() {
+    return new PendingRequest<>(
         request,
         xid,
         deadlineNanos,
@@ -85,8 +85,8 @@ record Pending<T>(
    * The same request after a server has refused it because the session has ended. It was certainly
    * not done, so it can be sent in the next session.
    */
-  Pending<T> notDone() {
-    return new Pending<>(
+  PendingRequest<T> notDone() {
+    return new PendingRequest<>(
         request, xid, deadlineNanos, generation, true, losses, event, listener, result, future);
   }
 

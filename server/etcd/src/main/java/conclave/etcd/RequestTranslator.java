@@ -14,10 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Translates requests of the API for the keyspace. */
-final class Requests {
+final class RequestTranslator {
   private static final byte[] NO_BYTES = {};
 
-  private Requests() {}
+  private RequestTranslator() {}
 
   static Request.Range range(RangeRequest request) {
     return new Request.Range(

@@ -13,7 +13,7 @@ import conclave.state.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /** The replica's metrics and audit messages. Replica only. */
-final class ReplicaFigures {
+final class ReplicaMetrics {
 
   /** ZooKeeper adds this to the length of a znode's path and data, for its Stat. */
   private static final int STAT_BYTES = 68;
@@ -25,7 +25,7 @@ final class ReplicaFigures {
   /**
    * @param audit receives the paths of deleted ephemerals, or null
    */
-  ReplicaFigures(Recorder recorder, @Nullable AuditLog audit) {
+  ReplicaMetrics(Recorder recorder, @Nullable AuditLog audit) {
     this.recorder = recorder;
     this.audit = audit;
   }

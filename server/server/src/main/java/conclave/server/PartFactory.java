@@ -1,0 +1,222 @@
+package conclave.server;
+
+import conclave.server.admin.AuditLog;
+import conclave.server.admin.Recorder;
+import conclave.server.admin.ServerMetrics;
+import conclave.server.admin.Summary;
+import conclave.server.config.ServerConfig;
+import conclave.server.loop.Clock;
+import conclave.server.loop.FatalErrorHandler;
+import conclave.server.loop.ReplicaLoop;
+import conclave.server.loop.SharedTree;
+import conclave.server.loop.SnapshotKeeper;
+import conclave.server.quorum.QuorumNetwork;
+import conclave.server.quorum.QuorumSettings;
+import conclave.server.transport.IoLoops;
+import conclave.state.AuthSchemes;
+import conclave.state.Notices;
+import conclave.state.StateConfig;
+import conclave.state.StateLimits;
+import conclave.state.StateMachine;
+import conclave.storage.Compression;
+import conclave.storage.EpochFiles;
+import conclave.storage.Member;
+import conclave.storage.Recovered;
+import conclave.storage.SnapshotCadence;
+import conclave.storage.SnapshotStreamDecoder;
+import conclave.storage.Storage;
+import conclave.storage.StorageOptions;
+import io.netty.channel.EventLoop;
+import java.io.IOException;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the parts of a {@link ConclaveServer} from its configuration. */
+final class PartFactory {
+  /** Operators' logging configurations know the server's startup by this name. */
+  private static final Logger LOG = LoggerFactory.getLogger(ConclaveServer.class);
+
+  private final ServerConfig config;
+  private final Storage storage;
+  private final FatalErrorHandler fatalErrors;
+  private final Clock clock = Clock.SYSTEM;
+  private final StateConfig stateConfig;
+  private final ServerMetrics metrics;
+  private final Notices notices;
+
+  PartFactory(ServerConfig config, Storage storage, FatalErrorHandler fatalErrors) {
+    this.config = config;
+    this.storage = storage;
+    this.fatalErrors = fatalErrors;
+    this.stateConfig = stateConfig(config);
+    this.metrics =
+        new ServerMetrics(config.metrics().provider() == ServerConfig.MetricsProvider.PROMETHEUS);
+    this.notices = new LoggedNotices(clock::nanos, metrics.newRecorder());
+  }
+
+  /** Loads the data files, and logs and records the result. */
+  Member recover() {
+    long beganMs = clock.monotonicMs();
+    Member member = load();
+    Recovered recovered = member.recovered();
+    recovered.warnings().forEach(LOG::warn);
+    LOG.info(
+        "Recovered up to zxid 0x{}, from the snapshot at 0x{} and {} transactions in the log",
+        Long.toHexString(recovered.lastZxid()),
+        Long.toHexString(recovered.snapshotZxid()),
+        recovered.replayed());
+    Recorder startup = metrics.newRecorder();
+    startup.record(Summary.DBINITTIME, clock.monotonicMs() - beganMs);
+    startup.record(Summary.STARTUP_TXNS_LOADED, recovered.replayed());
+    return member;
+  }
+
+  private Member load() {
+    if (config.ensemble().isDistributed()) {
+      return storage.recoverMember(stateConfig, notices);
+    }
+    return new Member(
+        storage.recover(stateConfig, notices),
+        new EpochFiles.Epochs(0, 0),
+        Member.Standing.WHOLE,
+        false);
+  }
+
+  /** Returns null unless the members can change. */
+  @Nullable DynamicConfiguration dynamicConfiguration() throws IOException {
+    ServerConfig.Ensemble ensemble = config.ensemble();
+    return ensemble.isDistributed() && ensemble.reconfigEnabled()
+        ? new DynamicConfiguration(config)
+        : null;
+  }
+
+  IoLoops ioLoops(SharedTree tree) {
+    IoLoops loops = new IoLoops(ioThreads(config), clock, metrics);
+    loops.watchTables().forEach(tree::attach);
+    return loops;
+  }
+
+  SnapshotKeeper snapshotKeeper(SharedTree tree) {
+    return new SnapshotKeeper(tree, storage, config.purge().snapRetainCount(), metrics, clock);
+  }
+
+  /** Returns null for a standalone server. */
+  @Nullable QuorumNetwork quorumNetwork(
+      @Nullable DynamicConfiguration changing, EventLoop replicaLoop, SnapshotKeeper snapshots)
+      throws IOException {
+    if (!config.ensemble().isDistributed()) {
+      return null;
+    }
+    QuorumSettings settings = QuorumSettings.of(config);
+    return new QuorumNetwork(
+        changing == null ? settings : settings.withMembers(changing.members()),
+        replicaLoop,
+        new QuorumNetwork.Parts(
+            changing,
+            snapshots::forLearner,
+            () ->
+                new SnapshotStreamDecoder(
+                    StateMachine.restore(stateConfig, notices), config.limits().maxRecordBytes()),
+            metrics.newRecorder(),
+            clock::nanos,
+            bound -> ThreadLocalRandom.current().nextInt(bound)));
+  }
+
+  ReplicaLoop.Parts replicaParts(
+      EventLoop replicaLoop,
+      Member member,
+      @Nullable DynamicConfiguration changing,
+      SharedTree tree,
+      SnapshotKeeper snapshots,
+      @Nullable QuorumNetwork peers,
+      IoLoops loops,
+      @Nullable AuditLog audit) {
+    return new ReplicaLoop.Parts(
+        replicaLoop,
+        ReplicaConfigs.of(config, member, changing),
+        ReplicaConfigs.logOptions(config.storage()),
+        tree,
+        storage,
+        config.storage().snapshotSizeFactor(),
+        stateConfig,
+        notices,
+        isLogging(config.ensemble()),
+        cadence(config),
+        snapshots,
+        peers,
+        loops,
+        member.epochs(),
+        metrics,
+        audit,
+        clock,
+        fatalErrors);
+  }
+
+  /**
+   * Whether this server writes a transaction log. An observer needs none, unless it can become a
+   * voter.
+   */
+  private static boolean isLogging(ServerConfig.Ensemble ensemble) {
+    return !ensemble.isDistributed()
+        || !ensemble.observer()
+        || ensemble.observerSyncEnabled()
+        || ensemble.reconfigEnabled();
+  }
+
+  /** A small number suffices: one event loop serves several hundred thousand requests a second. */
+  static int ioThreads(ServerConfig config) {
+    int threads = config.limits().selectorThreads();
+    return threads > 0 ? threads : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+  }
+
+  private static SnapshotCadence cadence(ServerConfig config) {
+    return new SnapshotCadence(
+        config.snapshots().snapCount(),
+        config.snapshots().snapSizeLimitKiB() * 1024,
+        bound -> ThreadLocalRandom.current().nextLong(bound));
+  }
+
+  private static StateConfig stateConfig(ServerConfig config) {
+    ServerConfig.Features features = config.features();
+    return new StateConfig(
+        features.extendedTypesEnabled(),
+        features.enforceQuota(),
+        features.skipAcl(),
+        features.closeSessionTxnEnabled(),
+        config.storage().digestEnabled(),
+        config.ensemble().reconfigEnabled(),
+        config.ensemble().isDistributed() && features.localSessionsEnabled(),
+        new AuthSchemes(config.security().authSchemes(), config.security().letAnySaslUserDo()),
+        stateLimits(config));
+  }
+
+  private static StateLimits stateLimits(ServerConfig config) {
+    ServerConfig.Limits limits = config.limits();
+    long ephemeralBytes = limits.growth().ephemeralBytes();
+    return new StateLimits(
+        limits.maxRecordBytes(),
+        ephemeralBytes < 0 ? Long.MAX_VALUE : ephemeralBytes,
+        limits.growth().aclEntries(),
+        config.ports().etcd().quotaBytes(),
+        limits.growth().treeBytes());
+  }
+
+  static StorageOptions storageOptions(ServerConfig config) {
+    ServerConfig.Directories directories = config.directories();
+    ServerConfig.Limits limits = config.limits();
+    return new StorageOptions(
+        directories.dataDir(),
+        directories.dataLogDir(),
+        directories.dataDirAutocreate(),
+        directories.dbAutocreate(),
+        config.snapshots().trustEmpty(),
+        config.storage().forceSync(),
+        config.storage().preAllocKiB() * 1024,
+        limits.maxRecordBytes(),
+        Compression.valueOf(config.snapshots().compression().name()),
+        config.storage().digestEnabled(),
+        config.snapshots().serializeLastProcessedZxid());
+  }
+}

@@ -1,0 +1,29 @@
+package conclave.server.config;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** The names of the four-letter words. */
+public final class FourLetterWordNames {
+
+  /** The words that the whitelist {@code *} enables. */
+  public static final SortedSet<String> ALL =
+      Collections.unmodifiableSortedSet(
+          new TreeSet<>(
+              List.of(
+                  "conf", "cons", "crst", "dirs", "dump", "envi", "gtmk", "hash", "isro", "mntr",
+                  "ruok", "srst", "srvr", "stat", "stmk", "wchc", "wchp", "wchs")));
+
+  /** The words that change nothing on the server. */
+  public static final SortedSet<String> READ_ONLY = readOnly();
+
+  private FourLetterWordNames() {}
+
+  private static SortedSet<String> readOnly() {
+    SortedSet<String> words = new TreeSet<>(ALL);
+    words.removeAll(List.of("crst", "srst", "stmk"));
+    return Collections.unmodifiableSortedSet(words);
+  }
+}
