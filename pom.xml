@@ -49,7 +49,9 @@
     <test.jvm.args>-XX:+UseSerialGC -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -Dfile.encoding=UTF-8 -Djdk.net.hosts.file=${maven.multiModuleProjectDirectory}/.mvn/test-hosts -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jit}</test.jvm.args>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules with CPU-bound tests enable it. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
-    <excluded.tests>slow</excluded.tests>
+    <!-- The level of tests, as JUnit tags; see the profiles and CONTRIBUTING.md. -->
+    <included.tests></included.tests>
+    <excluded.tests>full,slow</excluded.tests>
     <!-- Only the libraries for other projects have Javadoc: it takes seconds a module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- The number of JVMs for the tests of a module. More than one where tests wait for processes or timeouts. -->
@@ -252,10 +254,13 @@
             <argLine>${test.jvm.args}</argLine>
             <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Tests that take minutes; run them with -Dexcluded.tests= -->
+            <groups>${included.tests}</groups>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
+              <!-- A test with the tag "sweep" chooses its seeds by the level. -->
+              <conclave.test.included>${included.tests}</conclave.test.included>
+              <conclave.test.excluded>${excluded.tests}</conclave.test.excluded>
               <!-- A leaked buffer or a property test's random failure has to be seen and repeated. -->
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- Without a stack trace for each access to a buffer. To trace a leak, set this to 4. -->
@@ -371,6 +376,10 @@
           <quiet>true</quiet>
           <!-- On the class path: a library's module may hide packages that its jar has. -->
           <legacyMode>true</legacyMode>
+          <additionalJOptions>
+            <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </additionalJOptions>
         </configuration>
         <executions>
           <execution><id>javadoc</id><phase>verify</phase><goals><goal>jar</goal></goals></execution>
@@ -378,4 +387,41 @@
       </plugin>
     </plugins>
   </build>
+
+  <!-- Of several active profiles, the last one sets the level. -->
+  <profiles>
+    <profile>
+      <!-- Adds planted faults, sweeps of seeds, and tests with other programs. A test that -Dtest names runs at this level, too. -->
+      <id>full</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><excluded.tests>slow</excluded.tests></properties>
+    </profile>
+    <profile>
+      <!-- For .ci/run, after "mvn verify": runs the tests that "full" adds, on the classes that are already compiled. -->
+      <id>rest-of-full</id>
+      <properties>
+        <included.tests>full,sweep</included.tests>
+        <excluded.tests>slow</excluded.tests>
+        <maven.main.skip>true</maven.main.skip>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution><id>default-testCompile</id><configuration><skip>true</skip></configuration></execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- All tests, also those that take minutes. -->
+      <id>release</id>
+      <properties><excluded.tests></excluded.tests></properties>
+    </profile>
+  </profiles>
 </project>

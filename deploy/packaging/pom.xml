@@ -25,6 +25,8 @@
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
+    <!-- Users' scripts expect the packages in packaging/target. -->
+    <directory>${maven.multiModuleProjectDirectory}/packaging/target</directory>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

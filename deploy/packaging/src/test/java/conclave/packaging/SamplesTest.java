@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Builds sample projects outside the checkout with the installed libraries, as {@code mvn install}
  * leaves them.
  */
+@Tag("full")
 class SamplesTest {
   private static final Path SAMPLES = Path.of("src/samples");
   private static final Pattern DEPENDENCY =
@@ -198,7 +200,8 @@ class SamplesTest {
                 "--add-modules",
                 "conclave.testkit,conclave.failover",
                 "-cp",
-                "target/test-classes",
+                Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().toURI())
+                    .toString(),
                 OnModulePath.class.getName(),
                 config.toString()))
         .endsWith("module conclave.testkit serves, module conclave.failover reads\n");

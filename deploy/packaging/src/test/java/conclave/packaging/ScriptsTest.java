@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the unpacked archive like scripts written for ZooKeeper do. */
+@Tag("full")
 class ScriptsTest {
   private static final Path BIN = Path.of(System.getProperty("conclave.unpacked"), "bin");
   private static final String ERROR_CONTACTING =

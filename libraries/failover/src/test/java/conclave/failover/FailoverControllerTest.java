@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -318,6 +319,7 @@ class FailoverControllerTest {
   }
 
   @Test
+  @Tag("full")
   void aControllerRefusesToStandDownForAnOldActiveNodeOnAnotherMachine() throws Exception {
     HostProof here = HostProof.ofThisHost(InetAddress.getByName("127.0.0.1"));
     assumeFalse(here.machine().isEmpty(), "this machine has no machine ID");

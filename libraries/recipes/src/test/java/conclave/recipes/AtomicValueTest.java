@@ -9,6 +9,7 @@ import conclave.recipes.AtomicValue.Versioned;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,7 @@ class AtomicValueTest extends CutTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void everyChangeHappensOnceDespiteLostConnections(boolean loseSession) throws Exception {
     Cuts.everywhere(
         server(),

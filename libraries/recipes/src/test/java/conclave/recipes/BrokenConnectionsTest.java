@@ -1,5 +1,6 @@
 package conclave.recipes;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * receives the reply.
  */
 @Timeout(300)
+@Tag("full")
 class BrokenConnectionsTest {
   @ParameterizedTest
   @MethodSource("conclave.recipes.RecipeRulesTest#rounds")

@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -120,6 +121,7 @@ class ConfigurationTest extends CutTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void everyChangeIsMadeOnceDespiteLostConnections(boolean loseSession) throws Exception {
     Cuts.everywhere(
         server(),
@@ -140,6 +142,7 @@ class ConfigurationTest extends CutTest {
 
   /** An administrator has created the znodes of a setting, and clients can't create others. */
   @Test
+  @Tag("full")
   void changesNeedNoPermissionToCreateSettings() throws Exception {
     List<Acl> readOnly = List.of(new Acl(Acl.READ | Acl.ADMIN, Id.ANYONE));
     Cuts.everywhere(

@@ -11,6 +11,7 @@ import conclave.protocol.CreateMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ class JournalTest extends CutTest {
   /** Each change appends to the data, so the data shows a change that was made twice or never. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void everyChangeIsMadeOnceDespiteLostConnections(boolean loseSession) throws Exception {
     Cuts.everywhere(
         server(),

@@ -1,8 +1,10 @@
 package conclave.recipes;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs caches and one-shot watches of the production client in simulations with faults. */
+@Tag("sweep")
 class SimulatedCachesTest {
   @Test
   void cachesAndWatchesConvergeAfterFaults() {

@@ -1,12 +1,10 @@
 package conclave.recipes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
 import conclave.recipes.LockWorkload.Acquisition;
 import conclave.simulator.ClientMachine;
-import conclave.simulator.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,6 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs barriers, two-phase commits, publish/subscribe and other recipes in the simulations of
  * {@link SimulatedRecipesTest}.
  */
+@Tag("sweep")
 class SimulatedCoordinationTest {
   private static final int USERS = 5;
 
@@ -178,14 +178,6 @@ class SimulatedCoordinationTest {
   @ParameterizedTest
   @EnumSource
   void recipeKeepsItsGuaranteesDespiteFaults(Recipe recipe) {
-    SimulatedRecipesTest.check(recipe.users);
-    List<String> broken = new ArrayList<>();
-    for (long seed : recipe.found) {
-      Verdict verdict = SimulatedRecipesTest.run(seed, recipe.users, false);
-      if (!verdict.isGood()) {
-        broken.add("seed " + seed + ": " + verdict.violation());
-      }
-    }
-    assertThat(broken).isEmpty();
+    SimulatedRecipesTest.check(recipe.users, recipe.found);
   }
 }

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dsimulated.seeds=N} runs N seeds for each recipe, {@code -Dsimulated.seed=S} runs one
  * seed, and {@code -Dsimulated.trace=true} prints what happens.
  */
+@Tag("sweep")
 class SimulatedRecipesTest {
   private static final int USERS = 5;
 
@@ -271,12 +274,23 @@ class SimulatedRecipesTest {
     }
   }
 
-  static void check(IntFunction<SimulatedWorkload> users) {
+  /** {@code mvn verify} runs only the first seed. Callers have the tag {@code sweep}. */
+  private static LongStream ofLevel(LongStream seeds) {
+    if (System.getProperty("conclave.test.excluded", "").contains("full")) {
+      return seeds.limit(1);
+    }
+    boolean firstHasRun = System.getProperty("conclave.test.included", "").contains("sweep");
+    return seeds.skip(firstHasRun ? 1 : 0);
+  }
+
+  static void check(IntFunction<SimulatedWorkload> users, long... moreSeeds) {
     long only = Long.getLong("simulated.seed", -1);
     long first = only < 0 ? 1 : only;
     int count = only < 0 ? Integer.getInteger("simulated.seeds", 2) : 1;
+    LongStream seeds =
+        LongStream.concat(LongStream.range(first, first + count), LongStream.of(moreSeeds));
     List<String> broken = new ArrayList<>();
-    for (long seed = first; seed < first + count; seed++) {
+    for (long seed : ofLevel(seeds).toArray()) {
       Verdict verdict = run(seed, users, Boolean.getBoolean("simulated.trace"));
       if (!verdict.isGood()) {
         broken.add("seed " + seed + ": " + verdict.violation());

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -194,6 +195,7 @@ class TwoPhaseCommitTest extends CutTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void decisionsNeverContradictWhenTheCoordinatorsConnectionBreaks(boolean loseSession)
       throws Exception {
     Cuts.everywhere(
@@ -217,6 +219,7 @@ class TwoPhaseCommitTest extends CutTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("full")
   void decisionsNeverContradictWhenAParticipantsConnectionBreaks(boolean loseSession)
       throws Exception {
     Cuts.everywhere(

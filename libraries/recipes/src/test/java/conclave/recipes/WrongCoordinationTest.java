@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that the simulation detects typical mistakes in the recipes of {@link
  * SimulatedCoordinationTest} within a few seeds.
  */
+@Tag("full")
 class WrongCoordinationTest {
   private static final int USERS = 5;
   private static final int MOST_SEEDS = 200;

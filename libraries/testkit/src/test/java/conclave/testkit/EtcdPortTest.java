@@ -2,7 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import conclave.server.ConclaveServer;
 import conclave.storage.RealDisk;
@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,10 +62,11 @@ class EtcdPortTest {
     } catch (IOException notFound) {
       isInstalled = false;
     }
-    assumeTrue(isInstalled, "needs etcdctl (Debian 12: apt-get install etcd-client)");
+    assertTrue(isInstalled, "needs etcdctl (Debian 12: apt-get install etcd-client)");
   }
 
   @Test
+  @Tag("full")
   void keysSurviveARestart() throws Exception {
     needEtcdctl();
     try (TestServer server = TestServer.start("etcdClientPort=0")) {
@@ -77,6 +79,7 @@ class EtcdPortTest {
   }
 
   @Test
+  @Tag("full")
   void allMembersHaveTheKeysAfterTheLeaderHasStopped() throws Exception {
     needEtcdctl();
     try (TestEnsemble ensemble = TestEnsemble.start(3, "etcdClientPort=0")) {
@@ -133,6 +136,7 @@ class EtcdPortTest {
 
   /** Clients take their endpoints from the list. */
   @Test
+  @Tag("full")
   void memberListLeadsToAllMembers() throws Exception {
     needEtcdctl();
     try (TestEnsemble ensemble = TestEnsemble.start(3, "etcdClientPort=0")) {
@@ -173,6 +177,7 @@ class EtcdPortTest {
 
   /** etcd#14355: users were lost after a restart. */
   @Test
+  @Tag("full")
   void usersAreCheckedOnAllMembersAndSurviveARestart() throws Exception {
     needEtcdctl();
     try (TestEnsemble ensemble = TestEnsemble.start(3, "etcdClientPort=0")) {
@@ -200,6 +205,7 @@ class EtcdPortTest {
   }
 
   @Test
+  @Tag("full")
   void advertisedUrlIsInTheMemberList() throws Exception {
     needEtcdctl();
     String url = "https://etcd.example.com:443";
@@ -210,6 +216,7 @@ class EtcdPortTest {
   }
 
   @Test
+  @Tag("full")
   void clientsWithACertificateAreServedByTls(@TempDir Path directory) throws Exception {
     needEtcdctl();
     Path key = directory.resolve("key.pem");
@@ -242,6 +249,7 @@ class EtcdPortTest {
   }
 
   @Test
+  @Tag("full")
   void quotaAppliesToAllMembers() throws Exception {
     needEtcdctl();
     String value = "x".repeat(100_000);

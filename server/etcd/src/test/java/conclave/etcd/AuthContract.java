@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,8 +29,9 @@ abstract class AuthContract {
   }
 
   @Test
+  @Tag("full")
   void usersAndRolesAreManagedAndChecked(@TempDir Path directory) throws Exception {
-    Etcdctl.assumeInstalled();
+    Etcdctl.assertInstalled();
     try (TestServer server = start(directory)) {
       etcdctl = new Etcdctl(server.port());
       manageUsersAndRoles();

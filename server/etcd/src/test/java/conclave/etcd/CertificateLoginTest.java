@@ -1,7 +1,7 @@
 package conclave.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
@@ -17,10 +17,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The common name of a client's certificate is its user, in Conclave as in etcd. */
+@Tag("full")
 class CertificateLoginTest {
   private static final String DENIED = "Error: etcdserver: permission denied";
 
@@ -35,7 +37,7 @@ class CertificateLoginTest {
 
   @BeforeEach
   void createCertificates() throws Exception {
-    Etcdctl.assumeInstalled();
+    Etcdctl.assertInstalled();
     Files.createFile(trusted());
     for (String name : SUBJECTS.keySet()) {
       String command =
@@ -90,7 +92,7 @@ class CertificateLoginTest {
 
   @Test
   void etcdTakesTheUserFromTheCertificate() throws Exception {
-    assumeTrue(
+    assertTrue(
         TestServer.isEtcdInstalled(), "needs etcd 3.4 (Debian 12: apt-get install etcd-server)");
     try (TestServer server =
         TestServer.etcd(

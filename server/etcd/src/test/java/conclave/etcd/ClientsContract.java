@@ -1,13 +1,14 @@
 package conclave.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of etcd as Debian 12 has them. */
@@ -19,8 +20,9 @@ abstract class ClientsContract extends JsonContract {
   }
 
   @Test
+  @Tag("full")
   void commandsOfEtcdctlWork() throws Exception {
-    Etcdctl.assumeInstalled();
+    Etcdctl.assertInstalled();
     assertThat(etcdctl("put", "a", "1")).isEqualTo("OK");
     assertThat(etcdctl("put", "b", "2", "--prev-kv")).isEqualTo("OK");
     assertThat(etcdctl("get", "--prefix", "", "--keys-only")).isEqualTo("a\n\nb");
@@ -47,8 +49,9 @@ abstract class ClientsContract extends JsonContract {
   }
 
   @Test
+  @Tag("full")
   void clientsForPythonWork() throws Exception {
-    assumeTrue(
+    assertTrue(
         Files.isExecutable(Path.of(PYTHON)) && run(PYTHON, "-c", "import etcd3, etcd3gw").isEmpty(),
         "needs etcd3 and etcd3gw (Debian 12: apt-get install python3-etcd3 python3-etcd3gw)");
     Path script =

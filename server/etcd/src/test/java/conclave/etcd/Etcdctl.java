@@ -1,6 +1,6 @@
 package conclave.etcd;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,13 +30,13 @@ record Etcdctl(int port) {
         .strip();
   }
 
-  static void assumeInstalled() throws InterruptedException {
+  static void assertInstalled() throws InterruptedException {
     boolean isInstalled;
     try {
       isInstalled = new ProcessBuilder("etcdctl", "version").start().waitFor() == 0;
     } catch (IOException notFound) {
       isInstalled = false;
     }
-    assumeTrue(isInstalled, "needs etcdctl (Debian 12: apt-get install etcd-client)");
+    assertTrue(isInstalled, "needs etcdctl (Debian 12: apt-get install etcd-client)");
   }
 }

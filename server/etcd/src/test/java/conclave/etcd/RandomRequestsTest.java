@@ -1,23 +1,25 @@
 package conclave.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.RandomRequests;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares Conclave with etcd, answer by answer. */
+@Tag("full")
 class RandomRequestsTest {
   private static final int REQUESTS = Integer.getInteger("conclave.etcd.requests", 500);
 
   @Test
   void answersAndEventsAreThoseOfEtcd(@TempDir Path directory) throws Exception {
-    assumeTrue(TestServer.isEtcdInstalled(), "needs etcd 3.4");
+    assertTrue(TestServer.isEtcdInstalled(), "needs etcd 3.4");
     MemoryKeyspace keyspace = new MemoryKeyspace();
     try (TestServer etcd = TestServer.etcd(directory);
         TestServer conclave = TestServer.conclave(keyspace, EtcdOptions.DEFAULT);

@@ -23,6 +23,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -318,6 +319,7 @@ class TenantsTest {
   }
 
   @Test
+  @Tag("full")
   void unsentRepliesCountBeforeTheirConnectionIsPaused() throws Exception {
     Socket socket = new Socket();
     socket.setReceiveBufferSize(4096);

@@ -3,12 +3,14 @@ package conclave.compat;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A test class whose tests start separate ensembles, which end with the test. */
 @Timeout(300)
 @ExtendWith(EnsembleLogsOnFailure.class)
+@Tag("full")
 abstract class EnsembleTests implements EnsembleLogsOnFailure.Owner {
   private final Deque<Ensemble> started = new ArrayDeque<>();
 

@@ -1,6 +1,7 @@
 package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -39,7 +40,7 @@ final class KazooTest extends OneServer {
 
   private static String runScript(Path folder, String resource, String... arguments)
       throws Exception {
-    assumeTrue(
+    assertTrue(
         Files.isExecutable(Path.of(PYTHON))
             && run(folder, PYTHON, "-c", "import kazoo").equals("0\n"),
         "needs kazoo for " + PYTHON + " (Debian: apt-get install python3-kazoo)");

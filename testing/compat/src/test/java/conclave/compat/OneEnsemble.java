@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.Parameter;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(EnsembleLogsOnFailure.class)
+@Tag("full")
 abstract class OneEnsemble implements EnsembleLogsOnFailure.Owner {
   private final Deque<Wire> opened = new ArrayDeque<>();
 

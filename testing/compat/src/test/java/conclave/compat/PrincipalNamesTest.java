@@ -13,12 +13,14 @@ import javax.security.sasl.AuthorizeCallback;
 import org.apache.zookeeper.server.auth.KerberosName;
 import org.apache.zookeeper.server.auth.SaslServerCallbackHandler;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Compares the mapping of Kerberos principals with ZooKeeper's class: all rules with all
  * principals, with and without host and realm.
  */
+@Tag("full")
 final class PrincipalNamesTest {
   private static final String RULES = "zookeeper.security.auth_to_local";
   private static final String NO_HOST = "zookeeper.kerberos.removeHostFromPrincipal";

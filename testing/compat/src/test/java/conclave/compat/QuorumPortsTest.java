@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(EnsembleLogsOnFailure.class)
+@Tag("full")
 final class QuorumPortsTest implements EnsembleLogsOnFailure.Owner {
   private static final long GREETING_VERSION = -65536;
   private static final int FOLLOWER_INFO = 11;

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests how a server process reacts to signals. ZooKeeper ignores a second one. */
 @Timeout(300)
+@Tag("full")
 final class SignalTest {
   private static final int STOPPED_AT_ONCE = 143;
   private static final int LARGE = 900_000;

@@ -3,10 +3,12 @@ package conclave.compat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Ensembles with directories for five servers, of which three start as the only members. */
 @ExtendWith(EnsembleLogsOnFailure.class)
+@Tag("full")
 abstract class ThreeOfFive implements EnsembleLogsOnFailure.Owner {
   static final int NEW_CONFIG_NO_QUORUM = -13;
 

@@ -8,8 +8,8 @@
  * it.
  *
  * <p>{@link conclave.compat.Ensemble} consists of several servers, whose implementations {@link
- * conclave.compat.Mix} describes by letters. Slow combinations have the tag {@code slow}: {@code
- * -Dexcluded.tests=} runs them, too.
+ * conclave.compat.Mix} describes by letters. Slow combinations have the tag {@code slow}. All
+ * classes except {@code SmokeTest} have the tag {@code full}, most of them from their superclass.
  */
 @org.jspecify.annotations.NullMarked
 package conclave.compat;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each planted fault is found within a few seeds, which keep all guarantees without it. */
+@Tag("full")
 class MutantsTest {
   private static final int MAX_SEEDS = 40;
   private static final long DURATION_MS = 60_000;

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.simulator.Fault.CrashKind;
 import conclave.simulator.Fault.Timed;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ensembles of two voters with an oracle that follows the rules of docs/ensembles.md. */
 class OracleTest {
@@ -89,8 +87,7 @@ class OracleTest {
   }
 
   /** The leader or the follower fails, one after the other. */
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @Sweep({1, 2, 3, 4, 5, 6})
   void theRemainingVoterContinues(long seed) {
     Pair pair = new Pair(seed);
     for (int round = 0; round < 4; round++) {
@@ -113,8 +110,7 @@ class OracleTest {
     pair.simulation.end();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1})
+  @Sweep({0, 1})
   void aVoterWithoutPermissionDoesNotContinue(int victim) {
     Pair pair = new Pair(7);
     pair.kill(victim, pair.syncLimitMs() + 20 * SECOND);
@@ -141,8 +137,7 @@ class OracleTest {
    * A leader with the oracle's permission is paused and replaced. Afterwards, old permissions and
    * client requests are in its queue.
    */
-  @ParameterizedTest
-  @ValueSource(longs = {9, 10, 11, 12})
+  @Sweep({9, 10, 11, 12})
   void aPausedLeaderIgnoresAnOldPermission(long seed) {
     Pair pair = new Pair(seed);
     int first = pair.leader();

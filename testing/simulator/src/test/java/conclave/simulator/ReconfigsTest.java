@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -16,13 +18,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ReconfigsTest {
   private static final long DURATION_MS = 120_000;
 
-  static LongStream seeds() {
+  static Stream<Long> seeds() {
     long first = Long.getLong("simulated.seed", 1);
-    return LongStream.range(first, first + Integer.getInteger("simulated.seeds", 12));
+    int count = Integer.getInteger("simulated.seeds", 12);
+    return Sweep.Values.ofLevel(LongStream.range(first, first + count).boxed());
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("sweep")
   void reconfigurationsBreakNoGuarantee(long seed) {
     Options options = Options.of(seed, DURATION_MS).withReconfigs();
     Verdict verdict = Simulation.run(seed, options, null);

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,13 +29,15 @@ class RollingConfigurationsTest {
   /** Longer than a simulation: the test restarts the members itself. */
   private static final long FOREVER_MS = 1L << 40;
 
-  static LongStream seeds() {
+  static Stream<Long> seeds() {
     long first = Long.getLong("simulated.seed", 1);
-    return LongStream.range(first, first + Integer.getInteger("simulated.seeds", 12));
+    int count = Integer.getInteger("simulated.seeds", 12);
+    return Sweep.Values.ofLevel(LongStream.range(first, first + count).boxed());
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("sweep")
   void neverTwoLeadersAcknowledge(long seed) {
     Options options =
         Options.plain(seed, 1)

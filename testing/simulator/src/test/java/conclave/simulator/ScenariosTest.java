@@ -95,8 +95,7 @@ class ScenariosTest {
   }
 
   /** ZK-2845, ZK-1653: other members have led meanwhile. */
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @Sweep({1, 2, 3})
   void uncommittedTransactionsOfAnIsolatedLeaderAreTruncated(long seed) {
     Script script = new Script(seed, options());
     int old = script.leader();
@@ -111,8 +110,7 @@ class ScenariosTest {
    * ZK-1675: an isolated leader doesn't know yet that there is another one. Clients send syncs to
    * both.
    */
-  @ParameterizedTest
-  @ValueSource(longs = {4, 5, 6})
+  @Sweep({4, 5, 6})
   void aLeaderWithoutAQuorumAnswersNoSync(long seed) {
     Script script = new Script(seed, options().withLoad(10, 50, 4));
     for (int round = 0; round < 3; round++) {
@@ -122,16 +120,14 @@ class ScenariosTest {
     script.end();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 4, 6, 8, 10, 12, 14, 17, 20, 24, 28, 33, 39, 46})
+  @Sweep({2, 4, 6, 8, 10, 12, 14, 17, 20, 24, 28, 33, 39, 46})
   void aFollowerCrashesDuringADiff(int effects) {
     Script script = new Script(effects, options());
     crashDuringSynchronisation(script, effects);
   }
 
   /** ZK-3642, ZK-4541: the same with a snapshot. */
-  @ParameterizedTest
-  @ValueSource(ints = {2, 5, 8, 10, 12, 14, 16, 18, 20, 23, 27, 32, 40})
+  @Sweep({2, 5, 8, 10, 12, 14, 16, 18, 20, 23, 27, 32, 40})
   void aFollowerCrashesDuringASnapshot(int effects) {
     Script script = new Script(effects, options().withHistory(40, 3));
     crashDuringSynchronisation(script, effects);
@@ -150,8 +146,7 @@ class ScenariosTest {
   }
 
   /** ZK-4882, ZK-3701: a call to the disk fails. The follower exits, and restarts with all data. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @Sweep({1, 2, 3, 4, 5, 6})
   void theDiskOfAFollowerFails(int call) {
     Script script = new Script(call, options().withHistory(40, 20));
     int follower = script.follower();
@@ -175,8 +170,7 @@ class ScenariosTest {
   }
 
   /** ZK-5094, ZK-4837: the power fails at each call to the disk during a truncation. */
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 10, 12})
+  @Sweep({1, 2, 3, 4, 5, 6, 7, 8, 10, 12})
   void aTruncationIsInterrupted(int call) {
     Script script = new Script(9, options().withHistory(40, 20));
     int old = script.leader();
@@ -215,8 +209,7 @@ class ScenariosTest {
   }
 
   /** The pause is longer than syncLimit. */
-  @ParameterizedTest
-  @ValueSource(longs = {12, 13})
+  @Sweep({12, 13})
   void aPausedLeaderStepsDown(long seed) {
     Script script = new Script(seed, options());
     int old = script.leader();
@@ -361,8 +354,7 @@ class ScenariosTest {
   }
 
   /** ZK-3600: followers learn late of commits. */
-  @ParameterizedTest
-  @ValueSource(longs = {20, 21})
+  @Sweep({20, 21})
   void aSyncShowsWritesOfOtherClients(long seed) {
     Script script = new Script(seed, options().withLoad(10, 50, 8));
     int leader = script.leader();
@@ -379,8 +371,7 @@ class ScenariosTest {
    * learner. NEWLEADER follows all of them, commits may concern held proposals, and an
    * acknowledgement may precede UPTODATE.
    */
-  @ParameterizedTest
-  @ValueSource(ints = {300, 700, 1_500, 4_000})
+  @Sweep({300, 700, 1_500, 4_000})
   void writesContinueDuringASlowSynchronisation(int bytesPerSecond) {
     for (int window : new int[] {3, 500}) {
       Script script =
@@ -402,8 +393,7 @@ class ScenariosTest {
    * ZK-4925: a member was synchronised with several packets, and then leads. It must have all
    * transactions in memory.
    */
-  @ParameterizedTest
-  @ValueSource(longs = {22, 23, 24})
+  @Sweep({22, 23, 24})
   void aSynchronisedLearnerSynchronisesOthers(long seed) {
     Script script = new Script(seed, options().withLoad(8, 40, 8));
     int leader = script.leader();
@@ -439,8 +429,7 @@ class ScenariosTest {
    * ZK-2846: an isolated leader has proposals in flight. Later it leads again, and synchronises a
    * learner from its log.
    */
-  @ParameterizedTest
-  @ValueSource(longs = {26, 27})
+  @Sweep({26, 27})
   void uncommittedTransactionsAreInNoDiff(long seed) {
     Script script = new Script(seed, options().withLoad(8, 40, 8).withHistory(400, 3));
     int old = script.leader();
@@ -467,8 +456,7 @@ class ScenariosTest {
   }
 
   /** ZK-3526: afterwards, it is a normal follower. */
-  @ParameterizedTest
-  @ValueSource(longs = {29, 30})
+  @Sweep({29, 30})
   void aMemberWithoutALeaderServesReadOnlyClients(long seed) {
     Options options = options().withLoad(9, 100, 4);
     Script script = new Script(seed, options.with(o -> o.readOnlyMode = true));
@@ -501,8 +489,7 @@ class ScenariosTest {
   }
 
   /** Followers, observers and leaders crash. */
-  @ParameterizedTest
-  @ValueSource(longs = {34, 35, 36, 37})
+  @Sweep({34, 35, 36, 37})
   void observersFollowFollowers(long seed) {
     Options options = options().withMembers(3, 2).withLoad(10, 60, 4).withHistory(60, 20);
     Script script = new Script(seed, options.with(o -> o.observerMasters = true));
@@ -567,8 +554,7 @@ class ScenariosTest {
    * An isolated member answers pings until it disconnects from its leader, while the leader expires
    * the session. If the bound changes, correct docs/decisions/certainty.md.
    */
-  @ParameterizedTest
-  @ValueSource(longs = {41, 42, 43, 44, 45, 46})
+  @Sweep({41, 42, 43, 44, 45, 46})
   void aClientOfAnIsolatedMemberIsWrongForSyncLimitAtMost(long seed) {
     Options options = options();
     Script script = new Script(seed, options);

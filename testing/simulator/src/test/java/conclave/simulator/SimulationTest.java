@@ -56,6 +56,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @MethodSource("shortFailed")
+  @Tag("full")
   void seedsThatHaveFailedKeepAllGuarantees(Failed failed) {
     repeat(failed);
   }
@@ -84,6 +85,7 @@ class SimulationTest {
 
   @ParameterizedTest
   @MethodSource("newSeeds")
+  @Tag("full")
   void newSeedsKeepAllGuarantees(long seed) {
     assertGood(seed, Options.of(seed, DURATION_MS));
   }
@@ -98,19 +100,17 @@ class SimulationTest {
     assertThat(verdict.transactions()).as("seed %d", seed).isPositive();
   }
 
-  @Test
-  void aSeedDeterminesTheSimulation() {
-    for (long seed = 1; seed <= 3; seed++) {
-      Options options = Options.of(seed, 30_000);
-      StringBuilder first = new StringBuilder();
-      StringBuilder second = new StringBuilder();
-      Verdict one = Simulation.run(seed, options, line -> first.append(line).append('\n'));
-      Verdict other = Simulation.run(seed, options, line -> second.append(line).append('\n'));
-      assertThat(first.toString()).isEqualTo(second.toString());
-      assertThat(one.trace()).isEqualTo(other.trace());
-      assertThat(one.events()).isEqualTo(other.events());
-      assertThat(Simulation.run(seed, options, null).trace()).isEqualTo(one.trace());
-    }
+  @Sweep({1, 2, 3})
+  void aSeedDeterminesTheSimulation(long seed) {
+    Options options = Options.of(seed, 30_000);
+    StringBuilder first = new StringBuilder();
+    StringBuilder second = new StringBuilder();
+    Verdict one = Simulation.run(seed, options, line -> first.append(line).append('\n'));
+    Verdict other = Simulation.run(seed, options, line -> second.append(line).append('\n'));
+    assertThat(first.toString()).isEqualTo(second.toString());
+    assertThat(one.trace()).isEqualTo(other.trace());
+    assertThat(one.events()).isEqualTo(other.events());
+    assertThat(Simulation.run(seed, options, null).trace()).isEqualTo(one.trace());
   }
 
   @Test
@@ -138,6 +138,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("full")
   void shrinkingRemovesIrrelevantFaults() {
     Mutant mutant = Mutant.INSTALLS_IN_MEMORY_ONLY;
     Options options = MutantsTest.options(mutant, 1);

@@ -2,7 +2,7 @@ package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import conclave.cli.shell.Tmux;
 import conclave.client.ConclaveClient;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests signals to commands that run in their own processes, one of them in a real terminal. */
 @Timeout(300)
+@Tag("full")
 class CoordinationProcessTest {
   private static final Duration SOON = Duration.ofSeconds(60);
 
@@ -74,7 +76,7 @@ class CoordinationProcessTest {
   /** The terminal already sends SIGINT to the command, so "conclave lock" must not forward it. */
   @Test
   void controlCReachesTheCommandOnce() throws Exception {
-    assumeTrue(Tmux.isInstalled(), "tmux is not installed (Debian: apt-get install tmux)");
+    assertTrue(Tmux.isInstalled(), "tmux is not installed (Debian: apt-get install tmux)");
     Path script =
         Files.writeString(
             dir.resolve("counts.sh"),

@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass(name = "{0}")
 @MethodSource("conclave.compat.Target#selectedForRecipes")
 @Timeout(300)
+@Tag("full")
 public abstract class FaultTest {
   /** The session timeout of clients and actors, long enough for a busy machine. */
   static final int SESSION_MS = 20_000;

@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a controller whose log goes to a full pipe, where a write would block. */
+@Tag("full")
 class FullPipeTest {
   /** Opens the pipe again, so that the non-blocking mode applies only to this descriptor. */
   private static final String FILL_AND_RUN =

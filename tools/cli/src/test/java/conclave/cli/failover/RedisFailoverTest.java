@@ -1,7 +1,7 @@
 package conclave.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two Redis servers with two controllers and an ensemble of three servers, each a process. The test
  * kills, suspends and disconnects them, while clients write tokens to both Redis servers.
  */
+@Tag("full")
 class RedisFailoverTest {
   @TempDir Path directory;
 
@@ -36,7 +37,7 @@ class RedisFailoverTest {
   }
 
   private void rounds(int count) throws Exception {
-    assumeTrue(
+    assertTrue(
         isThere("redis-server") && isThere("redis-cli"),
         "needs Redis (Debian: apt-get install redis-server)");
     List<String> lines = new ArrayList<>();

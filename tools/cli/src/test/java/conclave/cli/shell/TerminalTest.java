@@ -1,7 +1,7 @@
 package conclave.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import conclave.cli.common.ClosedPort;
 import conclave.client.ConclaveClient;
@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the shell in a real terminal: completion, history, Ctrl-C, colours and paging. */
 @Timeout(300)
+@Tag("full")
 class TerminalTest {
   private static final String ESCAPE = "\u001b[";
 
@@ -51,7 +53,7 @@ class TerminalTest {
 
   @BeforeEach
   void needsTmux() {
-    assumeTrue(
+    assertTrue(
         Tmux.isInstalled(), "tmux is not installed (Debian: apt-get install tmux): no terminal");
   }
 
