@@ -156,10 +156,10 @@ public final class Following {
     }
   }
 
-  /** The snapshot that follows a SNAP packet has arrived. */
-  public void snapshot(Object snapshot, long nowMs) {
+  /** The snapshot that follows a SNAP packet has arrived; returns whether it is installed. */
+  public boolean snapshot(Object snapshot, long nowMs) {
     if (phase == Phase.OVER) {
-      return;
+      return false;
     }
     if (phase != Phase.SNAPSHOT || waitsForDisk) {
       throw new IllegalStateException("snapshot in phase=" + phase);
@@ -167,13 +167,15 @@ public final class Following {
     heardMs = nowMs;
     waitsForDisk = true;
     port.install(snapshot, endZxid);
+    return true;
   }
 
   /**
    * {@link LearnerPort#truncate} or {@link LearnerPort#install} is complete on disk, and {@link
    * History} ends with the new state.
    *
-   * @param succeeded false if the remaining files don't suffice for a truncation
+   * @param succeeded false if the remaining files don't suffice for a truncation, or the snapshot
+   *     can't be loaded
    */
   public void stateReplaced(boolean succeeded, long nowMs) {
     if (phase == Phase.OVER) {
@@ -183,13 +185,16 @@ public final class Following {
     heardMs = nowMs;
     waitsForDisk = false;
     long last = history.lastZxid();
-    if (succeeded && last > endZxid || phase == Phase.SNAPSHOT && last != endZxid) {
+    if (succeeded && (last > endZxid || phase == Phase.SNAPSHOT && last != endZxid)) {
       throw new IllegalStateException("expected lastZxid=" + Zxid.hex(endZxid) + " " + history);
     }
     // A ZooKeeper leader without earlier transactions names the beginning of its epoch.
     needsSnapshot = !succeeded || last != endZxid && Zxid.counter(endZxid) != 0;
     if (needsSnapshot) {
-      leave("can't truncate to " + Zxid.hex(endZxid) + ", a snapshot is needed");
+      leave(
+          phase == Phase.SNAPSHOT
+              ? "can't load the leader's snapshot"
+              : "can't truncate to " + Zxid.hex(endZxid) + ", a snapshot is needed");
       return;
     }
     phase(Phase.SYNCHRONISATION);

@@ -23,6 +23,7 @@ public final class Keyspace {
   private final RevisionHistory history;
   private final ClusterState cluster;
   private final Auth auth;
+  private final boolean isReleased;
 
   Keyspace(
       long revision,
@@ -31,12 +32,38 @@ public final class Keyspace {
       RevisionHistory history,
       ClusterState cluster,
       Auth auth) {
+    this(revision, keys, leases, history, cluster, auth, false);
+  }
+
+  private Keyspace(
+      long revision,
+      Keys keys,
+      Leases leases,
+      RevisionHistory history,
+      ClusterState cluster,
+      Auth auth,
+      boolean isReleased) {
+    this.isReleased = isReleased;
     this.revision = revision;
     this.keys = keys;
     this.leases = leases;
     this.history = history;
     this.cluster = cluster;
     this.auth = auth;
+  }
+
+  /**
+   * The same revision, users and members without keys, leases and history. A server has such a
+   * keyspace while it loads another state.
+   */
+  public Keyspace released() {
+    return new Keyspace(
+        revision, Keys.EMPTY, Leases.EMPTY, RevisionHistory.EMPTY, cluster, auth, true);
+  }
+
+  /** Whether this is the result of {@link #released}, whose keys and events must not be read. */
+  public boolean isReleased() {
+    return isReleased;
   }
 
   // --- changes

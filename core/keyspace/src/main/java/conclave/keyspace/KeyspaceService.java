@@ -18,7 +18,10 @@ import java.util.function.Consumer;
  */
 public interface KeyspaceService {
 
-  /** The newest keyspace that this server has applied. It may be older than the leader's. */
+  /**
+   * The newest keyspace that this server has applied. It may be older than the leader's, and is
+   * {@linkplain Keyspace#isReleased released} while the server loads another state.
+   */
   Keyspace applied();
 
   /**

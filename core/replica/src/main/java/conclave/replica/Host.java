@@ -7,7 +7,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Request;
 import conclave.protocol.Txn;
-import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import conclave.state.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +34,16 @@ public interface Host extends Epochs.Store {
 
   /**
    * Starts to remove every transaction after {@code zxid} from the disk, and to recover the state
-   * from the rest. {@link Replica#stateReplaced} follows; the state is unchanged until then.
+   * from the rest. {@link Replica#stateReplaced} or {@link Replica#stateReloaded} follows. The
+   * replica releases its state meanwhile.
    */
   void truncate(long zxid);
 
   /**
-   * Starts to replace all data on disk by a leader's or an operator's state, which doesn't change
-   * meanwhile. {@link Replica#stateReplaced} follows; readers see the old state until then.
+   * Starts to load a leader's or an operator's snapshot, to close it, and to replace all data on
+   * disk by it. Otherwise like {@link #truncate}.
    */
-  void install(StateMachine state);
+  void install(StoredSnapshot snapshot);
 
   /** For transactions that are not in memory. */
   DiskLog diskLog();

@@ -18,7 +18,7 @@ import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;
 import conclave.state.Outcome;
 import conclave.state.SessionExpiry;
-import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -337,10 +337,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   public void install(Object snapshot, long zxid) {
     context.commits.run();
-    StateMachine made = (StateMachine) snapshot;
-    configuration.installed(made);
-    made.beginCatchingUp();
-    context.install(made);
+    StoredSnapshot stored = (StoredSnapshot) snapshot;
+    configuration.installed(stored.outline());
+    context.install(stored);
     updateReading();
   }
 

@@ -2,7 +2,7 @@ package conclave.replica;
 
 import conclave.protocol.Notification;
 import conclave.protocol.QuorumPacket;
-import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 
 /** What happens on the connections with the other members. */
 public interface PeerListener {
@@ -33,8 +33,8 @@ public interface PeerListener {
   /** A part of a snapshot has arrived. */
   void leaderProgress(long link);
 
-  /** The state behind a SNAP packet has arrived completely. */
-  void leaderSnapshot(long link, StateMachine snapshot);
+  /** The state behind a SNAP packet has arrived completely. The listener closes it. */
+  void leaderSnapshot(long link, StoredSnapshot snapshot);
 
   void leaderClosed(long link, String why);
 }

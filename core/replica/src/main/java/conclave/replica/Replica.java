@@ -17,6 +17,7 @@ import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.state.SessionExpiry;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -370,7 +371,7 @@ public final class Replica implements PeerListener {
    * @param made has no sessions, and a zxid greater than all of this server
    * @return why it is refused, or null
    */
-  public @Nullable String restore(StateMachine made) {
+  public @Nullable String restore(StoredSnapshot made) {
     return role instanceof StandaloneRole alone
         ? alone.restore(made)
         : "this server belongs to an ensemble";
@@ -388,12 +389,22 @@ public final class Replica implements PeerListener {
   /**
    * {@link Host#truncate} or {@link Host#install} is complete on disk, and readers see the new
    * state.
-   *
-   * @param replacement null if the files didn't suffice for a truncation; nothing has changed then
    */
-  public void stateReplaced(@Nullable StateMachine replacement) {
-    context.stateReplaced(replacement);
-    role.stateReplaced(replacement != null);
+  public void stateReplaced(StateMachine replacement) {
+    context.stateReplaced(replacement, true);
+    role.stateReplaced(true);
+    inputProcessed();
+  }
+
+  /**
+   * The files don't suffice for {@link Host#truncate}, or the snapshot of {@link Host#install}
+   * can't be loaded. The files are unchanged.
+   *
+   * @param reloaded everything in the files, as after a restart
+   */
+  public void stateReloaded(StateMachine reloaded) {
+    context.stateReplaced(reloaded, false);
+    role.stateReplaced(false);
     inputProcessed();
   }
 
@@ -509,8 +520,12 @@ public final class Replica implements PeerListener {
   }
 
   @Override
-  public void leaderSnapshot(long link, StateMachine snapshot) {
-    toLeader(link, leader -> leader.snapshot(snapshot, context.nowMs()));
+  public void leaderSnapshot(long link, StoredSnapshot snapshot) {
+    Following leader = role.leader(link);
+    if (leader == null || !leader.snapshot(snapshot, context.nowMs())) {
+      snapshot.close();
+    }
+    inputProcessed();
   }
 
   private void toLeader(long link, Consumer<Following> input) {

@@ -8,6 +8,7 @@ import conclave.consensus.Membership;
 import conclave.consensus.Memberships;
 import conclave.protocol.MembershipText;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -112,12 +113,21 @@ final class ReplicaContext {
   void truncate(long zxid) {
     isReplacingState = true;
     host.truncate(zxid);
+    releaseState();
   }
 
   /** Starts the installation of a snapshot; {@link #stateReplaced} follows. */
-  void install(StateMachine snapshot) {
+  void install(StoredSnapshot snapshot) {
     isReplacingState = true;
     host.install(snapshot);
+    releaseState();
+  }
+
+  /** The heap may have room for only one tree. */
+  private void releaseState() {
+    keyCalls.report(host);
+    host.withTreeLocked(state::release);
+    keyCalls.report(host);
   }
 
   /**
@@ -131,20 +141,19 @@ final class ReplicaContext {
   /**
    * Switches to the new state.
    *
-   * @param replacement durable; null if a truncation was impossible, and nothing has changed
+   * @param replacement durable
+   * @param succeeded false if the files are unchanged, and the replacement was read from them
    */
-  void stateReplaced(@Nullable StateMachine replacement) {
+  void stateReplaced(StateMachine replacement, boolean succeeded) {
     isReplacingState = false;
     backlog.clear();
-    needsSnapshot = replacement == null;
-    if (replacement != null) {
-      state = replacement;
-      state.keys().listener(keyCalls::changed);
-      keyCalls.changed(state.keys().keyspace());
-      keyCalls.report(host);
-      history.restart(replacement.lastAppliedZxid());
-      recovered();
-    }
+    needsSnapshot = !succeeded;
+    state = replacement;
+    state.keys().listener(keyCalls::changed);
+    keyCalls.changed(state.keys().keyspace());
+    keyCalls.report(host);
+    history.restart(replacement.lastAppliedZxid());
+    recovered();
   }
 
   /** The replica receives its first input. */

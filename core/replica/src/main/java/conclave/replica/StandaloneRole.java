@@ -7,6 +7,7 @@ import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.state.Caller;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -105,17 +106,14 @@ final class StandaloneRole extends Role {
    *
    * @return why it is refused, or null
    */
-  @Nullable String restore(StateMachine replacement) {
-    long zxid = replacement.lastAppliedZxid();
+  @Nullable String restore(StoredSnapshot replacement) {
+    long zxid = replacement.outline().lastAppliedZxid();
     if (context.isReplacingState()) {
       return "another snapshot is being restored";
     }
     if (zxid <= preparedZxid) {
       return "the new zxid=0x%x is not greater than the last one, zxid=0x%x"
           .formatted(zxid, preparedZxid);
-    }
-    if (replacement.sessionCount() > 0) {
-      throw new IllegalArgumentException("sessions=" + replacement.sessionCount());
     }
     context.host.serve(Serving.NONE);
     inFlight.forEach(context.sessions::lose);

@@ -9,6 +9,7 @@ import conclave.consensus.Memberships;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.Activation;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LeaderInfo;
 import conclave.protocol.LearnerInfo;
@@ -21,6 +22,7 @@ import conclave.protocol.ServerState;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
+import conclave.state.EventSink;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
 import java.util.List;
@@ -262,7 +264,10 @@ class LeaderSearchTest extends OneMember {
     member.durable(zxid);
     promise(member, 2, 2);
     member.leaderPacket(-2, new QuorumPacket(QuorumPacketType.TRUNC, Zxid.beginOf(1)));
-    member.stateReplaced(null);
+    assertThat(member.state().isReleased()).isTrue();
+    StateMachine reloaded = new StateMachine(StateConfig.DEFAULT);
+    reloaded.apply(LoggedTxn.read(new JuteReader(change.toByteArray())), EventSink.NONE);
+    member.stateReloaded(reloaded);
     assertThat(member.role().role()).isEqualTo(RoleView.Kind.LOOKING);
 
     Notification vote = votes.get(votes.size() - 1);

@@ -3,6 +3,7 @@ package conclave.state;
 import conclave.protocol.Acl;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ final class AclTable {
   /** The objects of one entry, without their characters. */
   private static final int ENTRY_BYTES = 128;
 
-  private final Map<List<Acl>, Integer> numbers = new HashMap<>();
+  private Map<List<Acl>, Integer> numbers = new HashMap<>();
   private @Nullable List<Acl>[] lists;
   private int[] uses = new int[8];
   private int[] free = new int[8];
@@ -81,6 +82,17 @@ final class AclTable {
       free = Arrays.copyOf(free, 2 * free.length);
     }
     free[freeCount++] = number;
+  }
+
+  /** Drops all ACLs but these. No reference may be added or removed afterwards. */
+  void retain(BitSet kept) {
+    numbers = new HashMap<>();
+    lists = Arrays.copyOf(lists, Math.max(1, kept.length()));
+    for (int number = OPEN + 1; number < lists.length; number++) {
+      if (!kept.get(number)) {
+        lists[number] = null;
+      }
+    }
   }
 
   /** Approximate memory of all ACLs. */

@@ -112,6 +112,12 @@ final class Branch {
     }
   }
 
+  /** Removes all children, and leaves the other counters as they are. */
+  void clear() {
+    table = EMPTY;
+    count = 0;
+  }
+
   /** Closes the gap at {@code start}: moves later entries that a lookup would no longer find. */
   private static void close(@Nullable Znode[] t, int start) {
     int mask = t.length - 1;

@@ -26,6 +26,10 @@ final class DigestCache {
     resize(FIRST_SIZE);
   }
 
+  void clear() {
+    resize(FIRST_SIZE);
+  }
+
   /** Discards all entries. */
   private void resize(int size) {
     nodes = new @Nullable Znode[size];

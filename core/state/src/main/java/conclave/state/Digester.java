@@ -67,6 +67,10 @@ final class Digester {
     cache.remove(node);
   }
 
+  void forgetAll() {
+    cache.clear();
+  }
+
   private static boolean isExempt(byte[] path) {
     for (int i = 0; i < EXEMPT_LENGTH; i++) {
       if (path[i] != EXEMPT.charAt(i)) {

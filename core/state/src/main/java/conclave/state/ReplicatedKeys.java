@@ -140,6 +140,11 @@ public final class ReplicatedKeys {
     listener = receiver;
   }
 
+  void release() {
+    keyspace = keyspace.released();
+    listener.accept(keyspace);
+  }
+
   void discardPrepared() {
     inFlight.clear();
   }

@@ -4,6 +4,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.BigEndian;
 import conclave.protocol.Id;
 import conclave.protocol.MalformedRecordException;
+import conclave.protocol.Paths;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -28,11 +29,15 @@ public final class Restore {
 
   private static final byte[] END_MARK = {0, 0, 0, 1, '/'};
 
+  private static final byte[] SYSTEM_PATH = Paths.ZOOKEEPER.getBytes(StandardCharsets.US_ASCII);
+
   private final StateConfig config;
   private final Notices notices;
   private final Tree tree;
   private final Sessions sessions = new Sessions();
   private final Map<Long, List<Acl>> acls = new HashMap<>();
+  private boolean isOutline;
+  private long maxTreeBytes = Long.MAX_VALUE;
   private boolean rooted;
   private boolean ended;
   private byte[] lastParentPath = {};
@@ -46,13 +51,37 @@ public final class Restore {
     acls.put(SnapshotImage.OPEN_ACL, Acl.OPEN);
   }
 
+  /**
+   * Returns a restore that needs little memory, because it keeps only the root, {@code /zookeeper}
+   * and its children, without their ACLs.
+   */
+  public static Restore outline(StateConfig config) {
+    Restore restore = new Restore(config, Notices.NONE);
+    restore.isOutline = true;
+    return restore;
+  }
+
+  /** Refuses a tree that needs more memory, with a {@link MalformedRecordException}. */
+  public Restore within(long treeBytes) {
+    maxTreeBytes = treeBytes;
+    return this;
+  }
+
+  public boolean isOutline() {
+    return isOutline;
+  }
+
   public void session(long id, int timeoutMs) {
-    sessions.put(id, timeoutMs);
+    if (!isOutline) {
+      sessions.put(id, timeoutMs);
+    }
   }
 
   /** Adds an ACL under its number. */
   public void acl(long number, List<Acl> acl) {
-    acls.put(number, acl);
+    if (!isOutline || AclRules.isReserved(acl)) {
+      acls.put(number, acl);
+    }
   }
 
   /** Adds a znode; the root has the empty path. */
@@ -160,6 +189,9 @@ public final class Restore {
     if (path[slash] != '/' || slash == end - 1 || slash > pathAt && path[slash - 1] == '/') {
       throw new MalformedRecordException("path=" + text(path, pathAt, end));
     }
+    if (isOutline && !isSystemPath(path, pathAt, slash == pathAt ? end : slash)) {
+      return;
+    }
     Znode parent = parent(path, pathAt, slash);
     int nameAt = slash + 1;
     byte[] content = Content.load(path, nameAt, end - nameAt, data, dataAt, dataLength, stat);
@@ -167,6 +199,14 @@ public final class Restore {
     if (!tree.load(parent, chars(path, pathAt, end), hash, content, list, stat)) {
       throw new MalformedRecordException("duplicate path=" + text(path, pathAt, end));
     }
+    if (tree.memoryBytes() > maxTreeBytes) {
+      throw new MalformedRecordException(
+          "the znodes need more than " + maxTreeBytes + " bytes of memory; increase -Xmx");
+    }
+  }
+
+  private static boolean isSystemPath(byte[] path, int from, int to) {
+    return Arrays.equals(path, from, to, SYSTEM_PATH, 0, SYSTEM_PATH.length);
   }
 
   /** The znode with this path. Siblings are mostly adjacent, so the last parent is cached. */

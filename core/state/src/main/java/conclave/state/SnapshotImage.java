@@ -41,6 +41,7 @@ public final class SnapshotImage {
   private final SnapshotNode node = new SnapshotNode();
   private boolean started;
   private boolean done;
+  private boolean isInvalid;
 
   SnapshotImage(
       Tree tree,
@@ -101,6 +102,9 @@ public final class SnapshotImage {
    * @return whether there are more; otherwise the image is closed
    */
   public boolean next(NodeSink sink, int maxNodes) {
+    if (isInvalid) {
+      throw new IllegalStateException("the tree was released, zxid=" + zxid);
+    }
     if (done) {
       return false;
     }
@@ -133,6 +137,12 @@ public final class SnapshotImage {
     if (!done) {
       finish(false);
     }
+  }
+
+  /** The tree is released, so the rest can't be read. */
+  void invalidate() {
+    isInvalid = true;
+    finish(false);
   }
 
   private void finish(boolean complete) {

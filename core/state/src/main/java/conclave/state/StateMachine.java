@@ -54,6 +54,7 @@ public final class StateMachine {
   private @Nullable ZxidDigest unmatchedSnapshot;
 
   private long digestMismatches;
+  private boolean isReleased;
   private volatile long lastAppliedZxid;
 
   /** Creates a state machine with the initial znodes and without sessions. */
@@ -149,6 +150,7 @@ public final class StateMachine {
    * @param events receives the events of the triggered watches
    */
   public Outcome apply(LoggedTxn logged, EventSink events) {
+    checkNotReleased();
     TxnHeader header = logged.header();
     Outcome outcome = applier.apply(header, logged.txn(), events);
     overlay.applied(header.zxid());
@@ -252,6 +254,28 @@ public final class StateMachine {
     return nowMs - Content.mtimeMs(node.content, node.ctimeMs);
   }
 
+  /**
+   * Frees the memory of znodes and keys for the state that replaces this one. The root, {@code
+   * /zookeeper} and its children, the sessions, etcd's users and the figures remain. Afterwards
+   * nothing may be prepared or applied, and reads fail with CONNECTION_LOSS.
+   */
+  public void release() {
+    isReleased = true;
+    discardPrepared();
+    tree.release();
+    keys.release();
+  }
+
+  public boolean isReleased() {
+    return isReleased;
+  }
+
+  private void checkNotReleased() {
+    if (isReleased) {
+      throw new IllegalStateException("the state is released, lastAppliedZxid=" + lastAppliedZxid);
+    }
+  }
+
   /** The keys of the etcd API. */
   public ReplicatedKeys keys() {
     return keys;
@@ -277,6 +301,7 @@ public final class StateMachine {
    * a time.
    */
   public SnapshotImage beginSnapshot() {
+    checkNotReleased();
     return tree.beginSnapshot(
         lastAppliedZxid, sessions.toMap(), keys.exist() ? keys.keyspace() : null);
   }
@@ -306,6 +331,10 @@ public final class StateMachine {
    */
   public void setWatches(
       Request.SetWatches request, Watcher watcher, WatchTable table, EventSink events) {
+    if (isReleased) {
+      // The connection is about to be closed.
+      return;
+    }
     long seen = request.relativeZxid();
     for (String path : request.data()) {
       Znode node = tree.find(path);
@@ -358,7 +387,7 @@ public final class StateMachine {
    */
   public ErrorCode read(Request request, Caller caller, JuteWriter out) {
     int start = out.length();
-    ErrorCode error = reader.read(request, caller, out);
+    ErrorCode error = isReleased ? ErrorCode.CONNECTION_LOSS : reader.read(request, caller, out);
     if (error != ErrorCode.OK) {
       out.truncate(start);
     }
@@ -367,7 +396,9 @@ public final class StateMachine {
 
   /** The result of getChildren, which stays valid after the shared lock is released. */
   public ChildList children(Request.GetChildren request, Caller caller) {
-    return reader.children(request, caller);
+    return isReleased
+        ? ChildList.refused(ErrorCode.CONNECTION_LOSS)
+        : reader.children(request, caller);
   }
 
   /** A znode's metadata, or null if it doesn't exist. */

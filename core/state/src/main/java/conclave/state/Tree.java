@@ -7,6 +7,7 @@ import conclave.protocol.Paths;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -383,6 +384,28 @@ final class Tree {
   private void countRoot() {
     dataSize += Math.max(0, Content.dataLength(root.content));
     digest += digestOf(Paths.ROOT, root);
+  }
+
+  /** See {@link StateMachine#release}. The counters keep their values. */
+  void release() {
+    if (snapshot != null) {
+      snapshot.invalidate();
+    }
+    Znode system = get(Paths.ZOOKEEPER);
+    root.ensureBranch().clear();
+    root.ensureBranch().add(system);
+    BitSet keptAcls = new BitSet();
+    keptAcls.set(root.acl());
+    keptAcls.set(system.acl());
+    for (Znode child : system.ensureBranch().children()) {
+      child.ensureBranch().clear();
+      keptAcls.set(child.acl());
+    }
+    acls.retain(keptAcls);
+    ephemerals.clear();
+    containers.clear();
+    ttls.clear();
+    digester.forgetAll();
   }
 
   // --- snapshots

@@ -53,6 +53,11 @@ final class ZnodeSet {
     }
   }
 
+  void clear() {
+    table = new @Nullable Znode[1];
+    size = 0;
+  }
+
   /** The members, unordered. */
   Znode[] toArray() {
     @Nullable Znode[] t = table;

@@ -32,15 +32,23 @@ final class RestoreTarget implements SnapshotTarget {
 
   @Override
   public KeyStreamDecoder keys() {
-    KeyStreamDecoder decoder = new KeyStreamDecoder(KeyStreamDecoder.ANY_ITEM_BYTES);
+    KeyStreamDecoder decoder =
+        restore.isOutline()
+            ? KeyStreamDecoder.verifier()
+            : new KeyStreamDecoder(KeyStreamDecoder.ANY_ITEM_BYTES);
     keys = decoder;
     return decoder;
+  }
+
+  /** Whether the snapshot contains keys of the etcd API. */
+  boolean hasKeys() {
+    return keys != null;
   }
 
   /** Returns the state after {@code zxid}, with the keys that the snapshot contains. */
   StateMachine finish(long zxid) {
     StateMachine state = restore.finish(zxid);
-    if (keys != null) {
+    if (keys != null && !restore.isOutline()) {
       state.keys().restore(keys.finish(), keys.zxid());
     }
     return state;

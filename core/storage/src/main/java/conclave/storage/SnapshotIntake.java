@@ -6,6 +6,7 @@ import conclave.state.Restore;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
@@ -19,6 +20,7 @@ public final class SnapshotIntake implements AutoCloseable {
   private final Path path;
   private final DiskFile file;
   private long length;
+  private boolean isClosed;
 
   private SnapshotIntake(Disk disk, Path path, DiskFile file) {
     this.disk = disk;
@@ -30,7 +32,10 @@ public final class SnapshotIntake implements AutoCloseable {
    * Begins an upload and deletes the file of an earlier one. There is only one upload at a time.
    */
   static SnapshotIntake begin(Disk disk, Path directory) throws IOException {
-    Path path = directory.resolve(FileNames.INTAKE);
+    return beginAt(disk, directory.resolve(FileNames.INTAKE));
+  }
+
+  static SnapshotIntake beginAt(Disk disk, Path path) throws IOException {
     if (disk.exists(path)) {
       disk.delete(path);
     }
@@ -49,6 +54,22 @@ public final class SnapshotIntake implements AutoCloseable {
     return length;
   }
 
+  Path path() {
+    return path;
+  }
+
+  InputStream input() throws IOException {
+    return DiskStreams.input(file);
+  }
+
+  /**
+   * Verifies the snapshot's checksums, and returns its {@linkplain Restore#outline outline}.
+   * Parameters and exceptions are those of {@link #read}.
+   */
+  public StateMachine outline(StateConfig config, long mostBytes) throws IOException {
+    return read(Restore.outline(config), mostBytes);
+  }
+
   /**
    * Loads the state from the snapshot.
    *
@@ -59,7 +80,24 @@ public final class SnapshotIntake implements AutoCloseable {
    * @throws DamagedException if the snapshot is incomplete, damaged or too large
    */
   public StateMachine read(StateConfig config, Notices notices, long mostBytes) throws IOException {
-    Restore restore = StateMachine.restore(config, notices);
+    return read(StateMachine.restore(config, notices), mostBytes);
+  }
+
+  /**
+   * Like {@link #read}, for a snapshot whose {@link #outline} was read.
+   *
+   * @param mostTreeBytes limit for the memory of its znodes
+   * @throws DamagedException also if the file can't be read
+   */
+  public StateMachine load(StateConfig config, Notices notices, long mostTreeBytes) {
+    try {
+      return read(StateMachine.restore(config, notices).within(mostTreeBytes), Long.MAX_VALUE);
+    } catch (IOException e) {
+      throw new DamagedException(path, "cannot read the file: " + e.getMessage());
+    }
+  }
+
+  private StateMachine read(Restore restore, long mostBytes) throws IOException {
     RestoreTarget target = new RestoreTarget(restore);
     StateMachine state;
     try {
@@ -73,7 +111,9 @@ public final class SnapshotIntake implements AutoCloseable {
     } catch (MalformedRecordException e) {
       throw new DamagedException(path, String.valueOf(e.getMessage()));
     }
-    if (!state.keys().isConsistent()) {
+    if (restore.isOutline()
+        ? state.keys().exist() && !target.hasKeys()
+        : !state.keys().isConsistent()) {
       throw new DamagedException(
           path, "the snapshot doesn't contain the keys of the etcd API that belong to it");
     }
@@ -84,6 +124,10 @@ public final class SnapshotIntake implements AutoCloseable {
   /** Deletes the temporary file. */
   @Override
   public void close() throws IOException {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     try {
       file.close();
     } finally {

@@ -102,7 +102,7 @@ public final class SnapshotStreamDecoder {
       throw new IllegalStateException("section=" + section + " bytesTaken=" + bytesTaken);
     }
     StateMachine state = restore.finish(zxid);
-    if (keys != null) {
+    if (keys != null && !restore.isOutline()) {
       state.keys().restore(keys.finish(), keys.zxid());
     }
     return state;
@@ -279,7 +279,9 @@ public final class SnapshotStreamDecoder {
     if (count < SIGNATURE.length) {
       return -1;
     }
-    keys = restore.hasKeys() ? new KeyStreamDecoder(maxItemBytes) : null;
+    if (restore.hasKeys()) {
+      keys = restore.isOutline() ? KeyStreamDecoder.verifier() : new KeyStreamDecoder(maxItemBytes);
+    }
     section = keys == null ? Section.DONE : Section.KEYS;
     return at + count;
   }

@@ -1,5 +1,6 @@
 package conclave.storage;
 
+import conclave.protocol.Zxid;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
@@ -251,6 +252,31 @@ public final class Storage implements AutoCloseable {
     log = new TxnLog(disk, logDirectory, options, state.lastAppliedZxid());
   }
 
+  /**
+   * Reads the whole state again, after it was released for a replacement that has failed. Changes
+   * no file. The old log and snapshots must not be used any more.
+   *
+   * @throws DamagedException if the files were damaged or deleted while the server ran
+   */
+  public Recovered reload(StateConfig config, Notices notices) {
+    long loggedZxid = log().appendedZxid();
+    log().close();
+    snapshots().end();
+    Snapshots writer = new Snapshots(disk, snapshotDirectory, logDirectory, options);
+    try {
+      // Without a limit, a recovery would repair files.
+      Recovered recovered = recovery(writer, config, notices).upTo(Long.MAX_VALUE - 1);
+      if (recovered.lastZxid() < loggedZxid) {
+        throw new DamagedException(
+            logDirectory,
+            "the transactions after " + Zxid.hex(recovered.lastZxid()) + " are missing");
+      }
+      return begin(writer, recovered);
+    } catch (IOException e) {
+      throw new StorageFailedException("cannot recover from", logDirectory, e);
+    }
+  }
+
   private Recovery recovery(Snapshots writer, StateConfig config, Notices notices) {
     return new Recovery(disk, options, snapshotDirectory, logDirectory, writer, config, notices);
   }
@@ -310,6 +336,18 @@ public final class Storage implements AutoCloseable {
    */
   public SnapshotIntake intake() throws IOException {
     return SnapshotIntake.begin(disk, snapshotDirectory);
+  }
+
+  /**
+   * Begins to receive the snapshot after a SNAP packet; the caller closes it. For any thread.
+   *
+   * @param link distinguishes the files of transfers that overlap
+   */
+  public ReceivedSnapshot receive(long link, long zxid, StateConfig config, Notices notices)
+      throws IOException {
+    Path path = snapshotDirectory.resolve("conclave.received" + link + FileNames.UNFINISHED_SUFFIX);
+    return new ReceivedSnapshot(
+        SnapshotIntake.beginAt(disk, path), zxid, config, notices, options.maxEntryBytes());
   }
 
   /** The epoch files of a member of an ensemble. */

@@ -45,7 +45,7 @@
  * docs/decisions/incomplete-members.md} has the reasons.
  *
  * <p>A leader uses {@link conclave.storage.SnapshotStreamWriter} and {@link
- * conclave.storage.LogHistory}, a learner {@link conclave.storage.SnapshotStreamDecoder}.
+ * conclave.storage.LogHistory}, a learner {@link conclave.storage.ReceivedSnapshot}.
  *
  * <p>Nothing here logs, reads clocks or uses random numbers.
  */

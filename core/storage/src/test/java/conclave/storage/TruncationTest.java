@@ -109,6 +109,8 @@ class TruncationTest {
       assertThatThrownBy(() -> storage.truncate(zxid, Workload.CONFIG, Notices.NONE))
           .isInstanceOf(DamagedException.class)
           .hasMessageContaining(why);
+      StateMachine reloaded = storage.reload(Workload.CONFIG, Notices.NONE).state();
+      assertThat(reloaded.digest()).isEqualTo(digests.get((long) TXNS));
       assertThat(disk.files()).usingRecursiveComparison().isEqualTo(before);
       // The member must install the leader's snapshot instead.
       StateMachine theirs = new StateMachine(Workload.CONFIG);

@@ -81,8 +81,9 @@ final class KeyValueMethods {
   }
 
   private void read(Request.Operation request, boolean isSerializable, ReplyStream replies) {
-    if (isSerializable) {
-      answer(service.applied(), request, replies);
+    Keyspace applied = service.applied();
+    if (isSerializable && !applied.isReleased()) {
+      answer(applied, request, replies);
     } else {
       replies.await(service.latest(), keyspace -> answer(keyspace, request, replies));
     }

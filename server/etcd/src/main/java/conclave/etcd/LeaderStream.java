@@ -10,6 +10,7 @@ import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
+import conclave.keyspace.UnavailableException.Reason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,10 @@ final class LeaderStream implements CallHandler<LeaderRequest>, WatcherOwner {
       return;
     }
     Keyspace keyspace = hub.update();
+    if (keyspace.isReleased()) {
+      replies.end(GrpcStatus.of(Reason.NO_LEADER));
+      return;
+    }
     Request.Range first = LockKeys.first(name);
     Refusal denial = keyspace.denial(replies.user(), first);
     if (denial != null) {

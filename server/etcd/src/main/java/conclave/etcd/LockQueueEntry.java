@@ -9,6 +9,7 @@ import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
+import conclave.keyspace.UnavailableException.Reason;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -141,6 +142,10 @@ final class LockQueueEntry implements WatcherOwner {
       return;
     }
     Keyspace keyspace = hub.update();
+    if (keyspace.isReleased()) {
+      replies.end(GrpcStatus.of(Reason.NO_LEADER));
+      return;
+    }
     KeyValue own = find(keyspace, Request.Range.of(KeyRange.of(key)));
     // A key that was deleted and created again has a later place in the queue.
     if (own == null || own.createRevision() != createRevision) {

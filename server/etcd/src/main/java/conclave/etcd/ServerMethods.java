@@ -20,6 +20,7 @@ import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.keyspace.RevisionHash;
 import conclave.keyspace.UnavailableException;
+import conclave.keyspace.UnavailableException.Reason;
 import java.util.List;
 
 /** The services Cluster and Maintenance, as far as they concern clients. */
@@ -154,6 +155,10 @@ final class ServerMethods {
 
   private void hash(HashKVRequest request, ReplyStream replies) {
     Keyspace keyspace = service.applied();
+    if (keyspace.isReleased()) {
+      replies.end(GrpcStatus.of(Reason.NO_LEADER));
+      return;
+    }
     RevisionHash hash = keyspace.hashAt(request.getRevision());
     if (hash == null) {
       replies.end(

@@ -34,13 +34,12 @@ final class WatchHub {
   private final ArrayDeque<Keyspace> inbox = new ArrayDeque<>();
 
   private KeyspaceService.@Nullable Subscription subscription;
-  private Keyspace keyspace;
+  private Keyspace keyspace = Keyspace.EMPTY;
   private int streams;
 
   WatchHub(KeyspaceService service, EventExecutor eventLoop) {
     this.service = service;
     this.eventLoop = eventLoop;
-    this.keyspace = service.applied();
   }
 
   /** A stream with watchers begins. Without streams, the hub isn't subscribed. */
@@ -55,6 +54,8 @@ final class WatchHub {
     if (--streams == 0 && subscription != null) {
       subscription.close();
       subscription = null;
+      // An old keyspace would keep the memory of keys that are deleted later.
+      keyspace = Keyspace.EMPTY;
     }
   }
 
@@ -63,7 +64,7 @@ final class WatchHub {
    */
   Keyspace update() {
     for (Keyspace next = poll(); next != null; next = poll()) {
-      if (next.revision() >= keyspace.revision()) {
+      if (streams > 0 && (next.revision() >= keyspace.revision() || keyspace.isReleased())) {
         if (next.auth() != keyspace.auth()) {
           // Owners check their permissions when they resume.
           suspendAll(keyspace.revision() + 1);
@@ -72,7 +73,7 @@ final class WatchHub {
         keyspace = next;
       }
     }
-    return keyspace;
+    return streams > 0 ? keyspace : service.applied();
   }
 
   // --- any thread
@@ -83,7 +84,7 @@ final class WatchHub {
       isFirst = inbox.isEmpty();
       Keyspace last = inbox.peekLast();
       // A newer keyspace has the events of an older one, unless there was a compaction between.
-      if (last != null && last.compactRevision() == next.compactRevision()) {
+      if (last != null && !next.isReleased() && last.compactRevision() == next.compactRevision()) {
         inbox.removeLast();
       }
       inbox.add(next);
@@ -129,7 +130,7 @@ final class WatchHub {
   private void deliver(Keyspace next) {
     long from = keyspace.revision() + 1;
     while (from <= next.revision()) {
-      EventBatch batch = next.events(ALL, from, MAX_EVENTS);
+      EventBatch batch = next.isReleased() ? null : next.events(ALL, from, MAX_EVENTS);
       if (batch == null) {
         // This server has taken over the leader's keyspace, whose history begins later.
         suspendAll(from);

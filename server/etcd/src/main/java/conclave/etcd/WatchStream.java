@@ -34,6 +34,9 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   private static final byte[] ZERO = {0};
   private static final int MAX_EVENTS = 1_000;
 
+  /** How often suspended watchers check whether the server has loaded its new state. */
+  private static final long RELEASED_RETRY_MS = 100;
+
   private final KeyspaceService service;
   private final EtcdOptions options;
   private final WatchHub hub;
@@ -241,6 +244,11 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   private void catchUp() {
     isCatchingUp = false;
     Keyspace keyspace = hub.update();
+    if (keyspace.isReleased() && !suspended.isEmpty()) {
+      isCatchingUp = true;
+      replies.eventLoop().schedule(this::catchUp, RELEASED_RETRY_MS, TimeUnit.MILLISECONDS);
+      return;
+    }
     KeyWatcher watcher = replies.isWritable() ? suspended.poll() : null;
     if (watcher == null) {
       return;

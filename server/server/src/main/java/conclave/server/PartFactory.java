@@ -17,13 +17,11 @@ import conclave.state.AuthSchemes;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
 import conclave.state.StateLimits;
-import conclave.state.StateMachine;
 import conclave.storage.Compression;
 import conclave.storage.EpochFiles;
 import conclave.storage.Member;
 import conclave.storage.Recovered;
 import conclave.storage.SnapshotCadence;
-import conclave.storage.SnapshotStreamDecoder;
 import conclave.storage.Storage;
 import conclave.storage.StorageOptions;
 import io.netty.channel.EventLoop;
@@ -116,9 +114,7 @@ final class PartFactory {
         new QuorumNetwork.Parts(
             changing,
             snapshots::forLearner,
-            () ->
-                new SnapshotStreamDecoder(
-                    StateMachine.restore(stateConfig, notices), config.limits().maxRecordBytes()),
+            (link, zxid) -> storage.receive(link, zxid, stateConfig, notices),
             metrics.newRecorder(),
             clock::nanos,
             bound -> ThreadLocalRandom.current().nextInt(bound)));

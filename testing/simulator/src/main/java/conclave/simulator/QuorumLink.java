@@ -10,9 +10,10 @@ import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
 import conclave.state.Notices;
 import conclave.state.SnapshotImage;
-import conclave.state.StateMachine;
-import conclave.storage.SnapshotStreamDecoder;
+import conclave.storage.ReceivedSnapshot;
 import conclave.storage.SnapshotStreamWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,8 +53,8 @@ final class QuorumLink implements Network.Handler {
   /** What follows the outgoing snapshot. */
   private final List<Chunk> behindSnapshot = new ArrayList<>();
 
-  private @Nullable SnapshotStreamDecoder incoming;
-  private long incomingZxid;
+  private @Nullable ReceivedSnapshot incoming;
+  private boolean hasDiskFailed;
 
   /** The end of the history that the leader has sent so far. */
   private long sentZxid;
@@ -180,10 +181,22 @@ final class QuorumLink implements Network.Handler {
   }
 
   private void decode(byte[] bytes, int from, int length) {
-    if (!links.isOpen(this)) {
+    if (!links.isOpen(this) || hasDiskFailed) {
       return;
     }
     decoder.feed(bytes, from, length);
+    try {
+      decodeAll();
+    } catch (UncheckedIOException e) {
+      hasDiskFailed = true;
+      if (end != null) {
+        end.end(false);
+      }
+      closed("the snapshot can't be stored");
+    }
+  }
+
+  private void decodeAll() {
     while (true) {
       if (decoder.isRaw() && !decodeSnapshot()) {
         return;
@@ -199,10 +212,11 @@ final class QuorumLink implements Network.Handler {
 
   private void decoded(QuorumPacket packet) {
     if (packet.is(QuorumPacketType.SNAP)) {
-      incoming =
-          new SnapshotStreamDecoder(
-              StateMachine.restore(host.stateConfig(), Notices.NONE), MAX_DATA);
-      incomingZxid = packet.zxid();
+      try {
+        incoming = host.storage().receive(number, packet.zxid(), host.stateConfig(), Notices.NONE);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
     inputIfOpen(() -> deliver(packet));
   }
@@ -251,16 +265,15 @@ final class QuorumLink implements Network.Handler {
 
   /** Returns false if more bytes of the snapshot are needed. */
   private boolean decodeSnapshot() {
-    SnapshotStreamDecoder snapshot = Objects.requireNonNull(incoming);
+    ReceivedSnapshot snapshot = Objects.requireNonNull(incoming);
     decoder.drain(snapshot::feed);
     if (!snapshot.isDone()) {
       host.input(() -> host.replica().leaderProgress(number));
       return false;
     }
-    StateMachine state = snapshot.finish(incomingZxid);
     incoming = null;
     decoder.resume();
-    inputIfOpen(() -> host.replica().leaderSnapshot(number, state));
+    host.input(() -> host.replica().leaderSnapshot(number, snapshot));
     return true;
   }
 
@@ -277,6 +290,7 @@ final class QuorumLink implements Network.Handler {
         () -> {
           if (links.remove(this)) {
             endSnapshot();
+            discardIncoming();
             if (number > 0) {
               host.replica().learnerClosed(number);
             } else {
@@ -286,8 +300,15 @@ final class QuorumLink implements Network.Handler {
         });
   }
 
+  private void discardIncoming() {
+    if (incoming != null && host.isAlive()) {
+      incoming.close();
+    }
+  }
+
   void end(boolean silently) {
     endSnapshot();
+    discardIncoming();
     if (end != null) {
       end.end(silently);
     }

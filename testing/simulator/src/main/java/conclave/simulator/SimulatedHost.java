@@ -18,6 +18,7 @@ import conclave.state.Notices;
 import conclave.state.SnapshotImage;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import conclave.state.WatchTable;
 import conclave.storage.DamagedException;
 import conclave.storage.EpochFiles;
@@ -179,55 +180,75 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     effect();
     snapshots.abandon();
     log(() -> "truncates to " + hex(zxid));
-    log.execute(
-        () ->
-            stateReplaced(ensemble.mutation().truncates() ? truncateNow(zxid) : replica().state()));
+    log.execute(() -> truncateNow(zxid));
   }
 
-  private @Nullable StateMachine truncateNow(long zxid) {
+  private void truncateNow(long zxid) {
+    if (!ensemble.mutation().truncates()) {
+      stateReplaced(storage().reload(stateConfig(), Notices.NONE).state(), true);
+      return;
+    }
     ensemble.invariants().truncating(member, zxid);
     Recovered recovered;
     try {
       recovered = storage().truncate(zxid, stateConfig(), Notices.NONE);
     } catch (DamagedException e) {
-      log(() -> "can't truncate: " + e.getMessage());
-      return null;
+      reload("can't truncate", e);
+      return;
     }
     member.log().truncated(recovered.lastZxid());
-    return recovered.state();
+    stateReplaced(recovered.state(), true);
   }
 
   @Override
-  public void install(StateMachine state) {
+  public void install(StoredSnapshot snapshot) {
     effect();
     snapshots.abandon();
-    long zxid = state.lastAppliedZxid();
+    long zxid = snapshot.outline().lastAppliedZxid();
     boolean waits = ensemble.mutation().waitsForInstallation();
     log(() -> "installs " + hex(zxid));
+    if (!waits) {
+      stateReplaced(snapshot.load(), true);
+    }
     log.execute(
         () -> {
+          StateMachine state;
+          try {
+            state = snapshot.load();
+          } catch (DamagedException e) {
+            snapshot.close();
+            reload("can't load the snapshot", e);
+            return;
+          }
+          snapshot.close();
           ensemble.invariants().installing(member, zxid);
           if (ensemble.mutation().installs()) {
             storage().install(state);
           }
           ensemble.invariants().installed(member, zxid);
           if (waits) {
-            stateReplaced(state);
+            stateReplaced(state, true);
           }
         });
-    if (!waits) {
-      stateReplaced(state);
-    }
+  }
+
+  private void reload(String what, DamagedException why) {
+    log(() -> what + ": " + why.getMessage());
+    Recovered recovered = storage().reload(stateConfig(), Notices.NONE);
+    member.log().truncated(recovered.lastZxid());
+    stateReplaced(recovered.state(), false);
   }
 
   /** Reports to the replica what the log thread has put on disk. */
-  private void stateReplaced(@Nullable StateMachine replacement) {
+  private void stateReplaced(StateMachine replacement, boolean succeeded) {
     Runnable result =
         () -> {
-          if (replacement != null) {
-            replacement.attach(watches);
+          replacement.attach(watches);
+          if (succeeded) {
+            replica().stateReplaced(replacement);
+          } else {
+            replica().stateReloaded(replacement);
           }
-          replica().stateReplaced(replacement);
         };
     after(random.nextLong(LONGEST_REPORT_US), () -> input(result));
   }

@@ -14,6 +14,7 @@ import conclave.server.loop.ReplicaLoop;
 import conclave.state.Caller;
 import conclave.state.EventSink;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import conclave.storage.SnapshotIntake;
 import conclave.storage.StorageException;
 import io.netty.buffer.ByteBuf;
@@ -56,6 +57,9 @@ public final class AdminRestore {
 
   /** A tree needs more memory than its snapshot, so a larger snapshot can't be loaded anyway. */
   private static final long MOST_UNPACKED_BYTES = Runtime.getRuntime().maxMemory();
+
+  /** A server with a larger tree would have no room to work. */
+  private static final long MOST_TREE_BYTES = Runtime.getRuntime().maxMemory() / 5 * 4;
 
   private final ServerConfig config;
   private final RootPermission permission;
@@ -208,17 +212,15 @@ public final class AdminRestore {
    */
   private long restore(SnapshotIntake intake) throws IOException {
     long beganMs = parts.clock().monotonicMs();
-    StateMachine made = intake.read(parts.stateConfig(), parts.notices(), MOST_UNPACKED_BYTES);
-    if (made.differsFromSnapshotDigest()) {
-      LOG.warn(
-          "The uploaded snapshot doesn't match its digest. This is normal if ZooKeeper took it under"
-              + " load: it contains only some of the writes of that time.");
+    StateMachine outline = intake.outline(parts.stateConfig(), MOST_UNPACKED_BYTES);
+    long snapshotZxid = outline.lastAppliedZxid();
+    long epoch = Zxid.epoch(Math.max(snapshotZxid, parts.tree().lastAppliedZxid())) + 1;
+    if (epoch > LAST_EPOCH) {
+      throw new IOException("the last possible epoch is reached: zxid=" + Zxid.hex(snapshotZxid));
     }
-    long snapshotZxid = made.lastAppliedZxid();
-    int sessions = startNewEpoch(made, Math.max(snapshotZxid, parts.tree().lastAppliedZxid()));
-    made.recountQuotas();
-    long zxid = made.lastAppliedZxid();
-    parts.storage().epochs().follow(Zxid.epoch(zxid));
+    startNewEpoch(outline, epoch);
+    Restored made = new Restored(intake, outline, epoch);
+    parts.storage().epochs().follow(epoch);
     try {
       Optional<String> refusal = replica.restore(made).get();
       if (refusal.isPresent()) {
@@ -237,22 +239,60 @@ public final class AdminRestore {
             + " expired; the ephemerals of {} sessions in the snapshot were deleted.",
         Long.toHexString(snapshotZxid),
         tookMs,
-        made.nodeCount(),
-        Long.toHexString(zxid),
-        sessions);
-    return zxid;
+        made.znodes,
+        Long.toHexString(made.zxid),
+        made.sessions);
+    return made.zxid;
+  }
+
+  /** A verified upload, which the log thread loads when the old tree is released. */
+  private final class Restored implements StoredSnapshot {
+    private final SnapshotIntake intake;
+    private final StateMachine outline;
+    private final long epoch;
+
+    // Known when it is loaded.
+    private long zxid;
+    private int znodes;
+    private int sessions;
+
+    Restored(SnapshotIntake intake, StateMachine outline, long epoch) {
+      this.intake = intake;
+      this.outline = outline;
+      this.epoch = epoch;
+    }
+
+    @Override
+    public StateMachine outline() {
+      return outline;
+    }
+
+    @Override
+    public StateMachine load() {
+      StateMachine made = intake.load(parts.stateConfig(), parts.notices(), MOST_TREE_BYTES);
+      if (made.differsFromSnapshotDigest()) {
+        LOG.warn(
+            "The uploaded snapshot doesn't match its digest. This is normal if ZooKeeper took it"
+                + " under load: it contains only some of the writes of that time.");
+      }
+      sessions = startNewEpoch(made, epoch);
+      made.recountQuotas();
+      zxid = made.lastAppliedZxid();
+      znodes = made.nodeCount();
+      return made;
+    }
+
+    /** {@link Upload#abandon} deletes the file. */
+    @Override
+    public void close() {}
   }
 
   /**
-   * Raises the state's zxid above {@code zxid} and closes all sessions.
+   * Raises the state's zxid to the beginning of an epoch and closes all sessions.
    *
    * @return the number of closed sessions
    */
-  private int startNewEpoch(StateMachine made, long zxid) throws IOException {
-    long epoch = Zxid.epoch(zxid) + 1;
-    if (epoch > LAST_EPOCH) {
-      throw new IOException("the last possible epoch is reached: zxid=0x" + Long.toHexString(zxid));
-    }
+  private int startNewEpoch(StateMachine made, long epoch) {
     long nowMs = parts.clock().wallMs();
     long next = Zxid.beginOf(epoch);
     // Changes only the zxid.

@@ -14,6 +14,7 @@ import conclave.state.Notices;
 import conclave.state.SessionExpiry;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import conclave.storage.EpochFiles;
 import conclave.storage.SnapshotCadence;
 import conclave.storage.Storage;
@@ -145,7 +146,10 @@ public final class ReplicaLoop {
     this.reportedDurableZxid = durableZxid;
     this.host =
         new ServerHost(
-            parts, log, figures, replacement -> submitNow(ignored -> stateReplaced(replacement)));
+            parts,
+            log,
+            figures,
+            (state, failure) -> submitNow(ignored -> stateReplaced(state, failure)));
     this.replica =
         new Replica(
             parts.config(),
@@ -252,7 +256,7 @@ public final class ReplicaLoop {
    *
    * @return completed when the new state is durable, or with the reason for a refusal
    */
-  public CompletableFuture<Optional<String>> restore(StateMachine made) {
+  public CompletableFuture<Optional<String>> restore(StoredSnapshot made) {
     CompletableFuture<Optional<String>> done = new CompletableFuture<>();
     submitNow(
         replica -> {
@@ -448,16 +452,18 @@ public final class ReplicaLoop {
     nextWakeMs = replica.nextWakeMs();
   }
 
-  private void stateReplaced(@Nullable StateMachine replacement) {
-    if (replacement != null) {
-      host.replaceTree(replacement);
-      // The log thread has nothing to write until the replica continues.
-      durableZxid = replacement.lastAppliedZxid();
-      reportedDurableZxid = durableZxid;
+  private void stateReplaced(StateMachine replacement, @Nullable String failure) {
+    host.replaceTree(replacement);
+    // The log thread has nothing to write until the replica continues.
+    durableZxid = replacement.lastAppliedZxid();
+    reportedDurableZxid = durableZxid;
+    if (failure == null) {
+      replica.stateReplaced(replacement);
+    } else {
+      replica.stateReloaded(replacement);
     }
-    replica.stateReplaced(replacement);
     if (restoring != null) {
-      restoring.complete(Optional.empty());
+      restoring.complete(Optional.ofNullable(failure));
       restoring = null;
     }
   }

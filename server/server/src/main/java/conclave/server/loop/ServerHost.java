@@ -11,6 +11,7 @@ import conclave.replica.Peers;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import conclave.state.WatchEvent;
 import conclave.storage.DamagedException;
 import conclave.storage.Storage;
@@ -35,9 +36,9 @@ final class ServerHost implements Host {
   /** Called on the log thread after a truncation or an installation. */
   interface ReplacementListener {
     /**
-     * @param replacement null if a truncation was impossible
+     * @param failure null, or why the files are unchanged and the replacement was read from them
      */
-    void stateReplaced(@Nullable StateMachine replacement);
+    void stateReplaced(StateMachine replacement, @Nullable String failure);
   }
 
   ServerHost(
@@ -90,29 +91,50 @@ final class ServerHost implements Host {
 
   @Override
   public void truncate(long zxid) {
-    parts.snapshots().abandon();
-    log.flush();
-    log.execute(
+    replaceState(
         () -> {
-          StateMachine recovered = null;
+          StateMachine recovered;
           try {
             recovered = storage.truncate(zxid, parts.stateConfig(), parts.notices()).state();
           } catch (DamagedException e) {
-            LOG.warn("Can't truncate to 0x{}: {}", Long.toHexString(zxid), e.getMessage());
+            reload("Can't truncate to 0x" + Long.toHexString(zxid), e);
+            return;
           }
-          listener.stateReplaced(recovered);
+          listener.stateReplaced(recovered, null);
         });
   }
 
   @Override
-  public void install(StateMachine state) {
+  public void install(StoredSnapshot snapshot) {
+    replaceState(
+        () -> {
+          StateMachine loaded;
+          try (snapshot) {
+            loaded = snapshot.load();
+          } catch (DamagedException e) {
+            reload("Can't load the new snapshot", e);
+            return;
+          }
+          storage.install(loaded);
+          listener.stateReplaced(loaded, null);
+        });
+  }
+
+  /** Runs a step on the log thread, when the log is durable and the old state is unused. */
+  private void replaceState(Runnable step) {
     parts.snapshots().abandon();
     log.flush();
     log.execute(
         () -> {
-          storage.install(state);
-          listener.stateReplaced(state);
+          parts.snapshots().awaitAbandoned();
+          step.run();
         });
+  }
+
+  private void reload(String what, DamagedException why) {
+    LOG.warn("{}: {}. Reading the unchanged data from disk again.", what, why.getMessage());
+    StateMachine reloaded = storage.reload(parts.stateConfig(), parts.notices()).state();
+    listener.stateReplaced(reloaded, String.valueOf(why.getMessage()));
   }
 
   /** Readers see the new state, which the log continues. */

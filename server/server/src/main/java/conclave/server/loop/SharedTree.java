@@ -63,13 +63,13 @@ public final class SharedTree {
 
   /**
    * An image of the current tree, which stays the same while the tree changes; null if another
-   * image is open. Replica only.
+   * image is open, or the state is released. Replica only.
    */
   @Nullable SnapshotImage beginImage() {
     SnapshotImage[] image = new SnapshotImage[1];
     exclusively(
         () -> {
-          if (!imageOpen) {
+          if (!imageOpen && !state.isReleased()) {
             imageOpen = true;
             image[0] = state.beginSnapshot();
           }

@@ -12,10 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -32,6 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotKeeper.class);
   private static final long LONGEST_STOP_MS = 500;
+  private static final long LONGEST_ABANDON_MS = 5000;
 
   private final SharedTree tree;
 
@@ -99,7 +103,10 @@ public final class SnapshotKeeper {
       // The growth of the log makes the next snapshot due soon.
       busy.set(false);
       done.completeExceptionally(
-          new IllegalStateException("a snapshot is being sent to a learner"));
+          new IllegalStateException(
+              tree.state().isReleased()
+                  ? "the server is loading another state"
+                  : "a snapshot is being sent to a learner"));
       return;
     }
     PendingSnapshot writing = new PendingSnapshot(snapshots, history, log, done);
@@ -200,6 +207,20 @@ public final class SnapshotKeeper {
   @SuppressWarnings("NonAtomicVolatileUpdate") // written by the replica alone
   void abandon() {
     history++;
+  }
+
+  /**
+   * Waits until an abandoned snapshot has ended, because its image keeps the old keys and ACLs in
+   * memory. A disk that hangs delays the caller only for a short time.
+   */
+  void awaitAbandoned() {
+    try {
+      worker.submit(() -> {}).get(LONGEST_ABANDON_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {
+      LOG.debug("The abandoned snapshot hasn't ended", e);
+    }
   }
 
   /**

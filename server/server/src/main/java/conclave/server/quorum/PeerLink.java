@@ -8,14 +8,14 @@ import conclave.protocol.QuorumPacketType;
 import conclave.server.auth.QuorumTls;
 import conclave.server.loop.OutgoingSnapshot;
 import conclave.server.transport.SocketErrors;
-import conclave.state.StateMachine;
-import conclave.storage.SnapshotStreamDecoder;
+import conclave.storage.ReceivedSnapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,8 +55,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
   private int bytesBeforeFirst;
   private boolean saidMore;
   private List<QuorumPacket> received = new ArrayList<>();
-  private @Nullable SnapshotStreamDecoder incoming;
-  private long incomingZxid;
+  private @Nullable ReceivedSnapshot incoming;
 
   // Output.
   private final LinkOutput output = new LinkOutput();
@@ -166,8 +165,11 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
       if (!ours) {
         throw new MalformedRecordException("SNAP from a learner");
       }
-      incoming = port.newSnapshotDecoder();
-      incomingZxid = packet.zxid();
+      try {
+        incoming = port.incomingSnapshots().begin(id, packet.zxid());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
     }
     if (traffic != null) {
       traffic.received(packet);
@@ -223,7 +225,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
    * Passes received bytes to the snapshot; returns whether it is complete, so that packets follow.
    */
   private boolean takeSnapshot() {
-    SnapshotStreamDecoder snapshot = incoming;
+    ReceivedSnapshot snapshot = incoming;
     if (snapshot == null) {
       throw new IllegalStateException("no snapshot on link=" + id);
     }
@@ -236,8 +238,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
       return false;
     }
     passOnPackets();
-    StateMachine state = snapshot.finish(incomingZxid);
-    context.report(listener -> listener.leaderSnapshot(id, state));
+    context.report(listener -> listener.leaderSnapshot(id, snapshot));
     incoming = null;
     decoder.resume();
     return true;
@@ -365,6 +366,9 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
       closed = true;
       port.forget(this);
       output.close();
+      if (incoming != null) {
+        incoming.close();
+      }
       if (attempt != null) {
         attempt.cancel();
       }
@@ -386,6 +390,8 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     Throwable inner = cause instanceof DecoderException ? cause.getCause() : cause;
     if (inner instanceof MalformedRecordException) {
       refuse("it sent a malformed message: " + inner.getMessage());
+    } else if (inner instanceof UncheckedIOException) {
+      refuse("its snapshot can't be stored in dataDir: " + inner.getMessage());
     } else if (inner instanceof SSLException failure) {
       refuse(QuorumTls.reason(failure));
     } else if (cause instanceof IOException) {

@@ -15,7 +15,6 @@ import conclave.server.auth.TlsException;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.loop.MembershipFiles;
 import conclave.server.loop.OutgoingSnapshot;
-import conclave.storage.SnapshotStreamDecoder;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -68,14 +67,13 @@ public final class QuorumNetwork implements Peers {
    *
    * @param configuration null if the members can't change
    * @param outgoingSnapshots returns the tree as it is, or null if that can't begin now
-   * @param snapshotDecoders creates a decoder for each snapshot from a leader
    * @param nanos monotonic time
    * @param random returns a number below its argument
    */
   public record Parts(
       @Nullable MembershipFiles configuration,
       Supplier<@Nullable OutgoingSnapshot> outgoingSnapshots,
-      Supplier<SnapshotStreamDecoder> snapshotDecoders,
+      IncomingSnapshots incomingSnapshots,
       Recorder recorder,
       LongSupplier nanos,
       IntUnaryOperator random) {}
@@ -102,7 +100,7 @@ public final class QuorumNetwork implements Peers {
             event -> reports.accept(event));
     this.election = new ElectionPort(context);
     this.quorum =
-        new QuorumPort(context, parts.snapshotDecoders(), election::isAtConfiguredAddress);
+        new QuorumPort(context, parts.incomingSnapshots(), election::isAtConfiguredAddress);
     int tries = settings.sockets().electionPortBindRetry();
     String origin = settings.ownLine();
     this.electionListeners =

@@ -4,7 +4,6 @@ import conclave.protocol.HostPort;
 import conclave.protocol.QuorumPacket;
 import conclave.server.admin.LogRate;
 import conclave.server.loop.OutgoingSnapshot;
-import conclave.storage.SnapshotStreamDecoder;
 import io.netty.channel.Channel;
 import io.netty.util.collection.LongObjectHashMap;
 import java.net.SocketAddress;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +39,7 @@ final class QuorumPort {
   private static final int MOST_ATTEMPTS = 9;
 
   private final PeerTransport context;
-  private final Supplier<SnapshotStreamDecoder> snapshotDecoders;
+  private final IncomingSnapshots incomingSnapshots;
   private final MemberAddresses addressesOfMembers;
   private final LongObjectHashMap<PeerLink> links = new LongObjectHashMap<>();
   private final Map<Long, PeerLink> members = new HashMap<>();
@@ -71,10 +69,10 @@ final class QuorumPort {
 
   QuorumPort(
       PeerTransport context,
-      Supplier<SnapshotStreamDecoder> snapshotDecoders,
+      IncomingSnapshots incomingSnapshots,
       MemberAddresses addressesOfMembers) {
     this.context = context;
-    this.snapshotDecoders = snapshotDecoders;
+    this.incomingSnapshots = incomingSnapshots;
     this.addressesOfMembers = addressesOfMembers;
     this.closedLinks = new LogRate(context.nanoClock(), LINES_AT_ONCE);
   }
@@ -386,8 +384,8 @@ final class QuorumPort {
 
   // --- for the connections
 
-  SnapshotStreamDecoder newSnapshotDecoder() {
-    return snapshotDecoders.get();
+  IncomingSnapshots incomingSnapshots() {
+    return incomingSnapshots;
   }
 
   byte[] readBuffer() {

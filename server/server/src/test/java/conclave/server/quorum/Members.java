@@ -12,9 +12,10 @@ import conclave.server.config.ServerConfig.QuorumSockets;
 import conclave.server.config.ZooCfg;
 import conclave.server.loop.OutgoingSnapshot;
 import conclave.state.Notices;
-import conclave.state.Restore;
 import conclave.state.StateConfig;
-import conclave.storage.SnapshotStreamDecoder;
+import conclave.storage.Storage;
+import conclave.storage.StorageOptions;
+import conclave.storage.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -99,6 +100,10 @@ final class Members {
     return this;
   }
 
+  private static Storage storage() {
+    return Storage.open(StorageOptions.in(Path.of("/data")), SimulatedDisk.copyOf(Map.of()));
+  }
+
   QuorumSettings settings(long sid) {
     QuorumSockets sockets =
         new QuorumSockets(
@@ -127,7 +132,7 @@ final class Members {
             new QuorumNetwork.Parts(
                 null,
                 snapshot::get,
-                () -> new SnapshotStreamDecoder(new Restore(STATE, Notices.NONE), 1 << 20),
+                (link, zxid) -> storage().receive(link, zxid, STATE, Notices.NONE),
                 new ServerMetrics().newRecorder(),
                 System::nanoTime,
                 bound -> ThreadLocalRandom.current().nextInt(bound)),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.protocol.Notification;
 import conclave.protocol.QuorumPacket;
 import conclave.replica.PeerListener;
-import conclave.state.StateMachine;
+import conclave.state.StoredSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -88,8 +88,10 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
   }
 
   @Override
-  public void leaderSnapshot(long link, StateMachine snapshot) {
-    inputs.add(new QuorumInput.LeaderSnapshot(link, snapshot));
+  public void leaderSnapshot(long link, StoredSnapshot snapshot) {
+    try (snapshot) {
+      inputs.add(new QuorumInput.LeaderSnapshot(link, snapshot.load()));
+    }
   }
 
   @Override
