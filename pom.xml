@@ -30,6 +30,7 @@
     <module>libraries/failover</module>
     <module>libraries/testkit</module>
     <module>libraries/bom</module>
+    <module>testing/harness</module>
     <module>testing/simulator</module>
     <module>tools/cli</module>
     <module>tools/bench</module>
@@ -191,6 +192,7 @@
       <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-testkit</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
@@ -270,8 +272,6 @@
               <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <java.io.tmpdir>${project.build.directory}</java.io.tmpdir>
-              <!-- Gives each concurrent JVM its own range of ports. Without the prefix, Maven would substitute an empty string. -->
-              <conclave.test.jvm>jvm${surefire.forkNumber}</conclave.test.jvm>
             </systemPropertyVariables>
           </configuration>
         </plugin>

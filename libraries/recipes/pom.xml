@@ -20,6 +20,7 @@
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><scope>test</scope></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-simulator</artifactId><scope>test</scope></dependency>

@@ -21,6 +21,7 @@
     <javac.lint>auxiliaryclass,cast,deprecation,dep-ann,divzero,empty,exports,fallthrough,finally,module,opens,options,overloads,overrides,path,preview,rawtypes,removal,requires-automatic,requires-transitive-automatic,static,strictfp,synchronization,text-blocks,unchecked,varargs</javac.lint>
   </properties>
   <dependencies>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><scope>test</scope></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>test</scope></dependency>

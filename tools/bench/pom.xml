@@ -20,6 +20,7 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-state</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
@@ -94,6 +95,15 @@
                   <outputDirectory>${dist.directory}/bench</outputDirectory>
                   <includeScope>runtime</includeScope>
                   <excludeGroupIds>conclave,com.google.protobuf,info.picocli,io.netty,org.slf4j,org.jspecify</excludeGroupIds>
+                </configuration>
+              </execution>
+              <execution>
+                <id>dist-harness</id>
+                <phase>package</phase>
+                <goals><goal>copy-dependencies</goal></goals>
+                <configuration>
+                  <outputDirectory>${dist.directory}/bench</outputDirectory>
+                  <includeArtifactIds>conclave-harness</includeArtifactIds>
                 </configuration>
               </execution>
             </executions>

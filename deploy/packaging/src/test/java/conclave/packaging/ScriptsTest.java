@@ -3,16 +3,13 @@ package conclave.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import conclave.harness.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,20 +51,9 @@ class ScriptsTest {
         Files.readString(err, StandardCharsets.UTF_8));
   }
 
-  private static int freePort() throws IOException {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(9_000, 12_000);
-      try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return probe.getLocalPort();
-      } catch (IOException taken) {
-        continue;
-      }
-    }
-  }
-
   @Test
   void startsChecksAndStopsAServer() throws Exception {
-    int port = freePort();
+    int port = FreePorts.next();
     Files.writeString(
         dir.resolve("zoo.cfg"),
         "dataDir = "
@@ -119,7 +105,7 @@ class ScriptsTest {
   /** Uses the files and the command of ZooKeeper's official container image. */
   @Test
   void runsWithTheOfficialImagesCommand() throws Exception {
-    int port = freePort();
+    int port = FreePorts.next();
     Path conf = Files.createDirectory(dir.resolve("conf"));
     Path data = Files.createDirectory(dir.resolve("data"));
     Files.write(
@@ -135,7 +121,12 @@ class ScriptsTest {
             "maxClientCnxns=60",
             "standaloneEnabled=true",
             "admin.enableServer=false",
-            "server.1=127.0.0.1:" + freePort() + ":" + freePort() + ";127.0.0.1:" + port,
+            "server.1=127.0.0.1:"
+                + FreePorts.next()
+                + ":"
+                + FreePorts.next()
+                + ";127.0.0.1:"
+                + port,
             "4lw.commands.whitelist=srvr,ruok"));
     Files.writeString(data.resolve("myid"), "1\n");
     Map<String, String> image =

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.client.ScriptedServer.Peer;
 import conclave.client.ScriptedServer.Received;
+import conclave.harness.FreePorts;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
@@ -16,8 +17,6 @@ import conclave.protocol.Request;
 import conclave.protocol.Stat;
 import conclave.protocol.Xid;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -656,10 +655,7 @@ class ConclaveClientTest {
 
   @Test
   void failedConnectNamesEveryAttempt() throws Exception {
-    int freePort;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      freePort = free.getLocalPort();
-    }
+    int freePort = FreePorts.next();
     assertThatThrownBy(() -> get(ConclaveClient.connect("127.0.0.1:" + freePort, options)))
         .isInstanceOf(ConnectionLostException.class)
         .hasMessageContaining("127.0.0.1:" + freePort)

@@ -12,6 +12,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.sun.net.httpserver.HttpServer;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
+import conclave.harness.FreePorts;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.testkit.TestServer;
@@ -55,15 +56,7 @@ class FailoverControllerTest {
   void start() throws Exception {
     server = TestServer.start("tickTime=200");
     client = ConclaveClient.connect(server.connectString()).get(60, TimeUnit.SECONDS);
-    ports = new int[3];
-    List<ServerSocket> sockets = new ArrayList<>();
-    for (int i = 0; i < ports.length; i++) {
-      sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      ports[i] = sockets.get(i).getLocalPort();
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
+    ports = new int[] {FreePorts.next(), FreePorts.next(), FreePorts.next()};
   }
 
   @AfterEach

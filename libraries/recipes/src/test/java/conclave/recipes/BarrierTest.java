@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
 import conclave.client.SessionState;
+import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import conclave.testkit.Relay;
@@ -197,12 +198,12 @@ class BarrierTest extends RecipeTest {
   /** The server has raised the barrier, but the client hasn't received the reply. */
   @Test
   void repeatedRaiseDoesNotRestoreARemovedBarrier() throws Exception {
-    try (Cutter network = new Cutter(RecipeTest::port);
+    try (FrameRelay network = new FrameRelay(RecipeTest::port);
         ConclaveClient unsure = Cuts.client(network.connectString(), SESSION_MS)) {
       Barrier barrier = new Barrier(unsure, path);
       soon(barrier.raise());
       soon(barrier.remove());
-      network.cutAtNext(OpCode.MULTI, Cutter.Where.BEFORE_THE_CLIENT, true);
+      network.cutAtNext(OpCode.MULTI, FrameRelay.Where.BEFORE_THE_CLIENT, true);
       CompletableFuture<Void> raised = barrier.raise();
       await().atMost(Duration.ofMinutes(1)).until(() -> direct.exists(path).isPresent());
       soon(new Barrier(client(), path).remove());
@@ -231,8 +232,8 @@ class BarrierTest extends RecipeTest {
   /** The member pauses after it has seen that all other members have left. */
   @Test
   void memberThatPausesWhileLeavingSparesTheNextRoundsReadyZnode() throws Exception {
-    try (Cutter network = new Cutter(RecipeTest::port);
-        Cutter fastNetwork = new Cutter(RecipeTest::port);
+    try (FrameRelay network = new FrameRelay(RecipeTest::port);
+        FrameRelay fastNetwork = new FrameRelay(RecipeTest::port);
         ConclaveClient behind = Cuts.client(network.connectString(), SESSION_MS);
         ConclaveClient ahead = Cuts.client(fastNetwork.connectString(), SESSION_MS)) {
       DoubleBarrier slow = new DoubleBarrier(behind, path, 2);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
 import conclave.client.Registration;
+import conclave.harness.FrameRelay;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
@@ -171,15 +172,16 @@ class ConfigurationTest extends CutTest {
 
   /** Meanwhile, other clients make so many changes that this one's revision is deleted. */
   @ParameterizedTest
-  @EnumSource(Cutter.Where.class)
-  void changeWithALostReplyIsMadeOnceAmongManyOtherChanges(Cutter.Where where) throws Exception {
+  @EnumSource(FrameRelay.Where.class)
+  void changeWithALostReplyIsMadeOnceAmongManyOtherChanges(FrameRelay.Where where)
+      throws Exception {
     Configuration other = by("other");
-    try (Cutter cutter = new Cutter(server()::port);
-        ConclaveClient fragile = ConclaveClient.connect(cutter.connectString()).join()) {
+    try (FrameRelay relay = new FrameRelay(server()::port);
+        ConclaveClient fragile = ConclaveClient.connect(relay.connectString()).join()) {
       Configuration config = new Configuration(fragile, path, "fragile");
       Revision before = RecipeTest.soon(config.set(THREADS, 1));
       AtomicInteger sent = new AtomicInteger();
-      cutter.beforeEach(
+      relay.beforeEach(
           op -> {
             if (op == OpCode.MULTI || sent.get() > 0) {
               // The request after the lost transaction.
@@ -189,12 +191,12 @@ class ConfigurationTest extends CutTest {
               sent.incrementAndGet();
             }
           });
-      cutter.cutAtNext(OpCode.MULTI, where, false);
+      relay.cutAtNext(OpCode.MULTI, where, false);
       Revision made = RecipeTest.soon(config.set(THREADS, 2));
       assertThat(made.text()).isEqualTo("2");
       assertThat(made.number()).isGreaterThan(before.number());
       List<Revision> history = other.history(THREADS).join();
-      if (where == Cutter.Where.BEFORE_THE_SERVER) {
+      if (where == FrameRelay.Where.BEFORE_THE_SERVER) {
         assertThat(history).filteredOn(each -> each.author().equals("fragile")).hasSize(1);
         assertThat(history).last().isEqualTo(made);
       } else {

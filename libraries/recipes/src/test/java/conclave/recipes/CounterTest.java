@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
+import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ class CounterTest extends CutTest {
     for (int i = 0; i < 300; i++) {
       new Counter(client, path + "/counter").increment().join();
     }
-    try (Cutter counting = new Cutter(server()::port);
+    try (FrameRelay counting = new FrameRelay(server()::port);
         ConclaveClient mine = Cuts.client(counting.connectString(), 20_000)) {
       new Counter(mine, path + "/counter").increment().join();
       assertThat(counting.requests()).isLessThan(50);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.SessionState;
+import conclave.harness.FrameRelay;
 import conclave.testkit.TestServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,11 +59,11 @@ final class Cuts {
    */
   static void everywhere(TestServer server, boolean loseSession, Scenario scenario)
       throws Exception {
-    int requests = run(server, false, scenario, Cutter.Where.BEFORE_THE_SERVER, UNCUT);
+    int requests = run(server, false, scenario, FrameRelay.Where.BEFORE_THE_SERVER, UNCUT);
     ExecutorService threads = Executors.newFixedThreadPool(PARALLEL);
     try {
       List<Future<Integer>> runs = new ArrayList<>();
-      for (Cutter.Where where : Cutter.Where.values()) {
+      for (FrameRelay.Where where : FrameRelay.Where.values()) {
         for (int request = 1; request <= requests; request++) {
           int at = request;
           runs.add(threads.submit(() -> run(server, loseSession, scenario, where, at)));
@@ -78,16 +79,20 @@ final class Cuts {
 
   /** Returns the number of requests. */
   private static int run(
-      TestServer server, boolean loseSession, Scenario scenario, Cutter.Where where, int request)
+      TestServer server,
+      boolean loseSession,
+      Scenario scenario,
+      FrameRelay.Where where,
+      int request)
       throws Exception {
     String name = "at-" + request + "-" + where + (loseSession ? "-lost" : "");
     Queue<SessionState> states = new ConcurrentLinkedQueue<>();
-    try (Cutter cutter = new Cutter(server::port);
+    try (FrameRelay relay = new FrameRelay(server::port);
         ConclaveClient client =
-            client(cutter.connectString(), loseSession ? SHORT_SESSION_MS : LONG_SESSION_MS)) {
+            client(relay.connectString(), loseSession ? SHORT_SESSION_MS : LONG_SESSION_MS)) {
       client.onSession(event -> states.add(event.state()));
-      cutter.cutAt(request, where, loseSession);
-      Thread healer = new Thread(() -> heal(cutter, states), "healer");
+      relay.cutAt(request, where, loseSession);
+      Thread healer = new Thread(() -> heal(relay, states), "healer");
       healer.setDaemon(true);
       healer.start();
       try {
@@ -97,15 +102,15 @@ final class Cuts {
       } finally {
         healer.interrupt();
       }
-      return cutter.requests();
+      return relay.requests();
     }
   }
 
   /** Restores the network when the session is lost. */
-  private static void heal(Cutter cutter, Queue<SessionState> states) {
+  private static void heal(FrameRelay relay, Queue<SessionState> states) {
     try {
       await().atMost(Duration.ofMinutes(1)).until(() -> states.contains(SessionState.LOST));
-      cutter.open();
+      relay.open();
     } catch (RuntimeException e) {
       // The scenario has ended without a cut.
     }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import conclave.client.ConclaveClient;
 import conclave.client.RefusedException;
 import conclave.client.SessionEndedException;
+import conclave.harness.FrameRelay;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
@@ -94,7 +95,7 @@ class QueueTest extends CutTest {
    */
   @Test
   void pollCancelledBeforeALostReplyLosesNoItem() throws Exception {
-    try (Cutter network = new Cutter(server()::port);
+    try (FrameRelay network = new FrameRelay(server()::port);
         ConclaveClient mine = ConclaveClient.connect(network.connectString()).join()) {
       Queue queue = new Queue(mine, path);
       queue.offer(bytes("first")).join();
@@ -103,7 +104,7 @@ class QueueTest extends CutTest {
       assertThat(text(queue.peek().join())).hasValue("a");
       // The client reads the item, reads the next names, and then deletes the item. It polls on its
       // own thread, so that no reply arrives between the two reads.
-      network.cutAt(3, Cutter.Where.BEFORE_THE_CLIENT, true);
+      network.cutAt(3, FrameRelay.Where.BEFORE_THE_CLIENT, true);
       CompletableFuture<Optional<byte[]>> given =
           CompletableFuture.supplyAsync(() -> queue.poll(), mine.executor()).join();
       await().atMost(Duration.ofMinutes(1)).until(() -> direct.getChildren(path).isEmpty());
@@ -144,7 +145,7 @@ class QueueTest extends CutTest {
             .mapToObj(i -> producer.offer(bytes("item " + i)))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(offers).join();
-    try (Cutter counting = new Cutter(server()::port);
+    try (FrameRelay counting = new FrameRelay(server()::port);
         ConclaveClient mine = ConclaveClient.connect(counting.connectString()).join()) {
       Queue consumer = new Queue(mine, path);
       List<CompletableFuture<byte[]>> takes = new ArrayList<>();
@@ -242,12 +243,12 @@ class QueueTest extends CutTest {
 
   @Test
   void itemOfACancelledTakeReturnsToItsPlace() {
-    try (Cutter network = new Cutter(server()::port);
+    try (FrameRelay network = new FrameRelay(server()::port);
         ConclaveClient far = Cuts.client(network.connectString(), 20_000)) {
       Queue giving = new Queue(client, path);
       giving.offer(bytes("first")).join();
       giving.offer(bytes("second")).join();
-      network.cutAtNext(OpCode.MULTI, Cutter.Where.BEFORE_THE_CLIENT, true);
+      network.cutAtNext(OpCode.MULTI, FrameRelay.Where.BEFORE_THE_CLIENT, true);
       CompletableFuture<byte[]> cancelled = new Queue(far, path).take();
       await().atMost(Duration.ofMinutes(1)).until(() -> direct.getChildren(path).size() == 1);
       assertThat(cancelled.cancel(false)).isTrue();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
+import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
 import java.time.Duration;
 import java.util.List;
@@ -133,7 +134,7 @@ class RecipeRulesTest extends RecipeTest {
   @MethodSource("rounds")
   void laterRoundsNeedNoMoreRequests(String name) throws Exception {
     RecipeFamily.Rounds rounds = RecipeFamily.all(RecipeFamily::rounds).get(name);
-    try (Cutter counting = new Cutter(RecipeTest::port);
+    try (FrameRelay counting = new FrameRelay(RecipeTest::port);
         ConclaveClient client = ConclaveClient.connect(counting.connectString()).join()) {
       RecipeFamily.Rounds.Round round = rounds.opener().open(client, path);
       int first = cheapest(counting, round, 10);
@@ -146,7 +147,7 @@ class RecipeRulesTest extends RecipeTest {
   }
 
   /** The smallest number of requests in one of these rounds. */
-  private static int cheapest(Cutter counting, RecipeFamily.Rounds.Round round, int times)
+  private static int cheapest(FrameRelay counting, RecipeFamily.Rounds.Round round, int times)
       throws Exception {
     int least = Integer.MAX_VALUE;
     for (int i = 0; i < times; i++) {
@@ -166,7 +167,7 @@ class RecipeRulesTest extends RecipeTest {
   @MethodSource("limited")
   void limitedCallsDuringAnOutageLeaveNoRequests(String name) throws Exception {
     RecipeFamily.LimitedCall call = RecipeFamily.all(RecipeFamily::limited).get(name);
-    try (Cutter network = new Cutter(RecipeTest::port);
+    try (FrameRelay network = new FrameRelay(RecipeTest::port);
         ConclaveClient client = Cuts.client(network.connectString(), SESSION_MS)) {
       network.refuse();
       await().atMost(Duration.ofMinutes(1)).until(() -> !client.state().isConnected());

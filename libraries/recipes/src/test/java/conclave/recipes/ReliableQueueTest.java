@@ -8,6 +8,7 @@ import conclave.client.ConclaveClient;
 import conclave.client.Registration;
 import conclave.client.SessionEndedException;
 import conclave.client.SessionState;
+import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import conclave.recipes.ReliableQueue.Delivery;
@@ -101,16 +102,16 @@ class ReliableQueueTest extends CutTest {
    */
   @Test
   void repeatedReleaseSparesTheNextConsumer() throws Exception {
-    try (Cutter cutter = new Cutter(server()::port);
-        ConclaveClient fragile = Cuts.client(cutter.connectString(), 20_000)) {
+    try (FrameRelay relay = new FrameRelay(server()::port);
+        ConclaveClient fragile = Cuts.client(relay.connectString(), 20_000)) {
       ReliableQueue theirs = queue(client);
       theirs.offer(bytes("a")).join();
       Delivery first = queue(fragile).takeBlocking();
       CompletableFuture<Delivery> next = theirs.take();
-      cutter.cutAtNext(OpCode.DELETE, Cutter.Where.BEFORE_THE_CLIENT, true);
+      relay.cutAtNext(OpCode.DELETE, FrameRelay.Where.BEFORE_THE_CLIENT, true);
       CompletableFuture<Boolean> released = first.release();
       Delivery second = next.get(60, TimeUnit.SECONDS);
-      cutter.open();
+      relay.open();
       assertThat(released.get(60, TimeUnit.SECONDS)).isTrue();
       assertThat(direct.getChildren(path + "/locks")).containsExactly(second.name());
       assertThat(second.done().join()).isTrue();
@@ -119,18 +120,18 @@ class ReliableQueueTest extends CutTest {
 
   @Test
   void itemOfADeadConsumerGoesToAnotherConsumer() throws Exception {
-    try (Cutter cutter = new Cutter(server()::port);
-        ConclaveClient fragile = Cuts.client(cutter.connectString(), 2_000)) {
+    try (FrameRelay relay = new FrameRelay(server()::port);
+        ConclaveClient fragile = Cuts.client(relay.connectString(), 2_000)) {
       ReliableQueue dying = queue(fragile);
       dying.offer(bytes("a")).join();
       Delivery first = dying.takeBlocking();
       CompletableFuture<Delivery> second = queue(client).take();
-      cutter.refuse();
+      relay.refuse();
       Delivery heir = second.get(60, TimeUnit.SECONDS);
       assertThat(heir.name()).isEqualTo(first.name());
       assertThat(first.isCertain()).isFalse();
       assertThat(first.done().join()).isFalse();
-      cutter.open();
+      relay.open();
       assertThat(heir.done().join()).isTrue();
       assertThat(direct.getChildren(path + "/items")).isEmpty();
     }
@@ -262,12 +263,12 @@ class ReliableQueueTest extends CutTest {
 
   @Test
   void doneReturnsTrueAfterALostReplyAlthoughAnotherConsumerLockedTheName() throws Exception {
-    try (Cutter network = new Cutter(server()::port);
+    try (FrameRelay network = new FrameRelay(server()::port);
         ConclaveClient mine = Cuts.client(network.connectString(), 20_000)) {
       ReliableQueue queue = queue(mine);
       queue.offer(bytes("a")).join();
       Delivery delivery = queue.take().join();
-      network.cutAt(1, Cutter.Where.BEFORE_THE_CLIENT, true);
+      network.cutAt(1, FrameRelay.Where.BEFORE_THE_CLIENT, true);
       CompletableFuture<Boolean> done = delivery.done();
       await()
           .atMost(Duration.ofMinutes(1))

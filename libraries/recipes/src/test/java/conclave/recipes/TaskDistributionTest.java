@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
+import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import conclave.testkit.Relay;
@@ -77,10 +78,10 @@ class TaskDistributionTest extends RecipeTest {
               runs.incrementAndGet();
               return CompletableFuture.completedFuture(job.payload());
             }));
-    try (Cutter cutter = new Cutter(RecipeTest::port);
-        ConclaveClient fragile = Cuts.client(cutter.connectString(), SESSION_MS)) {
-      cutter.cutAtNext(OpCode.CREATE2, Cutter.Where.BEFORE_THE_CLIENT, false);
-      cutter.beforeEach(
+    try (FrameRelay relay = new FrameRelay(RecipeTest::port);
+        ConclaveClient fragile = Cuts.client(relay.connectString(), SESSION_MS)) {
+      relay.cutAtNext(OpCode.CREATE2, FrameRelay.Where.BEFORE_THE_CLIENT, false);
+      relay.beforeEach(
           op -> {
             if (op != OpCode.CREATE2) {
               await().atMost(SOON).until(() -> work.finished().join().size() == 1);

@@ -3,6 +3,8 @@ package conclave.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import conclave.harness.LogLines;
+import conclave.harness.RawClient;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
@@ -63,7 +65,7 @@ class BadInputTest {
       }
       assertThat(log.warnings())
           .allSatisfy(line -> assertThat(line.getThrowableProxy()).as("%s", line).isNull());
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         client.ok(new Request.GetData("/", false));
         client.ok(ReplyOrderTest.create("/still-there", new byte[0]));
       }
@@ -90,7 +92,7 @@ class BadInputTest {
     for (Map.Entry<Integer, String> one : asked.entrySet()) {
       try (TestServer server = TestServer.start();
           LogLines log = new LogLines();
-          RawClient client = RawClient.connect(server)) {
+          RawClient client = RawClient.connect(server.port())) {
         JuteWriter frame = new JuteWriter();
         frame.writeInt(1);
         frame.writeInt(one.getKey());
@@ -112,7 +114,7 @@ class BadInputTest {
   void repeatedlyExceededQuotaDoesNotFloodTheLog() throws Exception {
     try (TestServer server = TestServer.start("enforceQuota=true");
         LogLines log = new LogLines();
-        RawClient client = RawClient.connect(server)) {
+        RawClient client = RawClient.connect(server.port())) {
       client.ok(ReplyOrderTest.create("/a", new byte[0]));
       client.ok(ReplyOrderTest.create("/zookeeper/quota/a", new byte[0]));
       byte[] limits = "count=1,bytes=-1".getBytes(StandardCharsets.UTF_8);
@@ -130,7 +132,7 @@ class BadInputTest {
 
   private static int serveNormally(TestServer server, AtomicBoolean done) throws IOException {
     int answered = 0;
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       client.ok(ReplyOrderTest.create("/neighbour", new byte[0]));
       while (!done.get()) {
         client.ok(new Request.SetData("/neighbour", new byte[answered % 100], -1));
@@ -171,7 +173,7 @@ class BadInputTest {
 
   private static void askNonsense(TestServer server, Random random, int type, int attempt)
       throws IOException {
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       byte[] body = new byte[attempt == 0 ? 0 : random.nextInt(120)];
       random.nextBytes(body);
       if (attempt % 3 == 1 && body.length > 8) {

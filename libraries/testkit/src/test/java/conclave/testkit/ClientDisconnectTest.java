@@ -2,6 +2,8 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
@@ -93,7 +95,7 @@ class ClientDisconnectTest {
   @Test
   void requestsBeforeAResetAreExecuted() throws Exception {
     try (TestServer server = TestServer.start("maxSessionTimeout=600000");
-        RawClient observer = RawClient.connect(server)) {
+        RawClient observer = RawClient.connect(server.port())) {
       observer.ok(ReplyOrderTest.create("/large", new byte[600_000]));
       for (int i = 0; i < 10; i++) {
         String ephemeral = "/e" + i;

@@ -2,6 +2,9 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.LogLines;
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
@@ -40,7 +43,7 @@ class ConnectionFloodTest {
     ByteBufUtil.setLeakListener((type, records) -> leaks.add(type + ": " + records));
     ExecutorService pool = Executors.newCachedThreadPool();
     try (TestServer server = TestServer.start()) {
-      try (RawClient steady = RawClient.connect(server)) {
+      try (RawClient steady = RawClient.connect(server.port())) {
         steady.ok(ReplyOrderTest.create("/steady", new byte[100]));
         int descriptors = openDescriptors();
         long memory = SlowReaderTest.directMemory();
@@ -143,9 +146,9 @@ class ConnectionFloodTest {
   private static void limited(String setting) throws Exception {
     try (TestServer server = TestServer.start(setting);
         LogLines log = new LogLines();
-        RawClient one = RawClient.connect(server);
-        RawClient two = RawClient.connect(server)) {
-      RawClient three = RawClient.connect(server);
+        RawClient one = RawClient.connect(server.port());
+        RawClient two = RawClient.connect(server.port())) {
+      RawClient three = RawClient.connect(server.port());
       for (int i = 0; i < 50; i++) {
         try (RawClient four = RawClient.open(server.port())) {
           assertThat(four.isClosedWithin(10_000)).isTrue();
@@ -178,7 +181,7 @@ class ConnectionFloodTest {
             "connection_throttle_fill_time=3600000")) {
       List<RawClient> admitted = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
-        admitted.add(RawClient.connect(server));
+        admitted.add(RawClient.connect(server.port()));
       }
       assertThat(admits(server)).isFalse();
       for (RawClient client : admitted) {

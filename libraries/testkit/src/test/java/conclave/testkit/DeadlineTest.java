@@ -2,6 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +50,7 @@ class DeadlineTest {
 
   @Test
   void incompleteFrameClosesTheConnection() throws Exception {
-    try (RawClient client = RawClient.connect(conclave.server(), SESSION_MS)) {
+    try (RawClient client = RawClient.connect(conclave.server().port(), SESSION_MS)) {
       client.sendBytes(new byte[] {0, 0, 1, 0, 7});
       assertThat(client.isClosedWithin(PATIENCE_MS)).isTrue();
     }
@@ -57,14 +58,14 @@ class DeadlineTest {
 
   @Test
   void slowFrameClosesTheConnection() throws Exception {
-    try (RawClient client = RawClient.connect(conclave.server(), SESSION_MS)) {
+    try (RawClient client = RawClient.connect(conclave.server().port(), SESSION_MS)) {
       drip(client, 1);
     }
   }
 
   @Test
   void incompleteFrameLengthClosesTheConnection() throws Exception {
-    try (RawClient client = RawClient.connect(conclave.server(), SESSION_MS)) {
+    try (RawClient client = RawClient.connect(conclave.server().port(), SESSION_MS)) {
       client.sendBytes(new byte[] {0, 0});
       assertThat(client.isClosedWithin(PATIENCE_MS)).isTrue();
     }
@@ -76,7 +77,7 @@ class DeadlineTest {
   }
 
   private void aClientWhoseEveryPieceEndsInsideAFrameIsNotLateOnce() throws Exception {
-    try (RawClient client = RawClient.connect(conclave.server(), SESSION_MS)) {
+    try (RawClient client = RawClient.connect(conclave.server().port(), SESSION_MS)) {
       byte[] get = RawClient.frame(5, new Request.GetData("/", false));
       byte[] piece = new byte[get.length];
       int cut = 9;
@@ -98,7 +99,7 @@ class DeadlineTest {
   }
 
   private void aSessionThatOnlyPingsIsNotLateOnce() throws Exception {
-    try (RawClient client = RawClient.connect(conclave.server(), SESSION_MS)) {
+    try (RawClient client = RawClient.connect(conclave.server().port(), SESSION_MS)) {
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SESSION_MS + 2000);
       while (System.nanoTime() < end) {
         client.ping();

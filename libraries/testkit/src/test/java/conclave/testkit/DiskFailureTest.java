@@ -2,6 +2,8 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import java.io.IOException;
 import java.util.List;
@@ -21,8 +23,8 @@ class DiskFailureTest {
     List<Integer> exitCodes = new CopyOnWriteArrayList<>();
     TestServer server = TestServer.start(disk, (code, what, cause) -> exitCodes.add(code));
     int acknowledged = 0;
-    try (RawClient client = RawClient.connect(server);
-        RawClient late = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port());
+        RawClient late = RawClient.connect(server.port())) {
       client.ok(ReplyOrderTest.create("/x", new byte[0]));
       for (; acknowledged < 20; acknowledged++) {
         client.ok(new Request.SetData("/x", new byte[acknowledged], -1));

@@ -2,6 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

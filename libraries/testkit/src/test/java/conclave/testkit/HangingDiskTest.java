@@ -3,6 +3,8 @@ package conclave.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import conclave.harness.Await;
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import java.io.IOException;
 import java.util.Map;
@@ -16,8 +18,8 @@ class HangingDiskTest {
   void readsAreServedWhileAWriteWaitsForTheDisk() throws Exception {
     FailingDisk disk = new FailingDisk();
     try (TestServer server = TestServer.start(disk, (code, what, cause) -> {});
-        RawClient writer = RawClient.connect(server);
-        RawClient reader = RawClient.connect(server)) {
+        RawClient writer = RawClient.connect(server.port());
+        RawClient reader = RawClient.connect(server.port())) {
       writer.ok(ReplyOrderTest.create("/x", new byte[3]));
       disk.holdForces();
       try {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import conclave.harness.Await;
+import conclave.harness.LogLines;
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.Request;
@@ -219,7 +222,7 @@ class HttpPortsTest {
   void severalAuthorizationHeadersAreCombined() throws Exception {
     try (TestServer server =
         TestServer.start(ADMIN[0], ADMIN[1], "admin.rateLimiterIntervalInMS=0")) {
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         client.ok(
             new Request.SetAcl(
                 "/",
@@ -318,7 +321,7 @@ class HttpPortsTest {
                 "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
                 "metricsProvider.httpHost=127.0.0.1",
                 "metricsProvider.httpPort=0");
-        RawClient client = RawClient.connect(server)) {
+        RawClient client = RawClient.connect(server.port())) {
       for (int i = 0; i < 3; i++) {
         client.ok(ReplyOrderTest.create("/app" + i, new byte[0]));
         client.ok(new Request.GetData("/app" + i, false));

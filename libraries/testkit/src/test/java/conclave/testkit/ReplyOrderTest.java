@@ -2,6 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
@@ -25,7 +26,7 @@ class ReplyOrderTest {
   @Test
   void readBetweenTwoWritesIsAnsweredInOrder() throws Exception {
     try (TestServer server = TestServer.start();
-        RawClient client = RawClient.connect(server)) {
+        RawClient client = RawClient.connect(server.port())) {
       client.ok(create("/x", new byte[0]));
       List<Request> requests = new ArrayList<>();
       for (int i = 0; i < 50; i++) {
@@ -45,7 +46,7 @@ class ReplyOrderTest {
   @Test
   void unknownRequestIsAnsweredInOrderAndClosesTheConnection() throws Exception {
     try (TestServer server = TestServer.start();
-        RawClient client = RawClient.connect(server)) {
+        RawClient client = RawClient.connect(server.port())) {
       client.ok(create("/x", new byte[0]));
       List<Request> requests = new ArrayList<>();
       for (int i = 0; i < 10; i++) {
@@ -70,7 +71,7 @@ class ReplyOrderTest {
   @Test
   void requestsBeforeAMalformedFrameAreAnswered() throws Exception {
     try (TestServer server = TestServer.start();
-        RawClient client = RawClient.connect(server)) {
+        RawClient client = RawClient.connect(server.port())) {
       byte[] get = RawClient.frame(7, new Request.GetData("/", false));
       byte[] bytes = Arrays.copyOf(get, get.length + 4);
       Arrays.fill(bytes, get.length, bytes.length, (byte) 0xff);
@@ -94,7 +95,7 @@ class ReplyOrderTest {
         clients.add(
             pool.submit(
                 () -> {
-                  try (RawClient client = RawClient.connect(server)) {
+                  try (RawClient client = RawClient.connect(server.port())) {
                     new Interleaving(client, home, seed).run(40);
                   } catch (Exception | AssertionError e) {
                     throw new AssertionError("seed=" + seed + ": " + e.getMessage(), e);

@@ -3,12 +3,15 @@ package conclave.testkit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.LogLines;
+import conclave.harness.RawClient;
+import conclave.harness.RawClient.Frame;
 import conclave.protocol.Acl;
 import conclave.protocol.JuteReader;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.server.ConclaveServer;
-import conclave.testkit.RawClient.Frame;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -107,7 +110,7 @@ class RestoreTest {
   void restoreReplacesTheTreeDurably() throws Exception {
     try (TestServer server = start()) {
       byte[] snapshot;
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         client.ok(ReplyOrderTest.create("/kept", "then".getBytes(UTF_8)));
         client.ok(ephemeral("/kept/ephemeral"));
         snapshot = snapshot(server);
@@ -129,7 +132,7 @@ class RestoreTest {
         }
       }
       for (int life = 0; life < 3; life++) {
-        try (RawClient client = RawClient.connect(server)) {
+        try (RawClient client = RawClient.connect(server.port())) {
           assertThat(data(client, "/kept")).isEqualTo("then");
           assertThat(exists(client, "/kept/ephemeral")).isEqualTo(NO_NODE);
           assertThat(exists(client, "/new")).isEqualTo(NO_NODE);
@@ -149,19 +152,19 @@ class RestoreTest {
   void snapshotOfAnotherServerIsRestored() throws Exception {
     try (TestServer one = start();
         TestServer other = start("snapshot.compression.method=gz")) {
-      try (RawClient client = RawClient.connect(one)) {
+      try (RawClient client = RawClient.connect(one.port())) {
         client.ok(ReplyOrderTest.create("/a", new byte[0]));
         client.ok(ephemeral("/e"));
       }
       long first = lastZxid(restore(other, snapshot(one)));
-      try (RawClient client = RawClient.connect(other)) {
+      try (RawClient client = RawClient.connect(other.port())) {
         assertThat(exists(client, "/a")).isZero();
         assertThat(exists(client, "/e")).isEqualTo(NO_NODE);
         client.ok(ReplyOrderTest.create("/b", new byte[0]));
       }
       // Restores its compressed snapshot to the first server.
       assertThat(lastZxid(restore(one, snapshot(other)))).isGreaterThan(first);
-      try (RawClient client = RawClient.connect(one)) {
+      try (RawClient client = RawClient.connect(one.port())) {
         assertThat(exists(client, "/b")).isZero();
       }
     }
@@ -197,7 +200,7 @@ class RestoreTest {
   void noEarlierWriteIsAppliedAfterTheRestore() throws Exception {
     try (TestServer server = start()) {
       byte[] snapshot = snapshot(server);
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         List<Request> many =
             Stream.iterate(0, i -> i + 1)
                 .limit(5000)
@@ -221,7 +224,7 @@ class RestoreTest {
   @ValueSource(strings = {"cut", "damaged", "foreign", "longer"})
   void invalidSnapshotsChangeNothing(String how) throws Exception {
     try (TestServer server = start();
-        RawClient client = RawClient.connect(server);
+        RawClient client = RawClient.connect(server.port());
         LogLines log = new LogLines()) {
       client.ok(ReplyOrderTest.create("/a", new byte[100]));
       byte[] good = snapshot(server);
@@ -252,7 +255,7 @@ class RestoreTest {
     try (TestServer server = start("admin.idleTimeout=1500", "jute.maxbuffer=4000000")) {
       byte[] noise = new byte[900_000];
       new Random(1).nextBytes(noise);
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         for (int i = 0; i < 30; i++) {
           client.ok(ReplyOrderTest.create("/n" + i, noise));
         }
@@ -268,7 +271,7 @@ class RestoreTest {
               .POST(BodyPublishers.ofByteArray(snapshot))
               .build();
       lastZxid(CLIENT.send(asksFirst, HttpResponse.BodyHandlers.ofString()));
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         assertThat(exists(client, "/n29")).isZero();
       }
     }
@@ -339,7 +342,7 @@ class RestoreTest {
       assertThat(soon.body()).contains("less than admin.rateLimiterIntervalInMS=300000 ago");
       assertThat(Http.get(port, "/commands/monitor").body())
           .contains("\"restore_rate_limited_count\" : 1", "\"restore_error_count\" : 0");
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         client.ok(
             new Request.SetAcl(
                 "/", List.of(new Acl(Acl.ALL, new conclave.protocol.Id("ip", "10.1.1.1"))), -1));

@@ -2,6 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.ConnectResponse;
 import conclave.protocol.OpCode;
@@ -30,8 +31,8 @@ class SessionLifeTest {
   @Test
   void silentSessionExpiresWithItsEphemerals() throws Exception {
     TestServer server = conclave.server();
-    try (RawClient watcher = RawClient.connect(server, 3000);
-        RawClient silent = RawClient.connect(server, SHORT_MS)) {
+    try (RawClient watcher = RawClient.connect(server.port(), 3000);
+        RawClient silent = RawClient.connect(server.port(), SHORT_MS)) {
       long began = System.nanoTime();
       silent.ok(ephemeral("/silent"));
       watcher.ok(new Request.Exists("/silent", true));
@@ -56,7 +57,7 @@ class SessionLifeTest {
 
   private void pingsKeepASessionOnce() throws Exception {
     String path = "/pinging-" + System.nanoTime();
-    try (RawClient client = RawClient.connect(conclave.server(), SHORT_MS)) {
+    try (RawClient client = RawClient.connect(conclave.server().port(), SHORT_MS)) {
       client.ok(ephemeral(path));
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(4 * SHORT_MS);
       while (System.nanoTime() < end) {
@@ -71,7 +72,7 @@ class SessionLifeTest {
   @Test
   void sessionCanBeResumedWithItsPassword() throws Exception {
     TestServer server = conclave.server();
-    try (RawClient first = RawClient.connect(server, 3000);
+    try (RawClient first = RawClient.connect(server.port(), 3000);
         RawClient second = RawClient.open(server.port())) {
       first.ok(ephemeral("/moving"));
 
@@ -84,7 +85,7 @@ class SessionLifeTest {
       second.ok(new Request.CloseSession());
       assertThat(second.readToEnd()).isEmpty();
     }
-    try (RawClient other = RawClient.connect(server, 3000)) {
+    try (RawClient other = RawClient.connect(server.port(), 3000)) {
       assertThat(other.call(new Request.Exists("/moving", false)).header().err())
           .isEqualTo(NO_NODE);
     }
@@ -93,7 +94,7 @@ class SessionLifeTest {
   @Test
   void concurrentReconnectionsLeaveOneOwner() throws Exception {
     TestServer server = conclave.server();
-    try (RawClient first = RawClient.connect(server, 3000)) {
+    try (RawClient first = RawClient.connect(server.port(), 3000)) {
       RawClient[] others = new RawClient[10];
       for (int i = 0; i < others.length; i++) {
         others[i] = RawClient.open(server.port());
@@ -116,7 +117,7 @@ class SessionLifeTest {
   @Test
   void wrongPasswordIsRefused() throws Exception {
     TestServer server = conclave.server();
-    try (RawClient owner = RawClient.connect(server, 3000);
+    try (RawClient owner = RawClient.connect(server.port(), 3000);
         RawClient thief = RawClient.open(server.port())) {
       ConnectResponse response = thief.handshake(owner.sessionId(), new byte[16], 3000);
 
@@ -131,7 +132,7 @@ class SessionLifeTest {
   @Test
   void closedSessionCannotBeResumed() throws Exception {
     TestServer server = conclave.server();
-    try (RawClient owner = RawClient.connect(server, 3000);
+    try (RawClient owner = RawClient.connect(server.port(), 3000);
         RawClient late = RawClient.open(server.port())) {
       owner.ok(new Request.CloseSession());
 
@@ -143,7 +144,7 @@ class SessionLifeTest {
   @Test
   void onlyRequestsBeforeCloseSessionAreCarriedOut() throws Exception {
     TestServer server = conclave.server();
-    try (RawClient client = RawClient.connect(server, 3000)) {
+    try (RawClient client = RawClient.connect(server.port(), 3000)) {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream();
       for (int i = 1; i <= 20; i++) {
         bytes.writeBytes(RawClient.frame(2 * i - 1, ephemeral("/flight" + i)));
@@ -169,7 +170,7 @@ class SessionLifeTest {
         }
       }
     }
-    try (RawClient other = RawClient.connect(server, 3000)) {
+    try (RawClient other = RawClient.connect(server.port(), 3000)) {
       for (String path : List.of("/flight1", "/flight20", "/too-late", "/too-late-too")) {
         assertThat(other.call(new Request.Exists(path, false)).header().err())
             .as(path)
@@ -206,7 +207,7 @@ class SessionLifeTest {
       byte[] password = {};
       for (int round = 0; round < 3; round++) {
         for (int i = 0; i < 50; i++) {
-          try (RawClient client = RawClient.connect(server, 20_000)) {
+          try (RawClient client = RawClient.connect(server.port(), 20_000)) {
             assertThat(ids.add(client.sessionId())).as("a new id").isTrue();
             if (round == 0 && i == 0) {
               kept = client.sessionId();

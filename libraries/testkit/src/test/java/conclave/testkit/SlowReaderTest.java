@@ -2,6 +2,9 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.LogLines;
+import conclave.harness.RawClient;
 import conclave.protocol.ConnectResponse;
 import conclave.protocol.Request;
 import io.netty.buffer.ByteBufAllocator;
@@ -29,7 +32,7 @@ class SlowReaderTest {
     ExecutorService pool = Executors.newCachedThreadPool();
     try (TestServer server = TestServer.start("nio.numSelectorThreads=1");
         RawClient slow = smallWindow(server);
-        RawClient quick = RawClient.connect(server)) {
+        RawClient quick = RawClient.connect(server.port())) {
       quick.ok(ReplyOrderTest.create("/large", new byte[LARGE]));
       long before = directMemory();
       int count = 150;
@@ -63,8 +66,8 @@ class SlowReaderTest {
   @Test
   void requestForManyLargeRepliesIsRefused() throws Exception {
     try (TestServer server = TestServer.start();
-        RawClient greedy = RawClient.connect(server);
-        RawClient other = RawClient.connect(server);
+        RawClient greedy = RawClient.connect(server.port());
+        RawClient other = RawClient.connect(server.port());
         LogLines log = new LogLines()) {
       other.ok(ReplyOrderTest.create("/large", new byte[LARGE]));
       List<Request> reads = Collections.nCopies(10_000, new Request.GetData("/large", false));
@@ -83,7 +86,7 @@ class SlowReaderTest {
   void slowWatcherDoesNotDelayOtherClients() throws Exception {
     try (TestServer server = TestServer.start("nio.numSelectorThreads=1");
         RawClient watcher = smallWindow(server);
-        RawClient writer = RawClient.connect(server)) {
+        RawClient writer = RawClient.connect(server.port())) {
       watcher.ok(new Request.AddWatch("/", Request.AddWatch.PERSISTENT_RECURSIVE));
       String name = "/" + "n".repeat(200);
       writer.ok(ReplyOrderTest.create(name, new byte[0]));
@@ -114,7 +117,7 @@ class SlowReaderTest {
     try (TestServer server =
             TestServer.start("nio.numSelectorThreads=1", "maxSessionTimeout=300000");
         RawClient watcher = smallWindow(server, 300_000);
-        RawClient writer = RawClient.connect(server);
+        RawClient writer = RawClient.connect(server.port());
         LogLines log = new LogLines()) {
       writer.ok(ReplyOrderTest.create(LONG_NAME, new byte[0]));
       watcher.ok(new Request.AddWatch(LONG_NAME, Request.AddWatch.PERSISTENT));
@@ -137,7 +140,7 @@ class SlowReaderTest {
     long before = directMemory();
     try (TestServer server =
             TestServer.start("nio.numSelectorThreads=1", "maxUnreadBytes=" + most);
-        RawClient writer = RawClient.connect(server);
+        RawClient writer = RawClient.connect(server.port());
         RawClient small = smallWindow(server);
         LogLines log = new LogLines()) {
       writer.ok(ReplyOrderTest.create(LONG_NAME, new byte[0]));
@@ -177,7 +180,7 @@ class SlowReaderTest {
   void clientWithAnUnreadLastReplyIsDisconnected() throws Exception {
     List<RawClient> all = new ArrayList<>();
     try (TestServer server = TestServer.start("nio.sessionlessCnxnTimeout=400", "tickTime=300")) {
-      try (RawClient quick = RawClient.connect(server)) {
+      try (RawClient quick = RawClient.connect(server.port())) {
         quick.ok(ReplyOrderTest.create("/large", new byte[LARGE]));
       }
       for (int replies = 1; replies <= 12; replies++) {

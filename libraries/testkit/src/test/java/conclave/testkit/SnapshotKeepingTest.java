@@ -3,6 +3,9 @@ package conclave.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import conclave.harness.Await;
+import conclave.harness.LogLines;
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +55,7 @@ class SnapshotKeepingTest {
     try (TestServer server = TestServer.start(disk, null, "snapCount=100", "preAllocSize=64");
         LogLines log = new LogLines(Level.INFO)) {
       int before = snapshots(server).size();
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         fill(client);
         disk.holdSnapshots();
         fill(client);
@@ -72,7 +75,7 @@ class SnapshotKeepingTest {
   void slowSnapshotIsLoggedOnce() throws Exception {
     FailingDisk disk = new FailingDisk();
     try (TestServer server = TestServer.start(disk, null, "snapCount=10", "preAllocSize=64");
-        RawClient client = RawClient.connect(server);
+        RawClient client = RawClient.connect(server.port());
         LogLines log = new LogLines()) {
       disk.holdSnapshots();
       for (int i = 0; i < 5; i++) {
@@ -98,7 +101,7 @@ class SnapshotKeepingTest {
   }
 
   private static void takeSnapshots(TestServer server, int count) throws Exception {
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       Await.until(
           count + " snapshots",
           () -> {

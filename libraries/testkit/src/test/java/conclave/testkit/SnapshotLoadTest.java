@@ -2,6 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.JuteReader;
 import conclave.protocol.OpCode;
@@ -65,7 +66,7 @@ class SnapshotLoadTest {
 
   /** Random changes in a small part of the tree that all writers share. */
   private static void change(TestServer server, Random random) throws IOException {
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       for (int burst = 0; burst < 15; burst++) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int count = 40;
@@ -110,7 +111,7 @@ class SnapshotLoadTest {
 
   private static Map<String, Seen> read(TestServer server) throws IOException {
     Map<String, Seen> seen = new TreeMap<>();
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       read(client, "/", seen);
     }
     return seen;

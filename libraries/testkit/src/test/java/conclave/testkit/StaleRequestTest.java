@@ -2,6 +2,8 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import conclave.protocol.Stat;
 import java.io.ByteArrayOutputStream;
@@ -24,7 +26,7 @@ class StaleRequestTest {
   private void oneThatHasWaitedForLongerThanItsSessionEndsTheConnectionOnce() throws Exception {
     FailingDisk disk = new FailingDisk();
     try (TestServer server = throttled(disk, "request_stale_latency_check=true");
-        RawClient client = RawClient.connect(server, TIMEOUT_MS)) {
+        RawClient client = RawClient.connect(server.port(), TIMEOUT_MS)) {
       client.ok(ReplyOrderTest.create("/a", new byte[0]));
       disk.holdForces();
       client.sendBytes(RawClient.frames(1, sets(3)));
@@ -46,7 +48,7 @@ class StaleRequestTest {
   void staleRequestsAreServedIfTheCheckIsDisabled() throws Exception {
     FailingDisk disk = new FailingDisk();
     try (TestServer server = throttled(disk);
-        RawClient client = RawClient.connect(server, 30_000)) {
+        RawClient client = RawClient.connect(server.port(), 30_000)) {
       client.ok(ReplyOrderTest.create("/a", new byte[0]));
       disk.holdForces();
       client.sendBytes(RawClient.frames(1, sets(3)));
@@ -77,7 +79,7 @@ class StaleRequestTest {
   private static int versionAfterDisconnect(String... settings) throws Exception {
     FailingDisk disk = new FailingDisk();
     try (TestServer server = throttled(disk, settings)) {
-      try (RawClient client = RawClient.connect(server, 30_000)) {
+      try (RawClient client = RawClient.connect(server.port(), 30_000)) {
         client.ok(ReplyOrderTest.create("/a", new byte[0]));
         disk.holdForces();
         client.sendBytes(RawClient.frames(1, sets(3)));
@@ -104,7 +106,7 @@ class StaleRequestTest {
 
   /** Reads the version after all pending writes. */
   private static int version(TestServer server) throws IOException {
-    try (RawClient client = RawClient.connect(server, 30_000)) {
+    try (RawClient client = RawClient.connect(server.port(), 30_000)) {
       client.ok(new Request.Sync("/a"));
       return Stat.read(client.ok(new Request.Exists("/a", false)).body()).version();
     }

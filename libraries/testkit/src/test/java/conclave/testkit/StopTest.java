@@ -2,6 +2,8 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
+import conclave.harness.RawClient;
 import conclave.protocol.JuteReader;
 import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
@@ -59,7 +61,7 @@ class StopTest {
           versions.put(last.getKey(), last.getValue());
         }
         server.restart();
-        try (RawClient client = RawClient.connect(server)) {
+        try (RawClient client = RawClient.connect(server.port())) {
           for (Map.Entry<String, Integer> last : versions.entrySet()) {
             Stat stat = Stat.read(client.ok(new Request.Exists(last.getKey(), false)).body());
             assertThat(stat.version()).as(last.getKey()).isGreaterThanOrEqualTo(last.getValue());
@@ -81,7 +83,7 @@ class StopTest {
       TestServer server, String path, CountDownLatch begun, AtomicInteger answers)
       throws IOException {
     int newest = -1;
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       client.call(ReplyOrderTest.create(path, new byte[0]));
       begun.countDown();
       while (true) {
@@ -97,16 +99,17 @@ class StopTest {
           assertThat(e).isNotNull();
         }
         for (int i = 0; i < 32; i++) {
-          JuteReader frame;
+          byte[] content;
           try {
-            frame = client.readFrameOrEnd();
+            content = client.readFrameOrEnd();
           } catch (java.net.SocketException e) {
             // After a reset, earlier replies may be lost.
             return newest;
           }
-          if (frame == null) {
+          if (content == null) {
             return newest;
           }
+          JuteReader frame = new JuteReader(content);
           answers.incrementAndGet();
           if (ReplyHeader.read(frame).xid() == 1) {
             newest = Math.max(newest, Stat.read(frame).version());
@@ -121,8 +124,8 @@ class StopTest {
     Set<String> before = conclaveThreads();
     try (TestServer server =
             TestServer.start("nio.numSelectorThreads=2", "snapCount=2", "preAllocSize=64");
-        RawClient one = RawClient.connect(server);
-        RawClient two = RawClient.connect(server)) {
+        RawClient one = RawClient.connect(server.port());
+        RawClient two = RawClient.connect(server.port())) {
       for (int i = 0; i < 30; i++) {
         one.call(ReplyOrderTest.create("/t" + i, new byte[0]));
         two.ok(new Request.Exists("/", true));

@@ -2,6 +2,7 @@ package conclave.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import conclave.protocol.Stat;
 import conclave.protocol.WatcherEvent;
@@ -30,7 +31,7 @@ class WatchOrderTest {
   void eventPrecedesRepliesThatShowTheChange(int loops) throws Exception {
     ExecutorService pool = Executors.newCachedThreadPool();
     try (TestServer server = TestServer.start("nio.numSelectorThreads=" + loops)) {
-      try (RawClient setUp = RawClient.connect(server)) {
+      try (RawClient setUp = RawClient.connect(server.port())) {
         for (int key = 0; key < KEYS; key++) {
           setUp.ok(ReplyOrderTest.create("/k" + key, new byte[0]));
         }
@@ -73,7 +74,7 @@ class WatchOrderTest {
   }
 
   private static void write(TestServer server, Random random, AtomicBoolean done) throws Exception {
-    try (RawClient client = RawClient.connect(server)) {
+    try (RawClient client = RawClient.connect(server.port())) {
       while (!done.get()) {
         int count = 1 + random.nextInt(8);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -112,7 +113,7 @@ class WatchOrderTest {
     }
 
     int run(TestServer server) throws Exception {
-      try (RawClient client = RawClient.connect(server)) {
+      try (RawClient client = RawClient.connect(server.port())) {
         for (int burst = 0; burst < BURSTS; burst++) {
           ByteArrayOutputStream bytes = new ByteArrayOutputStream();
           for (int count = 1 + random.nextInt(20); count > 0; count--) {

@@ -1,5 +1,6 @@
 package conclave.etcd;
 
+import conclave.harness.FreePorts;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -7,7 +8,6 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,7 @@ interface TestServer extends AutoCloseable {
    */
   static TestServer etcd(Path directory, String... tlsFlags) throws IOException {
     while (true) {
-      int port = freePort();
+      int port = FreePorts.next();
       Path log = directory.resolve("etcd-" + port + ".log");
       Process process = startEtcd(directory.resolve("etcd-" + port), port, log, tlsFlags);
       while (process.isAlive()) {
@@ -94,7 +94,7 @@ interface TestServer extends AutoCloseable {
   private static Process startEtcd(Path data, int port, Path log, String... tlsFlags)
       throws IOException {
     String client = (tlsFlags.length == 0 ? "http" : "https") + "://127.0.0.1:" + port;
-    String peer = "http://127.0.0.1:" + freePort();
+    String peer = "http://127.0.0.1:" + FreePorts.next();
     ProcessBuilder builder =
         new ProcessBuilder(
             "etcd",
@@ -122,11 +122,5 @@ interface TestServer extends AutoCloseable {
         close.run();
       }
     };
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

@@ -3,6 +3,7 @@ package conclave.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
@@ -117,7 +118,7 @@ class AdminTlsTest {
   }
 
   private void setRootAcl(Acl acl) throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
       client.auth("digest", "super:secret");
       Request.SetAcl request = new Request.SetAcl("/", List.of(acl), -1);
       assertThat(client.request(1, OpCode.SET_ACL.code(), request::write).error()).isZero();

@@ -3,6 +3,7 @@ package conclave.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.ErrorCode;
@@ -66,12 +67,12 @@ class AuthenticationTest {
         .toArray(String[]::new);
   }
 
-  private static WireClient tlsClient(int port) throws IOException, GeneralSecurityException {
+  private static RawClient tlsClient(int port) throws IOException, GeneralSecurityException {
     KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
     keys.init(Certificates.load(annKeys), Certificates.PASSWORD.toCharArray());
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys.getKeyManagers(), new TrustManager[] {new TrustAll()}, null);
-    return WireClient.on(
+    return RawClient.on(
         context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port));
   }
 
@@ -89,14 +90,14 @@ class AuthenticationTest {
     }
   }
 
-  private static List<ClientInfo> whoAmI(WireClient client) throws IOException {
+  private static List<ClientInfo> whoAmI(RawClient client) throws IOException {
     return client
         .request(1, OpCode.WHO_AM_I.code(), writer -> {})
         .body()
         .readVector(in -> new ClientInfo(in.readString(), in.readString()));
   }
 
-  private static int create(WireClient client, String path, Acl acl) throws IOException {
+  private static int create(RawClient client, String path, Acl acl) throws IOException {
     return client
         .request(
             2,
@@ -110,7 +111,7 @@ class AuthenticationTest {
         .error();
   }
 
-  private static int read(WireClient client, String path) throws IOException {
+  private static int read(RawClient client, String path) throws IOException {
     return client
         .request(
             3,
@@ -125,9 +126,9 @@ class AuthenticationTest {
   @Test
   void digestPermitsReadingAProtectedZnode() throws Exception {
     start();
-    try (WireClient ann = WireClient.to(server.clientPort()).withSession();
-        WireClient bob = WireClient.to(server.clientPort()).withSession()) {
-      WireClient.Answer answer = ann.auth("digest", "ann:secret");
+    try (RawClient ann = RawClient.connect(server.clientPort());
+        RawClient bob = RawClient.connect(server.clientPort())) {
+      RawClient.Frame answer = ann.auth("digest", "ann:secret");
       assertThat(answer.xid()).isEqualTo(-4);
       assertThat(answer.error()).isZero();
       assertThat(whoAmI(ann))
@@ -146,8 +147,8 @@ class AuthenticationTest {
   @Test
   void unknownSchemeClosesTheConnection() throws Exception {
     start();
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
-      WireClient.Answer answer = client.auth("nosuch", "x");
+    try (RawClient client = RawClient.connect(server.clientPort())) {
+      RawClient.Frame answer = client.auth("nosuch", "x");
 
       assertThat(answer.xid()).isEqualTo(-4);
       assertThat(answer.zxid()).isZero();
@@ -159,8 +160,8 @@ class AuthenticationTest {
   @Test
   void superuserBypassesPermissions() throws Exception {
     start("DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU\\=");
-    try (WireClient ann = WireClient.to(server.clientPort()).withSession();
-        WireClient root = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient ann = RawClient.connect(server.clientPort());
+        RawClient root = RawClient.connect(server.clientPort())) {
       ann.auth("digest", "ann:secret");
       create(ann, "/hers", new Acl(Acl.ALL, new Id("auth", "")));
 
@@ -172,12 +173,12 @@ class AuthenticationTest {
   @Test
   void enforcedAuthenticationPrecedesAllRequests() throws Exception {
     start("enforce.auth.enabled=true", "enforce.auth.schemes=digest");
-    try (WireClient ann = WireClient.to(server.clientPort()).withSession();
-        WireClient bob = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient ann = RawClient.connect(server.clientPort());
+        RawClient bob = RawClient.connect(server.clientPort())) {
       assertThat(ann.auth("digest", "ann:secret").error()).isZero();
       assertThat(read(ann, "/")).isZero();
 
-      WireClient.Answer refused =
+      RawClient.Frame refused =
           bob.request(7, OpCode.EXISTS.code(), writer -> writer.writeString("/"));
       assertThat(refused.xid()).isEqualTo(7);
       assertThat(refused.error()).isEqualTo(ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code());
@@ -188,8 +189,8 @@ class AuthenticationTest {
   @Test
   void clientCertificateProvidesAnId() throws Exception {
     start(tls("X509AuthenticationProvider.superUser=CN=root"));
-    try (WireClient ann = tlsClient(server.secureClientPort()).withSession();
-        WireClient plain = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient ann = tlsClient(server.secureClientPort()).withSession();
+        RawClient plain = RawClient.connect(server.clientPort())) {
       assertThat(whoAmI(ann))
           .containsExactly(new ClientInfo("ip", "127.0.0.1"), new ClientInfo("x509", "CN=ann"));
       assertThat(create(ann, "/hers", new Acl(Acl.ALL, new Id("x509", "CN=ann")))).isZero();
@@ -203,8 +204,8 @@ class AuthenticationTest {
   @Test
   void superuserAuthenticatesWithACertificate() throws Exception {
     start(tls("X509AuthenticationProvider.superUser=CN=ann"));
-    try (WireClient other = WireClient.to(server.clientPort()).withSession();
-        WireClient ann = tlsClient(server.secureClientPort()).withSession()) {
+    try (RawClient other = RawClient.connect(server.clientPort());
+        RawClient ann = tlsClient(server.secureClientPort()).withSession()) {
       other.auth("digest", "bob:secret");
       create(other, "/his", new Acl(Acl.ALL, new Id("auth", "")));
 
@@ -215,11 +216,11 @@ class AuthenticationTest {
   @Test
   void plainConnectionToATlsPortIsClosed() throws Exception {
     start(tls());
-    try (WireClient plain = WireClient.to(server.secureClientPort())) {
+    try (RawClient plain = RawClient.open(server.secureClientPort())) {
       // The server may send a TLS alert, but no answer.
       assertThat(plain.word("srvr and more")).doesNotContain("Zookeeper");
     }
-    try (WireClient plain = WireClient.to(server.clientPort())) {
+    try (RawClient plain = RawClient.open(server.clientPort())) {
       assertThat(plain.word("mntr"))
           .contains("zk_unsuccessful_handshake\t1\n")
           .contains("zk_auth_failed_count\t1\n")
@@ -232,11 +233,11 @@ class AuthenticationTest {
   void connectionLimitAppliesToEachPortSeparately() throws Exception {
     for (String limit : List.of("maxClientCnxns=1", "maxCnxns=1")) {
       start(tls(limit));
-      try (WireClient plain = WireClient.to(server.clientPort()).withSession();
-          WireClient ann = tlsClient(server.secureClientPort()).withSession()) {
+      try (RawClient plain = RawClient.connect(server.clientPort());
+          RawClient ann = tlsClient(server.secureClientPort()).withSession()) {
         assertThat(read(plain, "/")).isZero();
         assertThat(read(ann, "/")).isZero();
-        assertThatThrownBy(() -> WireClient.to(server.clientPort()).withSession())
+        assertThatThrownBy(() -> RawClient.connect(server.clientPort()))
             .isInstanceOf(IOException.class);
       }
       server.close();
@@ -246,7 +247,7 @@ class AuthenticationTest {
   @Test
   void fourLetterWordsWorkOverTls() throws Exception {
     start(tls());
-    try (WireClient ann = tlsClient(server.secureClientPort())) {
+    try (RawClient ann = tlsClient(server.secureClientPort())) {
       assertThat(ann.word("conf"))
           .contains("clientPort=" + server.clientPort() + "\n")
           .contains("secureClientPort=" + server.secureClientPort() + "\n");
@@ -256,9 +257,9 @@ class AuthenticationTest {
   @Test
   void portUnificationAcceptsTlsAndPlainClients() throws Exception {
     start(tls("client.portUnification=true"));
-    try (WireClient ann = tlsClient(server.clientPort()).withSession();
-        WireClient plain = WireClient.to(server.clientPort()).withSession();
-        WireClient word = WireClient.to(server.clientPort())) {
+    try (RawClient ann = tlsClient(server.clientPort()).withSession();
+        RawClient plain = RawClient.connect(server.clientPort());
+        RawClient word = RawClient.open(server.clientPort())) {
       assertThat(whoAmI(ann)).hasSize(2);
       assertThat(whoAmI(plain)).hasSize(1);
       assertThat(word.word("ruok")).isEqualTo("imok");
@@ -271,7 +272,7 @@ class AuthenticationTest {
 
     assertThatThrownBy(() -> tlsClient(server.secureClientPort()).withSession())
         .isInstanceOf(IOException.class);
-    try (WireClient plain = WireClient.to(server.clientPort())) {
+    try (RawClient plain = RawClient.open(server.clientPort())) {
       assertThat(plain.word("mntr")).contains("zk_tls_handshake_exceeded\t1\n");
     }
   }

@@ -2,6 +2,7 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteWriter;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClientMemoryTest {
   @TempDir Path dir;
 
-  private final List<WireClient> clients = new ArrayList<>();
+  private final List<RawClient> clients = new ArrayList<>();
   private ConclaveServer server;
 
   private void start(String settings) throws Exception {
@@ -28,19 +29,19 @@ class ClientMemoryTest {
 
   @AfterEach
   void stop() throws IOException {
-    for (WireClient client : clients) {
+    for (RawClient client : clients) {
       client.close();
     }
     server.close();
   }
 
-  private WireClient connect() throws IOException {
-    WireClient client = WireClient.to(server.clientPort()).withSession();
+  private RawClient connect() throws IOException {
+    RawClient client = RawClient.connect(server.clientPort());
     clients.add(client);
     return client;
   }
 
-  private static int watch(WireClient client, String path) throws IOException {
+  private static int watch(RawClient client, String path) throws IOException {
     return client
         .request(
             1,
@@ -53,7 +54,7 @@ class ClientMemoryTest {
   }
 
   /** Adds watches until one is refused, and returns how many succeeded. */
-  private static int watchMany(WireClient client) throws IOException {
+  private static int watchMany(RawClient client) throws IOException {
     int count = 0;
     int error = ErrorCode.NO_NODE.code();
     while (error == ErrorCode.NO_NODE.code() && count < 1000) {
@@ -79,9 +80,9 @@ class ClientMemoryTest {
   @Test
   void watchesOfOneConnectionAreLimited() throws Exception {
     start("maxClientWatchBytes=5000\n");
-    WireClient greedy = connect();
+    RawClient greedy = connect();
     assertThat(watchMany(greedy)).isBetween(10, 30);
-    WireClient other = connect();
+    RawClient other = connect();
     assertThat(watch(other, "/watched-0")).isEqualTo(ErrorCode.NO_NODE.code());
 
     int created =
@@ -98,7 +99,7 @@ class ClientMemoryTest {
             .error();
 
     assertThat(created).isZero();
-    assertThat(greedy.next().xid()).as("an event").isEqualTo(-1);
+    assertThat(greedy.read().xid()).as("an event").isEqualTo(-1);
     assertThat(watch(greedy, "/room-again")).isEqualTo(ErrorCode.NO_NODE.code());
     assertThat(watch(greedy, "/full-again")).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
     greedy.send(-8, OpCode.SET_WATCHES.code(), ClientMemoryTest::setWatches);
@@ -108,9 +109,9 @@ class ClientMemoryTest {
   @Test
   void watchesOfAllConnectionsAreLimitedUntilTheyClose() throws Exception {
     start("maxWatchBytes=5000\n");
-    WireClient greedy = connect();
+    RawClient greedy = connect();
     assertThat(watchMany(greedy)).isBetween(10, 30);
-    WireClient other = connect();
+    RawClient other = connect();
     assertThat(watch(other, "/other")).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
 
     greedy.close();
@@ -121,7 +122,7 @@ class ClientMemoryTest {
   @Test
   void identitiesOfOneConnectionAreLimited() throws Exception {
     start("maxAuthInfoBytes=500\n");
-    WireClient client = connect();
+    RawClient client = connect();
     for (int i = 0; i < 5; i++) {
       assertThat(client.auth("digest", "user" + i + ":password").error()).isZero();
       assertThat(client.auth("digest", "user0:password").error()).isZero();
@@ -135,8 +136,8 @@ class ClientMemoryTest {
   void requestsBeyondMaxRequestBytesWaitAndAreAnswered() throws Exception {
     start("maxClientRequestBytes=100000\nmaxRequestBytes=200000\n");
     int requests = 20;
-    List<WireClient> senders = List.of(connect(), connect(), connect());
-    for (WireClient client : senders) {
+    List<RawClient> senders = List.of(connect(), connect(), connect());
+    for (RawClient client : senders) {
       Thread sender =
           new Thread(
               () -> {
@@ -151,10 +152,10 @@ class ClientMemoryTest {
               });
       sender.start();
     }
-    for (WireClient client : senders) {
+    for (RawClient client : senders) {
       for (int i = 0; i < requests; i++) {
-        assertThat(client.next().xid()).isEqualTo(i);
-        assertThat(client.next().xid()).isEqualTo(i);
+        assertThat(client.read().xid()).isEqualTo(i);
+        assertThat(client.read().xid()).isEqualTo(i);
       }
     }
   }
@@ -176,7 +177,7 @@ class ClientMemoryTest {
   }
 
   private int connections() throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort())) {
+    try (RawClient client = RawClient.open(server.clientPort())) {
       String line =
           client.word("srvr").lines().filter(l -> l.startsWith("Connections")).toList().get(0);
       return Integer.parseInt(line.substring(line.indexOf(' ') + 1)) - 1;

@@ -2,6 +2,7 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import conclave.server.auth.Certificates;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -2,6 +2,7 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import conclave.protocol.Xid;
@@ -34,11 +35,11 @@ class EventsTest {
     server.close();
   }
 
-  private WireClient session() throws IOException {
-    return WireClient.to(server.clientPort()).withSession();
+  private RawClient session() throws IOException {
+    return RawClient.connect(server.clientPort());
   }
 
-  private static void create(WireClient client, String path, int bytes) throws IOException {
+  private static void create(RawClient client, String path, int bytes) throws IOException {
     assertThat(
             client
                 .request(
@@ -54,7 +55,7 @@ class EventsTest {
         .isZero();
   }
 
-  private static void set(WireClient client, int xid, String path) throws IOException {
+  private static void set(RawClient client, int xid, String path) throws IOException {
     client.send(
         xid,
         OpCode.SET_DATA.code(),
@@ -65,7 +66,7 @@ class EventsTest {
         });
   }
 
-  private static void watch(WireClient client, String path) throws IOException {
+  private static void watch(RawClient client, String path) throws IOException {
     assertThat(
             client
                 .request(
@@ -79,7 +80,7 @@ class EventsTest {
         .isZero();
   }
 
-  private static void askFor(WireClient client, int xid, String path) throws IOException {
+  private static void askFor(RawClient client, int xid, String path) throws IOException {
     client.send(
         xid,
         OpCode.GET_DATA.code(),
@@ -89,7 +90,7 @@ class EventsTest {
         });
   }
 
-  private static String pathOf(WireClient.Answer event) {
+  private static String pathOf(RawClient.Frame event) {
     assertThat(event.xid()).isEqualTo(Xid.NOTIFICATION);
     event.body().readInt();
     event.body().readInt();
@@ -99,8 +100,8 @@ class EventsTest {
   /** Changes that are applied together cause several events on each connection. */
   @Test
   void allWatchersReceiveAllEventsInOrder() throws IOException {
-    List<WireClient> watchers = new ArrayList<>();
-    try (WireClient writer = session()) {
+    List<RawClient> watchers = new ArrayList<>();
+    try (RawClient writer = session()) {
       List<String> paths = List.of("/a", "/b", "/with/a/longer/name");
       create(writer, "/with", 0);
       create(writer, "/with/a", 0);
@@ -109,7 +110,7 @@ class EventsTest {
         create(writer, path, 0);
       }
       for (int i = 0; i < WATCHERS; i++) {
-        WireClient watcher = session();
+        RawClient watcher = session();
         watchers.add(watcher);
         for (String path : paths) {
           watch(watcher, path);
@@ -121,21 +122,21 @@ class EventsTest {
           set(writer, xid, path);
         }
       }
-      for (WireClient watcher : watchers) {
+      for (RawClient watcher : watchers) {
         long last = 0;
         for (int round = 0; round < rounds; round++) {
           for (String path : paths) {
-            WireClient.Answer event = watcher.next();
+            RawClient.Frame event = watcher.read();
             assertThat(pathOf(event)).isEqualTo(path);
             assertThat(event.zxid()).isGreaterThan(last);
             last = event.zxid();
           }
         }
         askFor(watcher, 7, "/a");
-        assertThat(watcher.next().xid()).isEqualTo(7);
+        assertThat(watcher.read().xid()).isEqualTo(7);
       }
     } finally {
-      for (WireClient watcher : watchers) {
+      for (RawClient watcher : watchers) {
         watcher.close();
       }
     }
@@ -147,8 +148,8 @@ class EventsTest {
    */
   @Test
   void eventsAndRepliesKeepTheirOrder() throws IOException {
-    try (WireClient writer = session();
-        WireClient other = session()) {
+    try (RawClient writer = session();
+        RawClient other = session()) {
       create(writer, "/a", 0);
       watch(writer, "/a");
       watch(other, "/a");
@@ -157,16 +158,16 @@ class EventsTest {
         int xid = 10 + round;
         set(writer, xid, "/a");
         askFor(other, xid, "/a");
-        WireClient.Answer event = writer.next();
+        RawClient.Frame event = writer.read();
         assertThat(pathOf(event)).isEqualTo("/a");
-        WireClient.Answer reply = writer.next();
+        RawClient.Frame reply = writer.read();
         assertThat(reply.xid()).isEqualTo(xid);
         assertThat(reply.zxid()).isEqualTo(event.zxid());
-        WireClient.Answer first = other.next();
-        WireClient.Answer second = other.next();
+        RawClient.Frame first = other.read();
+        RawClient.Frame second = other.read();
         boolean readWasFirst = first.xid() == xid;
         assertThat(pathOf(readWasFirst ? second : first)).isEqualTo("/a");
-        WireClient.Answer read = readWasFirst ? first : second;
+        RawClient.Frame read = readWasFirst ? first : second;
         if (readWasFirst) {
           // The read was answered before the change.
           assertThat(read.zxid()).isLessThan(event.zxid());
@@ -179,8 +180,8 @@ class EventsTest {
     }
   }
 
-  private long sent(WireClient client) throws IOException {
-    String cons = WireClient.to(server.clientPort()).word("cons");
+  private long sent(RawClient client) throws IOException {
+    String cons = RawClient.open(server.clientPort()).word("cons");
     return cons.lines()
         .filter(line -> line.contains("sid=0x" + Long.toHexString(client.sessionId())))
         .mapToLong(line -> Long.parseLong(line.replaceAll(".*sent=([0-9]+).*", "$1")))
@@ -191,9 +192,9 @@ class EventsTest {
   @Test
   void eventWaitsForUnreadReplies() throws IOException {
     int replies = 40;
-    try (WireClient writer = session();
-        WireClient another = session();
-        WireClient watcher = session()) {
+    try (RawClient writer = session();
+        RawClient another = session();
+        RawClient watcher = session()) {
       create(writer, "/large", 500_000);
       create(writer, "/watched", 0);
       // Two watchers, because an event for a single one has a separate code path.
@@ -203,13 +204,13 @@ class EventsTest {
         askFor(watcher, 10 + i, "/large");
         if (i % 4 == 0) {
           set(writer, 1, "/watched");
-          assertThat(writer.next().error()).isZero();
+          assertThat(writer.read().error()).isZero();
         }
       }
       int events = 0;
       int next = 10;
       while (next < 10 + replies || events < replies / 4) {
-        WireClient.Answer answer = watcher.next();
+        RawClient.Frame answer = watcher.read();
         if (answer.xid() == Xid.NOTIFICATION) {
           assertThat(pathOf(answer)).isEqualTo("/watched");
           events++;
@@ -226,20 +227,20 @@ class EventsTest {
   /** A watcher that disconnects during an event doesn't affect the others. */
   @Test
   void watchersMayDisconnectAtAnyTime() throws IOException {
-    try (WireClient writer = session();
-        WireClient stays = session()) {
+    try (RawClient writer = session();
+        RawClient stays = session()) {
       create(writer, "/a", 0);
       watch(stays, "/a");
       for (int round = 0; round < 20; round++) {
-        WireClient goes = session();
+        RawClient goes = session();
         watch(goes, "/a");
         set(writer, 1, "/a");
         goes.close();
         set(writer, 2, "/a");
-        assertThat(pathOf(stays.next())).isEqualTo("/a");
-        assertThat(pathOf(stays.next())).isEqualTo("/a");
-        assertThat(writer.next().error()).isZero();
-        assertThat(writer.next().error()).isZero();
+        assertThat(pathOf(stays.read())).isEqualTo("/a");
+        assertThat(pathOf(stays.read())).isEqualTo("/a");
+        assertThat(writer.read().error()).isZero();
+        assertThat(writer.read().error()).isZero();
       }
     }
   }

@@ -2,6 +2,7 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import java.io.IOException;
@@ -23,7 +24,7 @@ class LogSettingsTest {
   }
 
   private static void createTen(ConclaveServer server) throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
       for (int i = 0; i < 10; i++) {
         String path = "/n" + i;
         int error =
@@ -64,7 +65,7 @@ class LogSettingsTest {
     }
     assertThat(logFiles()).isBetween(4L, 8L);
     try (ConclaveServer server = start("txnLogSizeLimitInKb=1\n");
-        WireClient client = WireClient.to(server.clientPort()).withSession()) {
+        RawClient client = RawClient.connect(server.clientPort())) {
       assertThat(
               client
                   .request(

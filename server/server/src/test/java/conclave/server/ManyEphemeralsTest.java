@@ -2,6 +2,7 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
@@ -21,7 +22,7 @@ class ManyEphemeralsTest {
     return Servers.start(dir, settings);
   }
 
-  private static int createEphemeral(WireClient client, int number) throws IOException {
+  private static int createEphemeral(RawClient client, int number) throws IOException {
     return client
         .request(
             number,
@@ -35,12 +36,12 @@ class ManyEphemeralsTest {
         .error();
   }
 
-  private static void endSession(WireClient client) throws IOException {
+  private static void endSession(RawClient client) throws IOException {
     assertThat(client.request(99, OpCode.CLOSE_SESSION.code(), writer -> {}).error()).isZero();
   }
 
   private static String ephemerals(ConclaveServer server) throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort())) {
+    try (RawClient client = RawClient.open(server.clientPort())) {
       return client.word("srvr").lines().filter(line -> line.startsWith("Node")).toList().get(0);
     }
   }
@@ -48,7 +49,7 @@ class ManyEphemeralsTest {
   @Test
   void ephemeralsBeyondTheLimitAreRefused() throws Exception {
     try (ConclaveServer server = start("");
-        WireClient client = WireClient.to(server.clientPort()).withSession()) {
+        RawClient client = RawClient.connect(server.clientPort())) {
       assertThat(createEphemeral(client, 1)).isZero();
       assertThat(createEphemeral(client, 2)).isZero();
       assertThat(createEphemeral(client, 3)).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
@@ -63,7 +64,7 @@ class ManyEphemeralsTest {
   void ephemeralsAreUnlimitedWithoutCloseSessionTxn() throws Exception {
     String settings = "closeSessionTxn.enabled=false\n";
     try (ConclaveServer server = start(settings);
-        WireClient client = WireClient.to(server.clientPort()).withSession()) {
+        RawClient client = RawClient.connect(server.clientPort())) {
       for (int i = 1; i <= 3; i++) {
         assertThat(createEphemeral(client, i)).isZero();
       }
@@ -78,7 +79,7 @@ class ManyEphemeralsTest {
   void sessionBeyondTheTransactionLengthCanBeClosedAndRecovered() throws Exception {
     String unlimited = "ephemeralNodes.total.byte.limit=-1\n";
     try (ConclaveServer server = start(unlimited);
-        WireClient client = WireClient.to(server.clientPort()).withSession()) {
+        RawClient client = RawClient.connect(server.clientPort())) {
       for (int i = 1; i <= 18; i++) {
         assertThat(createEphemeral(client, i)).isZero();
       }

@@ -2,6 +2,7 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class ServerMetricsTest {
   }
 
   private String word(String word) throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort())) {
+    try (RawClient client = RawClient.open(server.clientPort())) {
       return client.word(word);
     }
   }
@@ -48,7 +49,7 @@ class ServerMetricsTest {
     return values;
   }
 
-  private static int create(WireClient client, String path, int bytes) throws IOException {
+  private static int create(RawClient client, String path, int bytes) throws IOException {
     return client
         .request(
             1,
@@ -62,7 +63,7 @@ class ServerMetricsTest {
         .error();
   }
 
-  private static int read(WireClient client, OpCode op, String path, boolean watch)
+  private static int read(RawClient client, OpCode op, String path, boolean watch)
       throws IOException {
     return client
         .request(
@@ -77,8 +78,8 @@ class ServerMetricsTest {
 
   @Test
   void writesReadsAndWatchesAreCounted() throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort()).withSession();
-        WireClient watcher = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort());
+        RawClient watcher = RawClient.connect(server.clientPort())) {
       read(watcher, OpCode.GET_CHILDREN, "/", true);
       read(watcher, OpCode.EXISTS, "/app", true);
       assertThat(create(client, "/app", 10)).isZero();
@@ -114,7 +115,7 @@ class ServerMetricsTest {
 
   @Test
   void exceededQuotaIsCountedByNamespace() throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
       create(client, "/app", 0);
       create(client, "/zookeeper/quota/app", 0);
       byte[] limits =
@@ -138,7 +139,7 @@ class ServerMetricsTest {
 
   @Test
   void fourLetterWordsAreCountedAndSrstResets() throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
       create(client, "/a", 0);
     }
     assertThat(mntr().get("zk_max_client_response_size")).isNotEqualTo("-1");
@@ -153,7 +154,7 @@ class ServerMetricsTest {
 
   @Test
   void confAndConsShowTheActualState() throws IOException {
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
       create(client, "/a", 0);
 
       assertThat(word("conf"))
@@ -162,12 +163,12 @@ class ServerMetricsTest {
           .contains("secureClientPort=-1\n");
       assertThat(word("cons"))
           .containsPattern(
-              "\\[1]\\(queued=0,recved=2,sent=2,sid=0x1[0-9a-f]+,lop=CREA,est=\\d+,to=10000,lcxid=0x1,lzxid=0x2,");
+              "\\[1]\\(queued=0,recved=2,sent=2,sid=0x1[0-9a-f]+,lop=CREA,est=\\d+,to=30000,lcxid=0x1,lzxid=0x2,");
     }
   }
 
   /** Sets watches on nonexistent znodes. */
-  private static void watch(WireClient client, String prefix, int count) throws IOException {
+  private static void watch(RawClient client, String prefix, int count) throws IOException {
     for (int i = 0; i < count; i++) {
       String path = prefix + i;
       client.send(
@@ -179,7 +180,7 @@ class ServerMetricsTest {
           });
     }
     for (int i = 0; i < count; i++) {
-      client.next();
+      client.read();
     }
   }
 
@@ -187,7 +188,7 @@ class ServerMetricsTest {
   @Test
   void watchesCanBeListedWhileMoreAreSet() throws Exception {
     AtomicBoolean over = new AtomicBoolean();
-    try (WireClient client = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
       watch(client, "/before", 5_000);
       Thread setting =
           new Thread(

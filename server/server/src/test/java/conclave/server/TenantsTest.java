@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
@@ -55,11 +56,11 @@ class TenantsTest {
     server.close();
   }
 
-  private WireClient greedy() throws IOException {
+  private RawClient greedy() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     Socket socket = new Socket(loopback, server.clientPort(), InetAddress.getByName(GREEDY), 0);
     socket.setTcpNoDelay(true);
-    return WireClient.on(socket).withSession();
+    return RawClient.on(socket).withSession();
   }
 
   private static String get(int port, String path) throws Exception {
@@ -69,7 +70,7 @@ class TenantsTest {
         .body();
   }
 
-  private static int set(WireClient client, int bytes) throws IOException {
+  private static int set(RawClient client, int bytes) throws IOException {
     return client
         .request(
             1,
@@ -82,7 +83,7 @@ class TenantsTest {
         .error();
   }
 
-  private static int watch(WireClient client, String path) throws IOException {
+  private static int watch(RawClient client, String path) throws IOException {
     return client
         .request(
             2,
@@ -96,9 +97,9 @@ class TenantsTest {
 
   @Test
   void useIsShownByClientAddress() throws Exception {
-    try (WireClient calm = WireClient.to(server.clientPort()).withSession();
-        WireClient one = greedy();
-        WireClient another = greedy()) {
+    try (RawClient calm = RawClient.connect(server.clientPort());
+        RawClient one = greedy();
+        RawClient another = greedy()) {
       watch(calm, "/a");
       watch(one, "/a");
       watch(another, "/b");
@@ -121,11 +122,11 @@ class TenantsTest {
     }
   }
 
-  private static int create(WireClient client, String path, String data) throws IOException {
+  private static int create(RawClient client, String path, String data) throws IOException {
     return create(client, path, data, CreateMode.PERSISTENT);
   }
 
-  private static int create(WireClient client, String path, String data, CreateMode mode)
+  private static int create(RawClient client, String path, String data, CreateMode mode)
       throws IOException {
     return client
         .request(
@@ -140,7 +141,7 @@ class TenantsTest {
         .error();
   }
 
-  private static void limit(WireClient client, String name, String limits) throws IOException {
+  private static void limit(RawClient client, String name, String limits) throws IOException {
     String parent = "/zookeeper/quota/zookeeper";
     for (String path : List.of(parent, parent + "/clients", parent + "/clients/" + name)) {
       create(client, path, "");
@@ -150,8 +151,8 @@ class TenantsTest {
 
   @Test
   void quotasOfClientsApplyWithoutARestart() throws Exception {
-    try (WireClient calm = WireClient.to(server.clientPort()).withSession();
-        WireClient greedy = greedy()) {
+    try (RawClient calm = RawClient.connect(server.clientPort());
+        RawClient greedy = greedy()) {
       limit(calm, "ip:" + GREEDY, "operationsPerSecond=20,sessions=2,watches=3");
       awaitInTenants("\"ip:127.0.0.2\"");
 
@@ -161,7 +162,7 @@ class TenantsTest {
       assertThat(watch(greedy, "/w3")).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
       assertThat(watch(calm, "/w3")).isEqualTo(ErrorCode.NO_NODE.code());
 
-      try (WireClient second = greedy()) {
+      try (RawClient second = greedy()) {
         assertThatThrownBy(this::greedy).isInstanceOf(IOException.class);
         assertThat(set(second, 0)).isZero();
       }
@@ -181,7 +182,7 @@ class TenantsTest {
                 get(server.adminPort(), "/commands/tenants").replaceAll("\\s", "").contains(text));
   }
 
-  private static int delete(WireClient client, String path) throws IOException {
+  private static int delete(RawClient client, String path) throws IOException {
     return client
         .request(
             4,
@@ -196,12 +197,12 @@ class TenantsTest {
   @Test
   void sessionsOfATenantShareItsQuotaOfEphemerals() throws Exception {
     int refused = ErrorCode.BAD_ARGUMENTS.code();
-    try (WireClient calm = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient calm = RawClient.connect(server.clientPort())) {
       assertThat(create(calm, "/calm", "", CreateMode.EPHEMERAL)).isZero();
       awaitInTenants("\"ephemerals\":1");
       limit(calm, "ip:" + GREEDY, "ephemerals=2");
-      try (WireClient one = greedy();
-          WireClient another = greedy()) {
+      try (RawClient one = greedy();
+          RawClient another = greedy()) {
         Awaitility.await()
             .until(
                 () ->
@@ -228,13 +229,13 @@ class TenantsTest {
   @Test
   void ephemeralsOfARenewedSessionCountAgain() throws Exception {
     long sessionId;
-    try (WireClient first = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient first = RawClient.connect(server.clientPort())) {
       sessionId = first.sessionId();
       assertThat(create(first, "/a", "", CreateMode.EPHEMERAL)).isZero();
       awaitInTenants("\"ephemerals\":1");
     }
     awaitInTenants("\"ephemerals\":0");
-    try (WireClient second = WireClient.to(server.clientPort()).withSession(sessionId)) {
+    try (RawClient second = RawClient.open(server.clientPort()).withSession(sessionId)) {
       assertThat(second.sessionId()).isEqualTo(sessionId);
       awaitInTenants("\"ephemerals\":1");
     }
@@ -244,8 +245,8 @@ class TenantsTest {
   void tenantWithFewWatchesSetsMoreWhenAnotherHasUsedUpTheMemory() throws Exception {
     server.close();
     server = Servers.start(dir, "maxWatchBytes=100000");
-    try (WireClient calm = WireClient.to(server.clientPort()).withSession();
-        WireClient greedy = greedy()) {
+    try (RawClient calm = RawClient.connect(server.clientPort());
+        RawClient greedy = greedy()) {
       int watches = 0;
       while (watches < 1000 && watch(greedy, "/w" + watches) != ErrorCode.BAD_ARGUMENTS.code()) {
         watches++;
@@ -259,7 +260,7 @@ class TenantsTest {
   void smallSubtreeGrowsWhenAnotherHasUsedUpTheMemory() throws Exception {
     server.close();
     server = Servers.start(dir, "maxTreeBytes=100000");
-    try (WireClient client = greedy()) {
+    try (RawClient client = greedy()) {
       create(client, "/large", "");
       int znodes = 0;
       while (znodes < 1000 && create(client, "/large/" + znodes, "x".repeat(1000)) == 0) {
@@ -285,14 +286,14 @@ class TenantsTest {
       greedy().close();
     }
     assertThatThrownBy(this::greedy).isInstanceOf(IOException.class);
-    try (WireClient calm = WireClient.to(server.clientPort()).withSession()) {
+    try (RawClient calm = RawClient.connect(server.clientPort())) {
       assertThat(set(calm, 0)).isZero();
     }
   }
 
   @Test
   void znodesAreShownBySubtree() throws Exception {
-    try (WireClient client = greedy()) {
+    try (RawClient client = greedy()) {
       for (int i = 0; i < 30; i++) {
         create(client, "/app" + i, "x".repeat(100 * i));
       }
@@ -324,7 +325,7 @@ class TenantsTest {
     Socket socket = new Socket();
     socket.setReceiveBufferSize(4096);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.clientPort()));
-    try (WireClient client = WireClient.on(socket).withSession()) {
+    try (RawClient client = RawClient.on(socket).withSession()) {
       set(client, 9 * BYTES);
       client.send(
           5,
@@ -337,7 +338,7 @@ class TenantsTest {
       assumeTrue(Epoll.isAvailable());
       Awaitility.await().until(() -> unreadBytes() > BYTES);
 
-      assertThat(client.next().error()).isZero();
+      assertThat(client.read().error()).isZero();
       Awaitility.await().until(() -> unreadBytes() == 0);
     }
   }

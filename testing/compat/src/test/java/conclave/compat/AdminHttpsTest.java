@@ -2,6 +2,7 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 final class AdminHttpsTest extends OneServer {
-  private static final int PORT = ServerProcess.freePort();
+  private static final int PORT = FreePorts.next();
 
   AdminHttpsTest() throws Exception {
     super(spec(pemFile()));

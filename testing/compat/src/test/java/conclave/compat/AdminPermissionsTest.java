@@ -2,6 +2,7 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** The permissions on the root znode for the AdminServer's {@code snapshot} and {@code restore}. */
 @Timeout(300)
 final class AdminPermissionsTest extends OneServer {
-  private static final int PORT = ServerProcess.freePort();
+  private static final int PORT = FreePorts.next();
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final String DIGEST_OF_ANN = "ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=";
   private static final String ANN = "digest ann:secret";

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import conclave.harness.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 /** The AdminServer's restore command, where ZooKeeper and Conclave agree. */
 @Timeout(300)
 final class AdminRestoreTest extends OneServer {
-  private static final int PORT = ServerProcess.freePort();
+  private static final int PORT = FreePorts.next();
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int NO_NODE = -101;

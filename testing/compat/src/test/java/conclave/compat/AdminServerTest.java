@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 /** The AdminServer's commands: their names, fields and layout. */
 @Timeout(300)
 final class AdminServerTest extends OneServer {
-  private static final int PORT = ServerProcess.freePort();
+  private static final int PORT = FreePorts.next();
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -51,11 +51,11 @@ final class BadInputTest extends OneServer {
       random.nextBytes(garbage);
       garbage[0] |= (byte) 0x40;
       Wire wire = connection();
-      wire.sendRaw(garbage);
+      wire.sendBytes(garbage);
       wire.close();
     }
     Wire http = connection();
-    http.sendRaw("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    http.sendBytes("GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     assertThat(http.closedByServer()).isTrue();
   }
 
@@ -76,10 +76,10 @@ final class BadInputTest extends OneServer {
   void impossibleFrameLengthsCloseTheConnection() throws IOException {
     for (int length : new int[] {-1, Integer.MIN_VALUE, Integer.MAX_VALUE, 0x7f000000}) {
       Wire first = connection();
-      first.sendRaw(jute().int32(length).bytes());
+      first.sendBytes(jute().int32(length).bytes());
       assertThat(first.closedByServer()).as("length %d first", length).isTrue();
       Wire later = session();
-      later.sendRaw(jute().int32(length).raw(new byte[100]).bytes());
+      later.sendBytes(jute().int32(length).raw(new byte[100]).bytes());
       assertThat(later.closedByServer()).as("length %d later", length).isTrue();
     }
   }
@@ -104,13 +104,13 @@ final class BadInputTest extends OneServer {
     Wire wire = connection();
     byte[] handshake = Handshake.fresh().bytes();
     for (byte one : jute().int32(handshake.length).raw(handshake).bytes()) {
-      wire.sendRaw(new byte[] {one});
+      wire.sendBytes(new byte[] {one});
     }
     assertThat(Session.read(wire.readFrame()).id()).isNotZero();
     Request request = Requests.create(root + "/slow");
     byte[] frame = jute().int32(1).int32(request.type()).raw(request.body()).bytes();
     for (byte one : jute().int32(frame.length).raw(frame).bytes()) {
-      wire.sendRaw(new byte[] {one});
+      wire.sendBytes(new byte[] {one});
     }
     assertThat(wire.reply().err()).isZero();
   }
@@ -123,7 +123,7 @@ final class BadInputTest extends OneServer {
       byte[] frame = jute().int32(i).int32(Requests.EXISTS).string("/").bool(false).bytes();
       packet.int32(frame.length).raw(frame);
     }
-    wire.sendRaw(packet.bytes());
+    wire.sendBytes(packet.bytes());
     for (int i = 1; i <= 500; i++) {
       assertThat(wire.reply().xid()).isEqualTo(i);
     }
@@ -133,9 +133,9 @@ final class BadInputTest extends OneServer {
   void silentConnectionsAreClosed() throws IOException {
     Wire silent = connection();
     Wire half = connection();
-    half.sendRaw(new byte[] {0, 0});
+    half.sendBytes(new byte[] {0, 0});
     Wire halfFrame = connection();
-    halfFrame.sendRaw(jute().int32(44).raw(new byte[10]).bytes());
+    halfFrame.sendBytes(jute().int32(44).raw(new byte[10]).bytes());
     for (Wire wire : List.of(silent, half, halfFrame)) {
       assertThat(wire.closedByServer()).isTrue();
     }

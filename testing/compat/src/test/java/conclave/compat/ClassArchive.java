@@ -3,6 +3,7 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import conclave.harness.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -139,7 +140,7 @@ public final class ClassArchive {
   /** An ensemble with one member loads most of the classes of standalone servers and of members. */
   private static void runApache(Target target, List<String> java, Path home)
       throws IOException, InterruptedException {
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     Path data = Files.createDirectory(home.resolve("data"));
     Files.writeString(data.resolve("myid"), "1", UTF_8);
     String text =
@@ -149,7 +150,7 @@ public final class ClassArchive {
     Path config =
         Files.writeString(
             home.resolve("zoo.cfg"),
-            text.formatted(data, ServerProcess.freePort(), ServerProcess.freePort(), port),
+            text.formatted(data, FreePorts.next(), FreePorts.next(), port),
             UTF_8);
     Process process = start(plus(java, target.command(config)), home);
     try (ZooKeeper client = new ZooKeeper("127.0.0.1:" + port, 10_000, event -> {})) {

@@ -44,7 +44,7 @@ final class ClientDisconnectTest extends OneServer {
         all.int32(8 + request.body().length).int32(++xid);
         all.int32(request.type()).raw(request.body());
       }
-      leaving.sendRaw(all.bytes());
+      leaving.sendBytes(all.bytes());
       leaving.close();
       Awaitility.await()
           .atMost(Duration.ofSeconds(8))

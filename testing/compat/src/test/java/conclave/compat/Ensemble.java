@@ -3,6 +3,7 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -107,15 +108,13 @@ final class Ensemble implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(ensemble.lastWill);
     try {
       for (int sid = 1; sid <= mix.size(); sid++) {
-        ensemble.quorumPorts.add(ServerProcess.freePort());
-        ensemble.electionPorts.add(ServerProcess.freePort());
+        ensemble.quorumPorts.add(FreePorts.next());
+        ensemble.electionPorts.add(FreePorts.next());
       }
       for (int sid = 1; sid <= mix.size(); sid++) {
         ServerProcess server =
             ServerProcess.prepare(
-                mix.kind(sid),
-                ensemble.memberSpec(specs.apply(sid), sid),
-                ServerProcess.freePort());
+                mix.kind(sid), ensemble.memberSpec(specs.apply(sid), sid), FreePorts.next());
         ensemble.servers.add(server);
         Files.createDirectories(ensemble.dataDirectory(sid));
         Files.writeString(ensemble.dataDirectory(sid).resolve("myid"), sid + "\n", UTF_8);
@@ -260,8 +259,8 @@ final class Ensemble implements AutoCloseable {
 
   /** Assigns new quorum and election ports, which apply from the server's next start. */
   void move(int sid) {
-    quorumPorts.set(sid - 1, ServerProcess.freePort());
-    electionPorts.set(sid - 1, ServerProcess.freePort());
+    quorumPorts.set(sid - 1, FreePorts.next());
+    electionPorts.set(sid - 1, FreePorts.next());
   }
 
   List<String> memberLines(List<Integer> sids) {

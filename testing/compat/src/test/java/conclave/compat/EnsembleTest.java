@@ -2,6 +2,7 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,8 +31,7 @@ final class EnsembleTest extends EnsembleContract {
                 .with("admin.serverAddress", "127.0.0.1")
                 .with(
                     "admin.serverPort",
-                    Integer.toString(
-                        adminPorts.computeIfAbsent(sid, none -> ServerProcess.freePort()))));
+                    Integer.toString(adminPorts.computeIfAbsent(sid, none -> FreePorts.next()))));
   }
 
   @Test

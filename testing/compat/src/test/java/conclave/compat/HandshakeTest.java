@@ -209,7 +209,7 @@ final class HandshakeTest extends OneServer {
     frame(all, 1, Requests.exists(root, false));
     frame(all, 2, Requests.setData(root, new byte[1], -1));
     frame(all, 3, Requests.whoAmI());
-    wire.sendRaw(all.bytes());
+    wire.sendBytes(all.bytes());
     assertThat(wire.readSession().id()).isNotZero();
     assertThat(wire.reply().xid()).isEqualTo(Wire.AUTH_XID);
     assertThat(wire.reply().xid()).isEqualTo(Wire.PING_XID);

@@ -6,6 +6,7 @@ import static conclave.compat.Requests.setData;
 import static conclave.compat.Requests.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -32,7 +33,7 @@ final class HostedObserversTest extends EnsembleContract {
 
   @Override
   Ensemble newEnsemble(Mix of) {
-    String port = Integer.toString(ServerProcess.freePort());
+    String port = Integer.toString(FreePorts.next());
     return Ensemble.start(
         of,
         sid ->

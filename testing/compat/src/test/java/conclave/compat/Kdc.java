@@ -2,6 +2,7 @@ package conclave.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ record Kdc(SimpleKdcServer server, Path home) implements AutoCloseable {
   static Kdc start(String... principals) {
     try {
       Path home = Files.createTempDirectory("conclave-kdc");
-      int port = ServerProcess.freePort();
+      int port = FreePorts.next();
       SimpleKdcServer server = new SimpleKdcServer();
       server.setWorkDir(home.toFile());
       server.setKdcRealm(REALM);

@@ -36,10 +36,10 @@ final class LimitsTest extends OneServer {
   @Test
   void excessiveLengthClosesTheConnectionWithoutData() throws IOException {
     Wire wire = session();
-    wire.sendRaw(jute().int32(MAX_BUFFER + 1).bytes());
+    wire.sendBytes(jute().int32(MAX_BUFFER + 1).bytes());
     assertThat(wire.closedByServer()).isTrue();
     Wire negative = session();
-    negative.sendRaw(jute().int32(-1).bytes());
+    negative.sendBytes(jute().int32(-1).bytes());
     assertThat(negative.closedByServer()).isTrue();
   }
 

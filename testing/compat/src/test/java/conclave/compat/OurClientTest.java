@@ -23,6 +23,7 @@ import conclave.client.TransactionOutcome;
 import conclave.client.WatchEvent;
 import conclave.client.WatchMode;
 import conclave.client.Watched;
+import conclave.harness.FreePorts;
 import conclave.protocol.Acl;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.CreateMode;
@@ -56,7 +57,7 @@ final class OurClientTest extends OneServer {
   private static final char[] STORE_PASSWORD = "change-it".toCharArray();
   private static final Path KEY_STORE = selfSigned();
   private static final Path TRUST_STORE = trusting(KEY_STORE);
-  private static final int SECURE_PORT = ServerProcess.freePort();
+  private static final int SECURE_PORT = FreePorts.next();
   private static final List<Acl> NOBODYS =
       List.of(new Acl(Acl.ALL, new Id("digest", "nobody:AAAAAAAAAAAAAAAAAAAAAAAAAAA=")));
 

@@ -3,6 +3,7 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 /** Metrics for Prometheus have the same names and types as ZooKeeper's. */
 @Timeout(300)
 final class PrometheusTest extends OneServer {
-  private static final int PORT = ServerProcess.freePort();
+  private static final int PORT = FreePorts.next();
 
   PrometheusTest() {
     super(

@@ -3,6 +3,7 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ final class ReconfigRecoveryTest extends ThreeOfFive {
     runFor(ensemble, current, 2);
     ensemble.move(1);
     ensemble.move(2);
-    List<Integer> clientPorts = List.of(ServerProcess.freePort(), ServerProcess.freePort());
+    List<Integer> clientPorts = List.of(FreePorts.next(), FreePorts.next());
     List<String> next =
         List.of(
             withClientPort(observer(ensemble, 1), clientPorts.get(0)),
@@ -140,7 +141,7 @@ final class ReconfigRecoveryTest extends ThreeOfFive {
   void clientPortOfAFollowerCanChange(Mix mix) throws Exception {
     Ensemble ensemble = threeOf(mix, true);
     int follower = ensemble.follower();
-    int port = ServerProcess.freePort();
+    int port = FreePorts.next();
     String moved = withClientPort(voter(ensemble, follower), port);
     try (Wire stays = Wire.session(ensemble.server(follower));
         Wire wire = ensemble.superUser(ensemble.leader())) {

@@ -3,12 +3,12 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.harness.FreePorts;
 import conclave.protocol.SessionPassword;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -34,17 +32,6 @@ public final class ServerProcess implements AutoCloseable {
   private static final int WORD_LIMIT_MS = 60_000;
   private static final int READY_LIMIT_MS = 1_000;
   private static final int TAKEN_UP_MS = 20_000;
-  private static final int FIRST_PORT = 12_000;
-  private static final int PORTS = 4_000;
-
-  /** Surefire's number of this test JVM, from 1. */
-  private static final int FORK =
-      Integer.parseInt(System.getProperty("conclave.test.jvm", "jvm1").substring(3)) % 5;
-
-  /** Starts at a random port, because other test runs may use the same machine. */
-  private static final AtomicInteger NEXT_PORT =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
-
   private static final Duration START_LIMIT = Duration.ofSeconds(120);
 
   private final Path home;
@@ -69,7 +56,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Starts a new server and waits until it serves clients. */
   public static ServerProcess start(Target target, ServerSpec spec) {
     try {
-      ServerProcess server = prepare(target, spec, freePort());
+      ServerProcess server = prepare(target, spec, FreePorts.next());
       server.launch();
       server.awaitServing();
       return server;
@@ -388,23 +375,6 @@ public final class ServerProcess implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);
     }
-  }
-
-  /**
-   * A free port below the range for outgoing connections. The tests open thousands of those, and
-   * one could take the server's port while it is restarting. Concurrent JVMs have separate ranges,
-   * and each uses all its ports before it repeats one.
-   */
-  static int freePort() {
-    for (int attempt = 0; attempt < PORTS; attempt++) {
-      int candidate = FIRST_PORT + FORK * PORTS + NEXT_PORT.getAndIncrement() % PORTS;
-      try (ServerSocket probe = new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress())) {
-        return probe.getLocalPort();
-      } catch (IOException e) {
-        // In use; tries the next one.
-      }
-    }
-    throw new IllegalStateException("no free port");
   }
 
   private static String resource(String name) {

@@ -2,7 +2,7 @@ package conclave.compat;
 
 import static conclave.compat.Jute.jute;
 
-import java.io.DataInputStream;
+import conclave.harness.FrameSocket;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
@@ -16,23 +16,23 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A raw connection that sends and receives single frames, without automatic pings or retries. */
-final class Wire implements AutoCloseable {
+/**
+ * A raw connection that sends and receives single frames, without automatic pings or retries.
+ * Unlike the harness's raw client, it doesn't use Conclave's encoding, so it can find errors in it.
+ */
+final class Wire extends FrameSocket {
   static final int READ_LIMIT_MS = 60_000;
   static final int WATCH_XID = -1;
   static final int PING_XID = -2;
   static final int AUTH_XID = -4;
   static final int SET_WATCHES_XID = -8;
 
-  private final Socket socket;
-  private final DataInputStream in;
   private final Deque<Incoming.Event> events = new ArrayDeque<>();
   private int lastXid;
   private @Nullable Session session;
 
   private Wire(Socket socket) throws IOException {
-    this.socket = socket;
-    this.in = new DataInputStream(socket.getInputStream());
+    super(socket);
   }
 
   /** Connects, without a handshake. */
@@ -42,15 +42,7 @@ final class Wire implements AutoCloseable {
 
   /** Connects with a small receive buffer, unless {@code receiveBytes} is 0. */
   static Wire open(ServerProcess server, int receiveBytes) throws IOException {
-    Socket socket = new Socket();
-    if (receiveBytes > 0) {
-      socket.setReceiveBufferSize(receiveBytes);
-    }
-    // If the server has already closed the connection, setting options fails.
-    socket.setTcpNoDelay(true);
-    socket.setSoTimeout(READ_LIMIT_MS);
-    socket.connect(server.address(), READ_LIMIT_MS);
-    return new Wire(socket);
+    return new Wire(connectSocket(server.port(), receiveBytes, READ_LIMIT_MS));
   }
 
   /** Connects and creates a session. */
@@ -124,26 +116,6 @@ final class Wire implements AutoCloseable {
     sendFrame(jute().int32(xid).int32(request.type()).raw(request.body()).bytes());
   }
 
-  void sendFrame(byte[] frame) throws IOException {
-    sendRaw(jute().int32(frame.length).raw(frame).bytes());
-  }
-
-  void sendRaw(byte[] bytes) throws IOException {
-    socket.getOutputStream().write(bytes);
-    socket.getOutputStream().flush();
-  }
-
-  /** Closes only this side's output. */
-  void shutdownOutput() throws IOException {
-    socket.shutdownOutput();
-  }
-
-  byte[] readFrame() throws IOException {
-    byte[] frame = new byte[in.readInt()];
-    in.readFully(frame);
-    return frame;
-  }
-
   /** The next reply or event, whichever comes first. */
   Incoming next() throws IOException {
     byte[] frame = readFrame();
@@ -204,17 +176,6 @@ final class Wire implements AutoCloseable {
     }
   }
 
-  /** Whether the server closes the connection without sending anything more. */
-  boolean closedByServer() throws IOException {
-    try {
-      return in.read() < 0;
-    } catch (SocketException reset) {
-      return true;
-    } catch (SocketTimeoutException stillOpen) {
-      return false;
-    }
-  }
-
   /** Reads until the server closes the connection; false if it doesn't within the time limit. */
   boolean drainedAndClosed() throws IOException {
     try {
@@ -226,10 +187,6 @@ final class Wire implements AutoCloseable {
     } catch (SocketTimeoutException stillOpen) {
       return false;
     }
-  }
-
-  void readLimitMs(int limitMs) throws IOException {
-    socket.setSoTimeout(limitMs);
   }
 
   /**
@@ -278,15 +235,5 @@ final class Wire implements AutoCloseable {
       // The connection is already closed.
       return;
     }
-  }
-
-  Socket socket() {
-    return socket;
-  }
-
-  /** Closes the connection; the session continues until it expires. */
-  @Override
-  public void close() throws IOException {
-    socket.close();
   }
 }

@@ -1,14 +1,13 @@
 package conclave.bench;
 
+import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -18,10 +17,6 @@ import java.util.stream.Stream;
  * bin/conclave}, whose time is measured.
  */
 final class Launcher {
-  /** Below Linux's range for outgoing connections, which could otherwise use these ports. */
-  private static final int FIRST_PORT = 21_810;
-
-  private static final int LAST_PORT = 29_999;
 
   /** The default of ZooKeeper's distribution: INFO and above, to the console. */
   private static final String LOGBACK =
@@ -37,7 +32,6 @@ final class Launcher {
       """;
 
   private final LaunchOptions options;
-  private int nextPort = FIRST_PORT;
 
   Launcher(LaunchOptions options) {
     this.options = options;
@@ -144,27 +138,6 @@ final class Launcher {
   }
 
   InetSocketAddress freeAddress() throws IOException {
-    return new InetSocketAddress(InetAddress.getByName("127.0.0.1"), freePort());
-  }
-
-  private int freePort() throws IOException {
-    for (int tries = FIRST_PORT; tries <= LAST_PORT; tries++) {
-      int port = nextPort;
-      nextPort = nextPort == LAST_PORT ? FIRST_PORT : nextPort + 1;
-      if (isFree(port)) {
-        return port;
-      }
-    }
-    throw new IOException(
-        String.format(Locale.ROOT, "no free port from %d to %d", FIRST_PORT, LAST_PORT));
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket()) {
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-      return true;
-    } catch (IOException taken) {
-      return false;
-    }
+    return new InetSocketAddress(InetAddress.getByName("127.0.0.1"), FreePorts.next());
   }
 }

@@ -3,8 +3,8 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
-import conclave.cli.common.ClosedPort;
 import conclave.cli.common.ExitCode;
+import conclave.harness.ClosedPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
 import conclave.cli.common.ExitCode;
+import conclave.harness.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -149,7 +148,7 @@ class MainTest {
 
   @Test
   void unreachableServerIsReportedInOneLineWithAdvice() throws IOException {
-    String nobody = "127.0.0.1:" + freePort();
+    String nobody = "127.0.0.1:" + FreePorts.next();
     assertThat(Main.execute("get", "--server", nobody, "/")).isEqualTo(ExitCode.NO_CONNECTION);
     assertThat(captured.err().lines()).hasSize(1);
     assertThat(captured.err())
@@ -165,11 +164,5 @@ class MainTest {
         .isEqualTo(
             "No server answered: nosuchhost.invalid:2181 (no such host). Check the host in"
                 + " --server host:port.\n");
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }

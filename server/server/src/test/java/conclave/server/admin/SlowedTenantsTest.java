@@ -2,8 +2,8 @@ package conclave.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.LogLines;
 import conclave.replica.session.TenantUsage;
-import conclave.server.LogLines;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

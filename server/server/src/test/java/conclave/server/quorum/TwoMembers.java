@@ -3,9 +3,9 @@ package conclave.server.quorum;
 import static conclave.server.quorum.Members.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.FreePorts;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
-import conclave.server.FreePorts;
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import conclave.server.quorum.QuorumInput.LeaderConnected;
 import conclave.server.quorum.QuorumInput.LeaderPackets;

@@ -2,6 +2,7 @@ package conclave.server.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.LogLines;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
@@ -11,7 +12,6 @@ import conclave.protocol.Request;
 import conclave.protocol.SessionPassword;
 import conclave.replica.Submission;
 import conclave.replica.session.SessionLoop;
-import conclave.server.LogLines;
 import conclave.state.Caller;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

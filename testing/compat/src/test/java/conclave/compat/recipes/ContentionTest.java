@@ -7,6 +7,7 @@ import conclave.compat.Target;
 import conclave.compat.recipes.ContenderActor.Contender;
 import conclave.compat.recipes.ContenderActor.OfConclave;
 import conclave.compat.recipes.ContenderActor.OfCurator;
+import conclave.harness.FrameRelay;
 import conclave.recipes.Held;
 import conclave.recipes.Lock;
 import java.util.ArrayList;

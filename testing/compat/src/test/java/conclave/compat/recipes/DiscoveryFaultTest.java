@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
 import conclave.client.SessionState;
-import conclave.compat.recipes.FrameRelay.Fault;
+import conclave.harness.FrameRelay;
+import conclave.harness.FrameRelay.Fault;
 import conclave.recipes.ServiceDiscovery;
 import conclave.recipes.ServiceInstance;
 import conclave.recipes.ServiceProvider;

@@ -9,7 +9,8 @@ import conclave.client.ConclaveClient;
 import conclave.client.Refusal;
 import conclave.compat.ServerProcess;
 import conclave.compat.Target;
-import conclave.compat.recipes.FrameRelay.Fault;
+import conclave.harness.FrameRelay;
+import conclave.harness.FrameRelay.Fault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -127,7 +128,7 @@ public abstract class FaultTest {
   }
 
   protected FrameRelay relay() {
-    return keep(new FrameRelay(server.port()));
+    return keep(new FrameRelay(server::port));
   }
 
   /**
@@ -209,7 +210,7 @@ public abstract class FaultTest {
 
   /** Runs the scenario once; returns whether the fault occurred. */
   private boolean hasFault(Fault fault, int step, Scenario scenario) {
-    try (FrameRelay relay = new FrameRelay(server.port())) {
+    try (FrameRelay relay = new FrameRelay(server::port)) {
       relay.injectAt(step, fault);
       try {
         scenario.run(relay, path + "-" + step);

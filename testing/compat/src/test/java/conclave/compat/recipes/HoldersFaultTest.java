@@ -3,7 +3,8 @@ package conclave.compat.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
-import conclave.compat.recipes.FrameRelay.Fault;
+import conclave.harness.FrameRelay;
+import conclave.harness.FrameRelay.Fault;
 import conclave.recipes.Held;
 import conclave.recipes.LeaderLatch;
 import conclave.recipes.ReadWriteLock;

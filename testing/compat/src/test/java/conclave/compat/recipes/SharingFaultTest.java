@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
-import conclave.compat.recipes.FrameRelay.Fault;
+import conclave.harness.FrameRelay;
+import conclave.harness.FrameRelay.Fault;
 import conclave.recipes.Group;
 import conclave.recipes.Membership;
 import conclave.recipes.PartitionGroup;

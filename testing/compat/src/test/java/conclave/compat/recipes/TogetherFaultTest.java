@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.client.ConclaveClient;
-import conclave.compat.recipes.FrameRelay.Fault;
+import conclave.harness.FrameRelay;
+import conclave.harness.FrameRelay.Fault;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.recipes.Barrier;

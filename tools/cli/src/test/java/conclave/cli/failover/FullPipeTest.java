@@ -8,9 +8,8 @@ import conclave.failover.ConfigFile;
 import conclave.failover.ElectorState;
 import conclave.failover.FailoverConfig;
 import conclave.failover.NodeStatus;
+import conclave.harness.FreePorts;
 import conclave.testkit.TestServer;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,10 +63,7 @@ class FullPipeTest {
   }
 
   private Path config(String servers) throws Exception {
-    int port;
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = probe.getLocalPort();
-    }
+    int port = FreePorts.next();
     return Files.writeString(
         directory.resolve("failover.yaml"),
         """

@@ -8,10 +8,11 @@ import conclave.failover.ElectorState;
 import conclave.failover.FailoverConfig;
 import conclave.failover.NodeStatus;
 import conclave.failover.ServiceState;
+import conclave.harness.FreePorts;
+import conclave.testkit.Relay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,12 +20,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -68,8 +69,8 @@ final class RedisPair implements AutoCloseable {
     /** Whether the supervisor must leave the controller stopped. */
     private volatile boolean controllerHeld;
 
-    /** The proxies for this node's connections to the other node and the ensemble. */
-    private final List<CuttableProxy> network = new ArrayList<>();
+    /** This node's relays to the other node and the ensemble, each with the port behind it. */
+    private final Map<Relay, Integer> network = new HashMap<>();
 
     private Path config;
 
@@ -87,6 +88,7 @@ final class RedisPair implements AutoCloseable {
   private final List<Child> ensemble = new ArrayList<>();
   private final int[] clientPorts = new int[SERVERS];
   private final List<Side> sides = new ArrayList<>();
+  private final List<Relay> stalled = new ArrayList<>();
   private final List<TokenWriter> writers = new ArrayList<>();
   private final Writes writes = new Writes();
   private final AtomicLong tokens = new AtomicLong();
@@ -106,9 +108,8 @@ final class RedisPair implements AutoCloseable {
   void start() throws Exception {
     startEnsemble();
     hook = hook();
-    int[] ports = freePorts(4, 12_000);
-    sides.add(new Side("redis1", ports[0], ports[1]));
-    sides.add(new Side("redis2", ports[2], ports[3]));
+    sides.add(new Side("redis1", FreePorts.next(), FreePorts.next()));
+    sides.add(new Side("redis2", FreePorts.next(), FreePorts.next()));
     for (Side side : sides) {
       side.redis = new Child(side.name, directory, Map.of(), redisCommand(side));
       startRedis(side);
@@ -133,12 +134,10 @@ final class RedisPair implements AutoCloseable {
   }
 
   private void startEnsemble() throws Exception {
-    int[] ports = freePorts(3 * SERVERS, 22_000);
     List<String> members = new ArrayList<>();
     for (int i = 0; i < SERVERS; i++) {
-      clientPorts[i] = ports[i];
-      members.add(
-          "server.%d=127.0.0.1:%d:%d".formatted(i + 1, ports[SERVERS + i], ports[2 * SERVERS + i]));
+      clientPorts[i] = FreePorts.next();
+      members.add("server.%d=127.0.0.1:%d:%d".formatted(i + 1, FreePorts.next(), FreePorts.next()));
     }
     for (int i = 0; i < SERVERS; i++) {
       Path home = Files.createDirectories(directory.resolve("server" + (i + 1)));
@@ -237,7 +236,7 @@ final class RedisPair implements AutoCloseable {
   }
 
   /**
-   * Writes the configuration. Each node has its own proxies to the other processes, so that its
+   * Writes the configuration. Each node has its own relays to the other processes, so that its
    * network can be cut as if it were a separate machine.
    */
   private void writeConfig(Side side, Side other) throws IOException {
@@ -307,27 +306,9 @@ final class RedisPair implements AutoCloseable {
   }
 
   private static int through(Side side, int port) {
-    CuttableProxy proxy = new CuttableProxy(port);
-    side.network.add(proxy);
-    return proxy.port();
-  }
-
-  /**
-   * Returns free ports below the range for outgoing connections. Otherwise such a connection could
-   * occupy the port of a server that is down.
-   */
-  private static int[] freePorts(int count, int above) {
-    int[] ports = new int[count];
-    int candidate = above + ThreadLocalRandom.current().nextInt(9_000);
-    for (int found = 0; found < count; candidate++) {
-      try (ServerSocket probe = new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress())) {
-        ports[found++] = probe.getLocalPort();
-      } catch (IOException taken) {
-        // Another process uses the port.
-        continue;
-      }
-    }
-    return ports;
+    Relay relay = Relay.to(() -> port);
+    side.network.put(relay, port);
+    return Integer.parseInt(relay.connectString().split(":")[1]);
   }
 
   // --- faults
@@ -420,10 +401,19 @@ final class RedisPair implements AutoCloseable {
 
   /** Cuts all connections between this side and the others. */
   private void cut(Side side) {
-    side.network.forEach(CuttableProxy::cut);
-    other(side).network.stream()
-        .filter(proxy -> proxy.leadsTo(side.redisPort) || proxy.leadsTo(side.controlPort))
-        .forEach(CuttableProxy::cut);
+    Set<Integer> ports = Set.of(side.redisPort, side.controlPort);
+    stalled.addAll(side.network.keySet());
+    other(side).network.entrySet().stream()
+        .filter(relay -> ports.contains(relay.getValue()))
+        .forEach(relay -> stalled.add(relay.getKey()));
+    stalled.forEach(Relay::stall);
+  }
+
+  /** Ends the partition. Its connections are closed, and the data that they held is lost. */
+  private void reconnect() {
+    stalled.forEach(Relay::refuse);
+    stalled.forEach(Relay::open);
+    stalled.clear();
   }
 
   private void mend(Fault fault, Side side, int leader) throws Exception {
@@ -431,7 +421,7 @@ final class RedisPair implements AutoCloseable {
       case STOP_REDIS -> side.redis.resume();
       case KILL_CONTROLLER -> side.controllerHeld = false;
       case STOP_CONTROLLER -> side.controller.resume();
-      case CUT_NETWORK -> sides.forEach(each -> each.network.forEach(CuttableProxy::mend));
+      case CUT_NETWORK -> reconnect();
       case KILL_LEADER -> ensemble.get(leader).start();
       case STOP_LEADER -> ensemble.get(leader).resume();
       case KILL_REDIS, GRACEFUL -> {}
@@ -645,9 +635,7 @@ final class RedisPair implements AutoCloseable {
         side.controller.close();
       }
       side.redis.close();
-      for (CuttableProxy proxy : side.network) {
-        proxy.close();
-      }
+      side.network.keySet().forEach(Relay::close);
     }
     for (Child server : ensemble) {
       server.close();

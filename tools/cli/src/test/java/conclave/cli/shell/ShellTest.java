@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.ExitCode;
+import conclave.harness.FreePorts;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.TestServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -438,10 +437,7 @@ class ShellTest {
 
   @Test
   void topCanQueryAdminServers() throws IOException {
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    int port = FreePorts.next();
     try (TestServer server =
         TestServer.start(
             "admin.enableServer=true",

@@ -3,8 +3,8 @@ package conclave.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import conclave.cli.common.ClosedPort;
 import conclave.client.ConclaveClient;
+import conclave.harness.ClosedPort;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;

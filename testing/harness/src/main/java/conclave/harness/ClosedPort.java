@@ -1,4 +1,4 @@
-package conclave.cli.common;
+package conclave.harness;
 
 import java.io.IOException;
 import java.net.InetAddress;
