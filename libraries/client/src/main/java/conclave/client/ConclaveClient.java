@@ -100,6 +100,7 @@ public final class ConclaveClient implements AutoCloseable {
    */
   public static CompletableFuture<ConclaveClient> connect(String servers, ClientOptions options) {
     ConnectString target = ConnectString.parse(servers);
+    target.warnIfChrootHidesServers(servers);
     return connect(target, options, ClientPorts.open());
   }
 
@@ -462,7 +463,7 @@ public final class ConclaveClient implements AutoCloseable {
   /** Reads a znode and watches for its next change or its deletion. */
   public CompletableFuture<Outcome<Watched<Node>>> getDataAndWatch(String path) {
     String onServer = onServer(path);
-    CompletableFuture<WatchEvent> event = newWatch(onServer);
+    OneShotWatch.Event event = newWatch(onServer);
     return ask(
         new Request.GetData(onServer, true),
         Reply.OfData.class,
@@ -493,7 +494,7 @@ public final class ConclaveClient implements AutoCloseable {
   /** Checks whether a znode exists, and watches for its creation, next change or deletion. */
   public CompletableFuture<Watched<Optional<Stat>>> existsAndWatch(String path) {
     String onServer = onServer(path);
-    CompletableFuture<WatchEvent> event = newWatch(onServer);
+    OneShotWatch.Event event = newWatch(onServer);
     Request request = new Request.Exists(onServer, true);
     return submit(
         request, 0, event, null, answer -> new Watched<>(statIfThere(request, answer), event));
@@ -517,7 +518,7 @@ public final class ConclaveClient implements AutoCloseable {
    */
   public CompletableFuture<Outcome<Watched<Children>>> getChildrenAndWatch(String path) {
     String onServer = onServer(path);
-    CompletableFuture<WatchEvent> event = newWatch(onServer);
+    OneShotWatch.Event event = newWatch(onServer);
     return ask(
         new Request.GetChildren(OpCode.GET_CHILDREN2, onServer, true),
         Reply.OfNamesAndStat.class,
@@ -526,8 +527,8 @@ public final class ConclaveClient implements AutoCloseable {
   }
 
   /** The event of a watch, which is removed from the server if the caller completes the future. */
-  private CompletableFuture<WatchEvent> newWatch(String onServer) {
-    CompletableFuture<WatchEvent> event = newFuture();
+  private OneShotWatch.Event newWatch(String onServer) {
+    OneShotWatch.Event event = new OneShotWatch.Event(this);
     // If the watch has fired, this has no effect.
     event.whenComplete((fired, failure) -> session.unwatch(onServer, event));
     return event;
@@ -708,7 +709,7 @@ public final class ConclaveClient implements AutoCloseable {
 
   /** Reads the ensemble's configuration and watches for its next change. */
   public CompletableFuture<Outcome<Watched<Node>>> getConfigAndWatch() {
-    CompletableFuture<WatchEvent> event = newWatch(Paths.CONFIG);
+    OneShotWatch.Event event = newWatch(Paths.CONFIG);
     return ask(
         new Request.GetData(Paths.CONFIG, true),
         Reply.OfData.class,
@@ -773,7 +774,7 @@ public final class ConclaveClient implements AutoCloseable {
   }
 
   private <R extends Reply, T> CompletableFuture<Outcome<T>> ask(
-      Request request, Class<R> type, Function<R, T> result, CompletableFuture<WatchEvent> event) {
+      Request request, Class<R> type, Function<R, T> result, OneShotWatch.Event event) {
     return submit(request, 0, event, null, answer -> body(request, answer, type).map(result));
   }
 
@@ -784,7 +785,7 @@ public final class ConclaveClient implements AutoCloseable {
   private <T> CompletableFuture<T> submit(
       Request request,
       int xid,
-      @Nullable CompletableFuture<WatchEvent> event,
+      OneShotWatch.@Nullable Event event,
       @Nullable WatchListener listener,
       Function<Answer, T> result) {
     return session.submit(

@@ -6,6 +6,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection string: {@code host:port,host:port/chroot}. The default port is 2181, and IPv6
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectString(
     List<InetSocketAddress> servers, @Nullable String srvName, String chroot) {
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectString.class);
   private static final int DEFAULT_PORT = 2181;
   private static final String SRV_PREFIX = "srv:";
 
@@ -99,6 +102,21 @@ public record ConnectString(
         "\""
             + text
             + "\" is not a connection string, which has the form host:port,host:port/chroot");
+  }
+
+  /**
+   * Logs a warning for a string like {@code a:1/x,b:2/x}. It isn't refused, since a path may
+   * contain commas and ZooKeeper's client reads it in the same way.
+   */
+  void warnIfChrootHidesServers(String text) {
+    if (chroot.contains(",")) {
+      LOG.warn(
+          "The connection string \"{}\" has the chroot \"{}\": everything after the first / is a"
+              + " path, not a server. Write the chroot once, after the last server:"
+              + " host:port,host:port/chroot",
+          text,
+          chroot);
+    }
   }
 
   /** Converts a client's path to the server's path. */

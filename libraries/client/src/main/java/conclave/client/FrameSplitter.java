@@ -9,8 +9,13 @@ final class FrameSplitter {
   /** The length of a reply's header: number, zxid and error. */
   private static final int HEADER_BYTES = 16;
 
+  private static final int INITIAL_BYTES = 4096;
+
+  /** A buffer that has grown beyond this size is replaced after its frame. */
+  private static final int KEEP_BYTES = 128 * 1024;
+
   private final int maxBytes;
-  private byte[] bytes = new byte[4096];
+  private byte[] bytes = new byte[INITIAL_BYTES];
   private int end;
 
   /** The number of bytes of an overlong frame that are still to be skipped. */
@@ -34,15 +39,21 @@ final class FrameSplitter {
 
   /** Reads all of {@code in} and delivers every complete frame. */
   void take(ByteBuf in, Receiver receiver) {
-    int skipped = Math.min(toSkip, in.readableBytes());
-    in.skipBytes(skipped);
-    toSkip -= skipped;
-    int count = in.readableBytes();
-    if (count > bytes.length - end) {
-      bytes = Arrays.copyOf(bytes, Math.max(end + count, 2 * bytes.length));
+    while (in.isReadable()) {
+      int skipped = Math.min(toSkip, in.readableBytes());
+      in.skipBytes(skipped);
+      toSkip -= skipped;
+      if (end == bytes.length) {
+        grow();
+      }
+      int count = Math.min(in.readableBytes(), bytes.length - end);
+      in.readBytes(bytes, end, count);
+      end += count;
+      deliver(receiver);
     }
-    in.readBytes(bytes, end, count);
-    end += count;
+  }
+
+  private void deliver(Receiver receiver) {
     int start = 0;
     while (end - start >= 4) {
       int length = new JuteReader(bytes, start, 4).readInt();
@@ -63,8 +74,20 @@ final class FrameSplitter {
       }
       start += 4 + taken;
     }
-    System.arraycopy(bytes, start, bytes, 0, end - start);
-    end -= start;
+    if (start > 0) {
+      byte[] rest = bytes.length > KEEP_BYTES ? new byte[INITIAL_BYTES] : bytes;
+      System.arraycopy(bytes, start, rest, 0, end - start);
+      bytes = rest;
+      end -= start;
+    }
+  }
+
+  /**
+   * Enlarges a buffer that the start of one frame fills. It grows in steps, since the length may be
+   * garbage, and never beyond the frame, so that a large buffer holds no bytes of the next one.
+   */
+  private void grow() {
+    bytes = Arrays.copyOf(bytes, (int) Math.min(4L + begun(), 4L * bytes.length));
   }
 
   /** The first four bytes of an incomplete frame; 0 when there are none. */

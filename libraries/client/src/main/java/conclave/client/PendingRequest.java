@@ -27,7 +27,7 @@ record PendingRequest<T>(
     int generation,
     boolean repeatable,
     int losses,
-    @Nullable CompletableFuture<WatchEvent> event,
+    OneShotWatch.@Nullable Event event,
     @Nullable WatchListener listener,
     Function<Answer, T> result,
     CompletableFuture<T> future) {
@@ -158,7 +158,7 @@ record PendingRequest<T>(
    * answer.
    */
   private void release(T value) {
-    CompletableFuture<WatchEvent> watch = event;
+    OneShotWatch.Event watch = event;
     if (watch != null) {
       watch.cancel(false);
     } else if (value instanceof Registration registration) {

@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.security.PrivilegedActionException;
 import java.security.PrivilegedExceptionAction;
 import java.util.Map;
+import java.util.regex.Pattern;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.NameCallback;
@@ -29,6 +30,16 @@ final class SaslLogin {
   private static final String DIGEST_PROTOCOL = "zookeeper";
 
   private static final String DIGEST_REALM = "zk-sasl-md5";
+
+  /**
+   * The JDK's messages for failures that have no exception class of their own: a reply that is
+   * missing or incomplete, KDC_ERR_SVC_UNAVAILABLE, and no address from DNS. Also the messages of
+   * sockets, which some login modules pass on without their cause.
+   */
+  private static final Pattern KDC_UNAVAILABLE =
+      Pattern.compile(
+          "Cannot get a KDC reply|A service is not available|Cannot locate KDC"
+              + "|timed out|Connection refused|Connection reset|Port Unreachable");
 
   private static final byte[] NOTHING = new byte[0];
 
@@ -83,14 +94,15 @@ final class SaslLogin {
   }
 
   /**
-   * Whether a login has failed only because the key distribution centre didn't answer. Then another
-   * attempt may succeed.
+   * Whether a login has failed only because the key distribution centre was unreachable or didn't
+   * answer. Then another attempt may succeed.
    */
   static boolean isPassing(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SocketException
           || cause instanceof InterruptedIOException
-          || cause instanceof UnknownHostException) {
+          || cause instanceof UnknownHostException
+          || KDC_UNAVAILABLE.matcher(String.valueOf(cause.getMessage())).find()) {
         return true;
       }
     }

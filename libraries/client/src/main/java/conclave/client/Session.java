@@ -217,7 +217,7 @@ final class Session implements ServerSearch.Owner {
   }
 
   /** Removes a one-shot watch whose event is no longer wanted. From any thread. */
-  void unwatch(String path, CompletableFuture<WatchEvent> event) {
+  void unwatch(String path, OneShotWatch.Event event) {
     // Immediately on the event loop: a caller that deletes the znode next must not be notified.
     executeOrRun(() -> watches.remove(path, event));
   }

@@ -6,7 +6,6 @@ import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.protocol.Xid;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -85,7 +84,7 @@ final class SessionWatches {
     completeTo(Math.max(lastCompleteZxid, zxid - 1));
     for (WatchTable.TriggeredWatches triggered : table.fired(type, path)) {
       WatchEvent event = new WatchEvent(triggered.type(), target.toClient(triggered.path()), zxid);
-      triggered.once().forEach(once -> once.complete(event));
+      triggered.once().forEach(once -> once.fire(event));
       triggered.listeners().forEach(listener -> UserCode.run(() -> listener.changed(event)));
       if (table.isLeftOver(triggered.path())) {
         forgetAtServer(triggered.path());
@@ -139,7 +138,7 @@ final class SessionWatches {
   }
 
   /** Removes a one-shot watch whose event the caller no longer waits for. */
-  void remove(String path, CompletableFuture<WatchEvent> event) {
+  void remove(String path, OneShotWatch.Event event) {
     if (table.remove(path, event)) {
       forgetAtServer(path);
     }
@@ -154,7 +153,7 @@ final class SessionWatches {
 
   /** Fails the one-shot watches, whose session has ended. */
   void failOneShotWatches(ConclaveException cause) {
-    table.removeOneShotWatches().forEach(event -> event.completeExceptionally(cause));
+    table.removeOneShotWatches().forEach(watch -> watch.fail(cause));
   }
 
   private void forgetAtServer(String path) {

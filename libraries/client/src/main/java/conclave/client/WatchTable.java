@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +29,9 @@ final class WatchTable {
   /** ZooKeeper's client splits its lists at this size, so that no server refuses the frame. */
   private static final int MAX_BYTES_PER_REQUEST = 128 * 1024;
 
-  private final Map<String, List<CompletableFuture<WatchEvent>>> data = new LinkedHashMap<>();
-  private final Map<String, List<CompletableFuture<WatchEvent>>> exist = new LinkedHashMap<>();
-  private final Map<String, List<CompletableFuture<WatchEvent>>> child = new LinkedHashMap<>();
+  private final Map<String, OneShotWatch> data = new LinkedHashMap<>();
+  private final Map<String, OneShotWatch> exist = new LinkedHashMap<>();
+  private final Map<String, OneShotWatch> child = new LinkedHashMap<>();
   private final Map<String, List<WatchListener>> persistent = new LinkedHashMap<>();
   private final Map<String, List<WatchListener>> recursive = new LinkedHashMap<>();
 
@@ -108,7 +107,7 @@ final class WatchTable {
     if (request instanceof Request.AddWatch added && ok) {
       atServer.merge(path, added.mode(), Math::max);
     }
-    CompletableFuture<WatchEvent> event = pending.event();
+    OneShotWatch.Event event = pending.event();
     WatchListener listener = pending.listener();
     if (pending.future().isDone() || event != null && event.isDone()) {
       // The caller has stopped waiting for the answer or the event, so the watch isn't needed.
@@ -117,11 +116,11 @@ final class WatchTable {
     if (listener != null && request instanceof Request.AddWatch added && ok) {
       add(stays(added.mode()), path, listener);
     } else if (event != null && request instanceof Request.GetChildren && ok) {
-      add(child, path, event);
+      share(child, path, event);
     } else if (event != null && ok) {
-      add(data, path, event);
+      share(data, path, event);
     } else if (event != null && request instanceof Request.Exists && error == ErrorCode.NO_NODE) {
-      add(exist, path, event);
+      share(exist, path, event);
     }
     return false;
   }
@@ -143,8 +142,9 @@ final class WatchTable {
   }
 
   /** Removes a listener. Returns whether the server's watch at the path is then unused. */
-  boolean remove(String path, CompletableFuture<WatchEvent> event) {
-    boolean removed = drop(data, path, event) | drop(exist, path, event) | drop(child, path, event);
+  boolean remove(String path, OneShotWatch.Event event) {
+    boolean removed =
+        release(data, path, event) | release(exist, path, event) | release(child, path, event);
     return removed && isUnwanted(path);
   }
 
@@ -178,17 +178,14 @@ final class WatchTable {
 
   /** An event with its listeners. One-shot watches are removed from the table. */
   record TriggeredWatches(
-      EventType type,
-      String path,
-      List<CompletableFuture<WatchEvent>> once,
-      List<WatchListener> listeners) {}
+      EventType type, String path, List<OneShotWatch> once, List<WatchListener> listeners) {}
 
   /**
    * Returns the event with its listeners. If only a recursive watch reports the change, also
    * returns the implied event for the parent's children.
    */
   List<TriggeredWatches> fired(EventType type, String path) {
-    List<CompletableFuture<WatchEvent>> once = new ArrayList<>();
+    List<OneShotWatch> once = new ArrayList<>();
     switch (type) {
       case NODE_CREATED, NODE_DATA_CHANGED -> {
         take(data, path, once);
@@ -213,7 +210,7 @@ final class WatchTable {
     if (!changesChildren || parent == null || !isRecursiveAtServer(parent)) {
       return List.of(itself);
     }
-    List<CompletableFuture<WatchEvent>> ofParent = new ArrayList<>();
+    List<OneShotWatch> ofParent = new ArrayList<>();
     take(child, parent, ofParent);
     return List.of(
         itself,
@@ -243,10 +240,10 @@ final class WatchTable {
   }
 
   /** Removes all one-shot watches, whose session has ended. */
-  List<CompletableFuture<WatchEvent>> removeOneShotWatches() {
-    List<CompletableFuture<WatchEvent>> all = new ArrayList<>();
-    for (Map<String, List<CompletableFuture<WatchEvent>>> kind : List.of(data, exist, child)) {
-      kind.values().forEach(all::addAll);
+  List<OneShotWatch> removeOneShotWatches() {
+    List<OneShotWatch> all = new ArrayList<>();
+    for (Map<String, OneShotWatch> kind : List.of(data, exist, child)) {
+      all.addAll(kind.values());
       kind.clear();
     }
     return all;
@@ -333,10 +330,26 @@ final class WatchTable {
     return true;
   }
 
-  private static <T> void take(Map<String, List<T>> kind, String path, List<T> into) {
-    List<T> all = kind.remove(path);
-    if (all != null) {
-      into.addAll(all);
+  private static void share(Map<String, OneShotWatch> kind, String path, OneShotWatch.Event event) {
+    kind.computeIfAbsent(path, p -> new OneShotWatch()).add(event);
+  }
+
+  private static boolean release(
+      Map<String, OneShotWatch> kind, String path, OneShotWatch.Event event) {
+    OneShotWatch watch = kind.get(path);
+    if (watch == null || !watch.remove(event)) {
+      return false;
+    }
+    if (watch.isUnused()) {
+      kind.remove(path);
+    }
+    return true;
+  }
+
+  private static void take(Map<String, OneShotWatch> kind, String path, List<OneShotWatch> into) {
+    OneShotWatch watch = kind.remove(path);
+    if (watch != null) {
+      into.add(watch);
     }
   }
 }

@@ -1,6 +1,7 @@
 package conclave.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.CreateMode;
 import conclave.testkit.TestServer;
@@ -104,19 +105,53 @@ class ClientLeakTest {
       int each = 100_000 / rounds().size();
       for (Map.Entry<String, Round> round : rounds().entrySet()) {
         run(client, round.getValue(), each / 10);
-        // Buffers and tables may still grow once. A leak shows in every measurement.
-        long perRound = Long.MAX_VALUE;
-        for (int i = 0; i < MOST_MEASUREMENTS && perRound >= MOST_BYTES_PER_ROUND; i++) {
-          long before = usedBytes(client);
-          run(client, round.getValue(), each);
-          perRound = (usedBytes(client) - before) / each;
-        }
-        assertThat(perRound)
+        assertThat(bytesPerRound(client, round.getValue(), each))
             .as("bytes kept after each round: " + round.getKey())
             .isLessThan(MOST_BYTES_PER_ROUND);
         assertThat(watches()).as("watches after " + round.getKey()).isZero();
       }
     }
+  }
+
+  @Test
+  void readsWhoseEventsAreIgnoredShareOneWatch() {
+    try (ConclaveClient client = ConclaveClient.connect(server.connectString()).join()) {
+      client.blocking().create("/quiet", null, CreateMode.PERSISTENT);
+      Watched<?> early = client.existsAndWatch("/never").join();
+      Round reads =
+          c ->
+              CompletableFuture.allOf(
+                  c.existsAndWatch("/never"),
+                  c.getDataAndWatch("/quiet"),
+                  c.getChildrenAndWatch("/quiet"));
+      run(client, reads, 1_000);
+      assertThat(bytesPerRound(client, reads, 10_000)).isLessThan(MOST_BYTES_PER_ROUND);
+      client.existsAndWatch("/never").join().event().cancel(false);
+      client.blocking().create("/never", null, CreateMode.PERSISTENT);
+      assertThat(early.event()).isCompletedWithValueMatching(it -> it.path().equals("/never"));
+      client.blocking().delete("/quiet", ConclaveClient.ANY_VERSION);
+    }
+  }
+
+  @Test
+  void eventThatIsRequestedAfterTheEndOfTheSessionHasFailed() {
+    Watched<?> watched;
+    try (ConclaveClient client = ConclaveClient.connect(server.connectString()).join()) {
+      watched = client.existsAndWatch("/missing").join();
+    }
+    assertThatThrownBy(() -> watched.event().join())
+        .hasCauseInstanceOf(SessionEndedException.class);
+  }
+
+  /** Buffers and tables may still grow once. A leak shows in every measurement. */
+  private static long bytesPerRound(ConclaveClient client, Round round, int times) {
+    long perRound = Long.MAX_VALUE;
+    for (int i = 0; i < MOST_MEASUREMENTS && perRound >= MOST_BYTES_PER_ROUND; i++) {
+      long before = usedBytes(client);
+      run(client, round, times);
+      perRound = (usedBytes(client) - before) / times;
+    }
+    return perRound;
   }
 
   private static void run(ConclaveClient client, Round round, int times) {

@@ -3,10 +3,17 @@ package conclave.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class ConnectStringTest {
   @Test
@@ -26,6 +33,26 @@ class ConnectStringTest {
   @ValueSource(strings = {"a:1,b:2,", "a:1,,b:2", " a:1 , b:2 , "})
   void emptyEntriesAreIgnored(String text) {
     assertThat(ConnectString.parse(text)).isEqualTo(ConnectString.parse("a:1,b:2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'/x,127.0.0.1:2/x', 1", "'/x,localhost', 1", "/x, 0", "'', 0"})
+  void chrootThatLooksLikeMoreServersIsAWarning(String chroot, int warnings) throws IOException {
+    Logger logger = (Logger) LoggerFactory.getLogger(ConnectString.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try (ScriptedServer server = new ScriptedServer()) {
+      String text = server.address() + chroot;
+      ConclaveClient.connect(text).cancel(false);
+      assertThat(ConnectString.parse(text).chroot()).isEqualTo(chroot);
+      assertThat(log.list)
+          .hasSize(warnings)
+          .allMatch(line -> line.getLevel() == Level.WARN)
+          .allMatch(line -> line.getFormattedMessage().contains("the chroot \"" + chroot + '"'));
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test

@@ -69,7 +69,7 @@ class WatchTableTest {
             PendingRequest.ANY_SESSION,
             true,
             0,
-            watched ? new CompletableFuture<>() : null,
+            watched ? new OneShotWatch.Event(null) : null,
             null,
             answer -> answer,
             new CompletableFuture<>());
