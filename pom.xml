@@ -23,6 +23,7 @@
     <module>core/consensus</module>
     <module>core/replica</module>
     <module>core/storage</module>
+    <module>server/http</module>
     <module>server/etcd</module>
     <module>server/server</module>
     <module>libraries/client</module>
@@ -66,6 +67,7 @@
 
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <jackson.version>2.22.2</jackson.version>
     <grpc.version>1.85.1</grpc.version>
     <jctools.version>4.0.7</jctools.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -143,6 +145,7 @@
         <scope>import</scope>
       </dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
+      <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId><version>${grpc.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-stub</artifactId><version>${grpc.version}</version></dependency>
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
@@ -182,6 +185,7 @@
       <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-state</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-keyspace</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>conclave</groupId><artifactId>conclave-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-consensus</artifactId><version>${project.version}</version></dependency>

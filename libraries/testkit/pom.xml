@@ -48,6 +48,7 @@
               <artifactSet>
                 <includes>
                   <include>conclave:*</include>
+                  <include>com.fasterxml.jackson.core:jackson-core</include>
                   <include>io.netty:*</include>
                   <include>org.jctools:*</include>
                 </includes>
@@ -61,6 +62,9 @@
               </artifactSet>
               <relocations>
                 <relocation><pattern>io.netty</pattern><shadedPattern>conclave.testkit.shaded.netty</shadedPattern></relocation>
+                <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>conclave.testkit.shaded.jackson</shadedPattern></relocation>
+                <!-- A project with conclave-failover has the original, which uses the project's Netty. -->
+                <relocation><pattern>conclave.http</pattern><shadedPattern>conclave.testkit.shaded.http</shadedPattern></relocation>
                 <relocation><pattern>org.jctools</pattern><shadedPattern>conclave.testkit.shaded.jctools</shadedPattern></relocation>
               </relocations>
               <transformers>
@@ -75,6 +79,7 @@
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>
                     <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/services/com.fasterxml.jackson.*</exclude>
                     <exclude>META-INF/services/reactor.blockhound.integration.BlockHoundIntegration</exclude>
                     <exclude>META-INF/versions/**</exclude>
                     <exclude>module-info.class</exclude>

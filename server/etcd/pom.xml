@@ -18,6 +18,8 @@
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-keyspace</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-http</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

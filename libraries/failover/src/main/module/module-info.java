@@ -3,6 +3,7 @@ module conclave.failover {
   requires transitive conclave.client;
   requires transitive conclave.recipes;
   requires static org.jspecify;
+  requires conclave.http;
   requires java.net.http;
   requires jdk.httpserver;
   requires org.slf4j;

@@ -34,7 +34,7 @@ class SamplesTest {
   /** The permitted run-time dependencies of the libraries. */
   private static final Pattern OTHER_MODULES =
       Pattern.compile(
-          "(netty-(buffer|codec-base|common|handler|resolver|transport)-4|netty-transport-native-unix|"
+          "(netty-(buffer|codec-base|codec-compression|codec-http|common|handler|resolver|transport)-4|netty-transport-native-unix|"
               + "slf4j-api|snakeyaml-engine|snappy-java|jspecify).*");
 
   @TempDir static Path dir;
@@ -118,12 +118,18 @@ class SamplesTest {
     }
     String version = System.getProperty("conclave.version");
     for (String module :
-        List.of("", "bom", "protocol", "client", "recipes", "failover", "testkit")) {
+        List.of("", "bom", "protocol", "http", "client", "recipes", "failover", "testkit")) {
       String name = module.isEmpty() ? "conclave" : "conclave-" + module;
       Path folder = repository.resolve("conclave").resolve(name).resolve(version);
       Files.createDirectories(folder);
       String file = name + "-" + version;
-      String group = module.isEmpty() ? "" : module.equals("protocol") ? "core" : "libraries";
+      String group =
+          switch (module) {
+            case "" -> "";
+            case "protocol" -> "core";
+            case "http" -> "server";
+            default -> "libraries";
+          };
       Path home = Path.of("../..", group, module);
       Files.copy(home.resolve("pom.xml"), folder.resolve(file + ".pom"));
       Path jar = home.resolve("target").resolve(file + ".jar");

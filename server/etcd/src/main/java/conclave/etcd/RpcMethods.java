@@ -1,6 +1,7 @@
 package conclave.etcd;
 
 import conclave.etcd.wire.WatchRequest;
+import conclave.http.PrometheusText;
 import conclave.keyspace.Auth;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
@@ -167,29 +168,26 @@ final class RpcMethods {
     return watchers.used();
   }
 
-  /** Describes the server for Prometheus, with the names that dashboards for etcd expect. */
+  /** Describes the server for Prometheus. */
   String metrics() {
     KeyspaceService.Status status = service.status();
     Keyspace keyspace = service.applied();
     long used = keyspace.sizeBytes();
     String version = ServerMethods.VERSION;
     String id = Long.toHexString(status.member());
-    return gauge("etcd_server_version{server_version=\"" + version + "\"}", 1)
-        + gauge("etcd_server_id{server_id=\"" + id + "\"}", 1)
-        + gauge("etcd_server_has_leader", status.leader() == 0 ? 0 : 1)
-        + gauge("etcd_server_is_leader", status.leader() == status.member() ? 1 : 0)
-        + gauge("etcd_server_quota_backend_bytes", status.quotaBytes())
-        + gauge("etcd_mvcc_db_total_size_in_bytes", used + keyspace.historyBytes())
-        + gauge("etcd_mvcc_db_total_size_in_use_in_bytes", used)
-        + gauge("etcd_debugging_mvcc_keys_total", keyspace.keyCount())
-        + gauge("etcd_debugging_mvcc_current_revision", keyspace.revision())
-        + gauge("etcd_debugging_mvcc_compact_revision", keyspace.compactRevision())
-        + gauge("etcd_debugging_mvcc_watcher_total", watcherCount());
-  }
-
-  private static String gauge(String name, long value) {
-    String plainName = name.replaceFirst("\\{.*", "");
-    return "# TYPE " + plainName + " gauge\n" + name + ' ' + value + '\n';
+    PrometheusText text = new PrometheusText();
+    text.single(EtcdMetric.ETCD_SERVER_VERSION, 1, "server_version", version);
+    text.single(EtcdMetric.ETCD_SERVER_ID, 1, "server_id", id);
+    text.single(EtcdMetric.ETCD_SERVER_HAS_LEADER, status.leader() == 0 ? 0 : 1);
+    text.single(EtcdMetric.ETCD_SERVER_IS_LEADER, status.leader() == status.member() ? 1 : 0);
+    text.single(EtcdMetric.ETCD_SERVER_QUOTA_BACKEND_BYTES, status.quotaBytes());
+    text.single(EtcdMetric.ETCD_MVCC_DB_TOTAL_SIZE_IN_BYTES, used + keyspace.historyBytes());
+    text.single(EtcdMetric.ETCD_MVCC_DB_TOTAL_SIZE_IN_USE_IN_BYTES, used);
+    text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_KEYS_TOTAL, keyspace.keyCount());
+    text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_CURRENT_REVISION, keyspace.revision());
+    text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_COMPACT_REVISION, keyspace.compactRevision());
+    text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_WATCHER_TOTAL, watcherCount());
+    return text.toString();
   }
 
   /** Bytes of requests in progress, of replies that clients haven't taken, and of watchers. */

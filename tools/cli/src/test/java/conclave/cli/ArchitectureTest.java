@@ -46,7 +46,8 @@ class ArchitectureTest {
           Map.entry("protocol", List.of()),
           Map.entry("state", List.of("protocol", "keyspace")),
           Map.entry("keyspace", List.of("protocol")),
-          Map.entry("etcd", List.of("keyspace")),
+          Map.entry("http", List.of()),
+          Map.entry("etcd", List.of("keyspace", "http")),
           Map.entry("consensus", List.of("protocol")),
           Map.entry("replica", List.of("protocol", "state", "keyspace", "consensus")),
           Map.entry("storage", List.of("protocol", "state", "keyspace")),
@@ -55,10 +56,18 @@ class ArchitectureTest {
               List.of("protocol", "state", "keyspace", "consensus", "replica", "storage")),
           Map.entry(
               "server",
-              List.of("protocol", "state", "keyspace", "etcd", "consensus", "replica", "storage")),
+              List.of(
+                  "protocol",
+                  "state",
+                  "keyspace",
+                  "http",
+                  "etcd",
+                  "consensus",
+                  "replica",
+                  "storage")),
           Map.entry("client", List.of("protocol")),
           Map.entry("recipes", List.of("protocol", "client")),
-          Map.entry("failover", List.of("protocol", "client", "recipes")));
+          Map.entry("failover", List.of("protocol", "client", "recipes", "http")));
 
   private static JavaClasses classes;
 

@@ -1,78 +1,99 @@
 package conclave.server.admin;
 
-import java.util.Locale;
+import conclave.http.Metric;
 
 /**
- * Counters, with their names in {@code mntr}. Those for parts that this server doesn't have, or has
- * only in an ensemble, stay at zero, as on a standalone ZooKeeper server, because monitoring tools
- * may expect them.
+ * Counters, with their names in {@code mntr}. Those without a help text belong to parts that this
+ * server doesn't have. They stay at zero, because monitoring tools may expect them.
  */
-public enum Counter {
+public enum Counter implements Metric {
   ADD_DEAD_WATCHER_STALL_TIME,
-  BYTES_RECEIVED_COUNT,
-  CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING,
-  COMMIT_COUNT,
-  CONNECTION_DROP_COUNT,
-  CONNECTION_REJECTED,
-  CONNECTION_REQUEST_COUNT,
-  CONNECTION_REVALIDATE_COUNT,
+  BYTES_RECEIVED_COUNT("bytes received from clients"),
+  CNXN_CLOSED_WITHOUT_ZK_SERVER_RUNNING("connections closed because there is no leader"),
+  COMMIT_COUNT("leader: committed transactions"),
+  CONNECTION_DROP_COUNT("closed connections"),
+  CONNECTION_REJECTED("refused connections"),
+  CONNECTION_REQUEST_COUNT("handshakes"),
+  CONNECTION_REVALIDATE_COUNT("handshakes of existing sessions"),
   DEAD_WATCHERS_CLEARED,
   DEAD_WATCHERS_QUEUED,
-  DIFF_COUNT,
-  DIGEST_MISMATCHES_COUNT,
-  ENSEMBLE_AUTH_FAIL,
-  ENSEMBLE_AUTH_SKIP,
-  ENSEMBLE_AUTH_SUCCESS,
+  DIFF_COUNT("leader: servers synchronised from the log"),
+  DIGEST_MISMATCHES_COUNT(
+      "transactions after which the tree differs from the leader's; must stay 0"),
+  ENSEMBLE_AUTH_FAIL("failed checks of ensembleAuthName"),
+  ENSEMBLE_AUTH_SKIP("skipped checks of ensembleAuthName"),
+  ENSEMBLE_AUTH_SUCCESS("successful checks of ensembleAuthName"),
   INSECURE_ADMIN_COUNT,
-  LARGE_REQUESTS_REJECTED,
-  LEARNER_COMMIT_RECEIVED_COUNT,
-  LEARNER_PROPOSAL_RECEIVED_COUNT,
-  LOOKING_COUNT,
+  LARGE_REQUESTS_REJECTED("requests refused because of their size"),
+  LEARNER_COMMIT_RECEIVED_COUNT("follower, observer: commits received"),
+  LEARNER_PROPOSAL_RECEIVED_COUNT("follower, observer: proposals received"),
+  LOOKING_COUNT("elections"),
   OUTSTANDING_CHANGES_QUEUED,
   OUTSTANDING_CHANGES_REMOVED,
-  PREP_PROCESSOR_REQUEST_QUEUED,
-  PROPOSAL_COUNT,
+  PREP_PROCESSOR_REQUEST_QUEUED("requests passed to the replica's thread"),
+  PROPOSAL_COUNT("leader: proposed transactions"),
   QUIT_LEADING_DUE_TO_DISLOYAL_VOTER,
   REQUEST_COMMIT_QUEUED,
-  REQUEST_THROTTLE_WAIT_COUNT,
+  REQUEST_THROTTLE_WAIT_COUNT("requests that had to wait"),
   REQUESTS_NOT_FORWARDED_TO_COMMIT_PROCESSOR,
-  RESPONSE_BYTES,
+  RESPONSE_BYTES("bytes of replies"),
   RESPONSE_PACKET_CACHE_HITS,
   RESPONSE_PACKET_CACHE_MISSES,
   RESPONSE_PACKET_GET_CHILDREN_CACHE_HITS,
   RESPONSE_PACKET_GET_CHILDREN_CACHE_MISSES,
-  RESTORE_ERROR_COUNT,
-  RESTORE_RATE_LIMITED_COUNT,
+  RESTORE_ERROR_COUNT("failed restore commands"),
+  RESTORE_RATE_LIMITED_COUNT("restore commands refused by the rate limit"),
   REVALIDATE_COUNT,
-  SESSIONLESS_CONNECTIONS_EXPIRED,
+  SESSIONLESS_CONNECTIONS_EXPIRED("connections closed because they opened no session in time"),
   SKIP_LEARNER_REQUEST_TO_NEXT_PROCESSOR_COUNT,
-  SNAP_COUNT,
-  SNAPSHOT_ERROR_COUNT,
-  SNAPSHOT_RATE_LIMITED_COUNT,
+  SNAP_COUNT("leader: servers synchronised by a snapshot"),
+  SNAPSHOT_ERROR_COUNT("failed snapshot commands"),
+  SNAPSHOT_RATE_LIMITED_COUNT("snapshot commands refused by the rate limit"),
   STALE_REPLIES,
-  STALE_REQUESTS,
-  STALE_REQUESTS_DROPPED,
-  STALE_SESSIONS_EXPIRED,
-  SYNC_PROCESSOR_REQUEST_QUEUED,
-  THROTTLED_OPS,
-  TLS_HANDSHAKE_EXCEEDED,
+  STALE_REQUESTS("requests that waited longer than their session's timeout"),
+  STALE_REQUESTS_DROPPED("waiting requests that were dropped without being executed"),
+  STALE_SESSIONS_EXPIRED("expired sessions"),
+  SYNC_PROCESSOR_REQUEST_QUEUED("logged transactions"),
+  THROTTLED_OPS("requests refused under load, because they waited too long"),
+  TLS_HANDSHAKE_EXCEEDED("TLS handshakes over the limit"),
   UNRECOVERABLE_ERROR_COUNT,
-  UNSUCCESSFUL_HANDSHAKE,
-  WATCH_BYTES,
+  UNSUCCESSFUL_HANDSHAKE("failed TLS handshakes"),
+  WATCH_BYTES("bytes of watch events"),
 
   // Listed among the gauges, as in ZooKeeper.
-  PACKETS_RECEIVED,
-  PACKETS_SENT,
-  AUTH_FAILED_COUNT,
-  NON_MTLS_LOCAL_CONN_COUNT,
-  NON_MTLS_REMOTE_CONN_COUNT,
+  PACKETS_RECEIVED("frames received from clients so far"),
+  PACKETS_SENT("frames sent to clients so far"),
+  AUTH_FAILED_COUNT("failed authentications since the start"),
+  NON_MTLS_LOCAL_CONN_COUNT(
+      "connections from this host without a client certificate, since the start"),
+  NON_MTLS_REMOTE_CONN_COUNT(
+      "connections from other hosts without a client certificate, since the start"),
 
   // Only in the AdminServer, as in ZooKeeper.
-  FSYNC_THRESHOLD_EXCEED_COUNT;
+  FSYNC_THRESHOLD_EXCEED_COUNT("syncs so far over fsync.warningthresholdms; AdminServer only");
 
-  /** The name in {@code mntr}, without {@code zk_}. */
-  public String key() {
-    return name().toLowerCase(Locale.ROOT);
+  /** The help text of a metric that exists only for the sake of ZooKeeper's dashboards. */
+  static final String ALWAYS_ZERO = "always 0; not measured by Conclave";
+
+  private final String help;
+
+  /** Declares a metric that is always zero. */
+  Counter() {
+    this(Counter.ALWAYS_ZERO);
+  }
+
+  Counter(String help) {
+    this.help = help;
+  }
+
+  @Override
+  public Type type() {
+    return isGauge() ? Type.GAUGE : Type.COUNTER;
+  }
+
+  @Override
+  public String help() {
+    return help;
   }
 
   /** Whether {@code srst} resets it. */

@@ -1,28 +1,29 @@
 package conclave.server.admin;
 
+import conclave.http.Metric;
 import java.util.Map;
 
-/** Receives all metrics of a server, with their names in {@code mntr} without {@code zk_}. */
+/** Receives all metrics of a server. */
 public interface MetricSink {
 
   /** A text value. */
-  void word(String key, Object value);
+  void word(TextMetric metric, Object value);
 
   /** A current value. */
-  void gauge(String key, Number value);
+  void gauge(Metric metric, Number value);
 
   /** A value that only grows. */
-  void counter(String key, long value);
+  void counter(Counter metric, long value);
 
   /**
    * The summary of a measurement.
    *
    * @param percentiles whether to show its distribution
    */
-  void summary(String key, SummaryValues values, boolean percentiles);
+  void summary(Summary metric, SummaryValues values, boolean percentiles);
 
   /** Current values by namespace, which is the first segment of a path. */
-  void gauges(String key, Map<String, Long> byNamespace);
+  void gauges(Gauge metric, Map<String, Long> byNamespace);
 
   /** Counters by namespace. */
   void counters(NamespaceMetric metric, Map<String, SummaryValues> byNamespace);

@@ -23,8 +23,8 @@ public final class Monitor {
   /** Passes all current metrics to {@code sink}. */
   public static void request(ServerView view, MetricSink sink) {
     Monitor monitor = new Monitor(view, sink);
-    sink.word("version", view.version());
-    sink.word("server_state", view.mode());
+    sink.word(TextMetric.VERSION, view.version());
+    sink.word(TextMetric.SERVER_STATE, view.mode());
     monitor.member();
     monitor.gauges();
     monitor.keys();
@@ -38,88 +38,92 @@ public final class Monitor {
     if (member == null) {
       return;
     }
-    sink.word("peer_state", member.state());
-    sink.gauge("quorum_size", member.voters());
+    sink.word(TextMetric.PEER_STATE, member.state());
+    sink.gauge(Gauge.QUORUM_SIZE, member.voters());
     if (member.self().observer()) {
-      sink.word("observer_master_id", member.leaderId());
+      sink.word(TextMetric.OBSERVER_MASTER_ID, member.leaderId());
     }
     List<Long> hosted = member.hostedObservers();
     if (hosted != null) {
-      sink.gauge("synced_observers", hosted.size());
+      sink.gauge(Gauge.SYNCED_OBSERVERS, hosted.size());
     }
     ServerView.LeaderView leader = member.leader();
     if (leader != null) {
-      sink.gauge("leader_uptime", leader.uptimeMs());
-      sink.gauge("learners", leader.learners());
-      sink.gauge("synced_followers", leader.syncedFollowers());
-      sink.gauge("synced_non_voting_followers", leader.syncedNonVotingFollowers());
-      sink.gauge("synced_observers", leader.syncedObservers());
-      sink.gauge("pending_syncs", leader.pendingSyncs());
-      sink.gauge("last_proposal_size", leader.lastProposalBytes());
-      sink.gauge("max_proposal_size", leader.maxProposalBytes());
-      sink.gauge("min_proposal_size", leader.minProposalBytes());
+      sink.gauge(Gauge.LEADER_UPTIME, leader.uptimeMs());
+      sink.gauge(Gauge.LEARNERS, leader.learners());
+      sink.gauge(Gauge.SYNCED_FOLLOWERS, leader.syncedFollowers());
+      sink.gauge(Gauge.SYNCED_NON_VOTING_FOLLOWERS, leader.syncedNonVotingFollowers());
+      sink.gauge(Gauge.SYNCED_OBSERVERS, leader.syncedObservers());
+      sink.gauge(Gauge.PENDING_SYNCS, leader.pendingSyncs());
+      sink.gauge(Gauge.LAST_PROPOSAL_SIZE, leader.lastProposalBytes());
+      sink.gauge(Gauge.MAX_PROPOSAL_SIZE, leader.maxProposalBytes());
+      sink.gauge(Gauge.MIN_PROPOSAL_SIZE, leader.minProposalBytes());
     }
   }
 
   private void keys() {
     ServerView.KeyView keys = view.keys();
     if (keys != null) {
-      sink.gauge("etcd_keys", keys.keys());
-      sink.gauge("etcd_leases", keys.leases());
-      sink.gauge("etcd_watchers", keys.watchers());
-      sink.gauge("etcd_revision", keys.revision());
-      sink.gauge("etcd_used_bytes", keys.usedBytes());
-      sink.gauge("etcd_quota_bytes", keys.quotaBytes());
-      sink.gauge("etcd_space_alarm", keys.hasSpaceAlarm() ? 1 : 0);
+      sink.gauge(Gauge.ETCD_KEYS, keys.keys());
+      sink.gauge(Gauge.ETCD_LEASES, keys.leases());
+      sink.gauge(Gauge.ETCD_WATCHERS, keys.watchers());
+      sink.gauge(Gauge.ETCD_REVISION, keys.revision());
+      sink.gauge(Gauge.ETCD_USED_BYTES, keys.usedBytes());
+      sink.gauge(Gauge.ETCD_QUOTA_BYTES, keys.quotaBytes());
+      sink.gauge(Gauge.ETCD_SPACE_ALARM, keys.hasSpaceAlarm() ? 1 : 0);
     }
   }
 
   private void gauges() {
     SummaryValues latency = metrics.read(Summary.LATENCY);
-    sink.gauge("avg_latency", latency.average());
-    sink.gauge("max_latency", latency.max());
-    sink.gauge("min_latency", latency.min());
-    sink.gauge("packets_received", metrics.read(Counter.PACKETS_RECEIVED));
-    sink.gauge("packets_sent", metrics.read(Counter.PACKETS_SENT));
-    sink.gauge("num_alive_connections", view.admission().connections());
-    sink.gauge("outstanding_requests", view.outstandingRequests());
-    sink.gauge("uptime", view.uptimeMs());
-    sink.gauge("znode_count", view.nodeCount());
-    sink.gauge("watch_count", view.watchCount());
-    sink.gauge("ephemerals_count", view.ephemeralsCount());
-    sink.gauge("approximate_data_size", view.approximateDataSizeBytes());
-    sink.gauge("global_sessions", view.globalSessionCount());
+    sink.gauge(Gauge.AVG_LATENCY, latency.average());
+    sink.gauge(Gauge.MAX_LATENCY, latency.max());
+    sink.gauge(Gauge.MIN_LATENCY, latency.min());
+    counterAsGauge(Counter.PACKETS_RECEIVED);
+    counterAsGauge(Counter.PACKETS_SENT);
+    sink.gauge(Gauge.NUM_ALIVE_CONNECTIONS, view.admission().connections());
+    sink.gauge(Gauge.OUTSTANDING_REQUESTS, view.outstandingRequests());
+    sink.gauge(Gauge.UPTIME, view.uptimeMs());
+    sink.gauge(Gauge.ZNODE_COUNT, view.nodeCount());
+    sink.gauge(Gauge.WATCH_COUNT, view.watchCount());
+    sink.gauge(Gauge.EPHEMERALS_COUNT, view.ephemeralsCount());
+    sink.gauge(Gauge.APPROXIMATE_DATA_SIZE, view.approximateDataSizeBytes());
+    sink.gauge(Gauge.GLOBAL_SESSIONS, view.globalSessionCount());
     List<SessionView> local = view.localSessions();
-    sink.gauge("local_sessions", local == null ? 0 : local.size());
-    sink.gauge("open_file_descriptor_count", view.environment().openFileDescriptors());
-    sink.gauge("max_file_descriptor_count", view.environment().maxFileDescriptors());
-    sink.gauge("connection_drop_probability", view.admission().dropProbability());
+    sink.gauge(Gauge.LOCAL_SESSIONS, local == null ? 0 : local.size());
+    sink.gauge(Gauge.OPEN_FILE_DESCRIPTOR_COUNT, view.environment().openFileDescriptors());
+    sink.gauge(Gauge.MAX_FILE_DESCRIPTOR_COUNT, view.environment().maxFileDescriptors());
+    sink.gauge(Gauge.CONNECTION_DROP_PROBABILITY, view.admission().dropProbability());
     responseSizes(metrics.read(Summary.CLIENT_RESPONSE_SIZE));
-    sink.gauge("outstanding_tls_handshake", view.admission().handshakes());
+    sink.gauge(Gauge.OUTSTANDING_TLS_HANDSHAKE, view.admission().handshakes());
     ServerConfig.Limits limits = view.config().limits();
-    sink.gauge("unread_bytes", view.admission().unread().bytes());
-    sink.gauge("max_unread_bytes", limits.maxUnreadBytes());
-    sink.gauge("request_bytes", view.requestBytes());
-    sink.gauge("max_request_bytes", limits.clientMemory().requestBytes());
-    sink.gauge("tree_bytes", view.treeBytes());
-    sink.gauge("max_tree_bytes", limits.growth().treeBytes());
-    sink.gauge("auth_failed_count", metrics.read(Counter.AUTH_FAILED_COUNT));
-    sink.gauge("non_mtls_remote_conn_count", metrics.read(Counter.NON_MTLS_REMOTE_CONN_COUNT));
-    sink.gauge("non_mtls_local_conn_count", metrics.read(Counter.NON_MTLS_LOCAL_CONN_COUNT));
+    sink.gauge(Gauge.UNREAD_BYTES, view.admission().unread().bytes());
+    sink.gauge(Gauge.MAX_UNREAD_BYTES, limits.maxUnreadBytes());
+    sink.gauge(Gauge.REQUEST_BYTES, view.requestBytes());
+    sink.gauge(Gauge.MAX_REQUEST_BYTES, limits.clientMemory().requestBytes());
+    sink.gauge(Gauge.TREE_BYTES, view.treeBytes());
+    sink.gauge(Gauge.MAX_TREE_BYTES, limits.growth().treeBytes());
+    counterAsGauge(Counter.AUTH_FAILED_COUNT);
+    counterAsGauge(Counter.NON_MTLS_REMOTE_CONN_COUNT);
+    counterAsGauge(Counter.NON_MTLS_LOCAL_CONN_COUNT);
+  }
+
+  private void counterAsGauge(Counter counter) {
+    sink.gauge(counter, metrics.read(counter));
   }
 
   /** Adds the sizes of responses, which are -1 before the first response, as in ZooKeeper. */
   private void responseSizes(SummaryValues sizes) {
     boolean none = sizes.count() == 0;
-    sink.gauge("last_client_response_size", none ? -1 : sizes.last());
-    sink.gauge("max_client_response_size", none ? -1 : sizes.max());
-    sink.gauge("min_client_response_size", none ? -1 : sizes.min());
+    sink.gauge(Gauge.LAST_CLIENT_RESPONSE_SIZE, none ? -1 : sizes.last());
+    sink.gauge(Gauge.MAX_CLIENT_RESPONSE_SIZE, none ? -1 : sizes.max());
+    sink.gauge(Gauge.MIN_CLIENT_RESPONSE_SIZE, none ? -1 : sizes.min());
   }
 
   private void counters() {
     for (Counter counter : Counter.values()) {
       if (!counter.isGauge()) {
-        sink.counter(counter.key(), metrics.read(counter));
+        sink.counter(counter, metrics.read(counter));
       }
     }
   }
@@ -127,7 +131,7 @@ public final class Monitor {
   private void summaries() {
     for (Summary summary : Summary.values()) {
       if (!summary.isGauge()) {
-        sink.summary(summary.key(), metrics.read(summary), summary.hasPercentiles());
+        sink.summary(summary, metrics.read(summary), summary.hasPercentiles());
       }
     }
   }
@@ -140,16 +144,16 @@ public final class Monitor {
       sink.summaries(metric, metrics.read(metric));
     }
     SortedMap<String, QuotaUse> quotas = view.quotas();
-    quotas("quota_count_limit_per_namespace", quotas, QuotaUse::countLimit);
-    quotas("quota_bytes_limit_per_namespace", quotas, QuotaUse::bytesLimit);
-    quotas("quota_count_usage_per_namespace", quotas, QuotaUse::count);
-    quotas("quota_bytes_usage_per_namespace", quotas, QuotaUse::bytes);
+    quotas(Gauge.QUOTA_COUNT_LIMIT_PER_NAMESPACE, quotas, QuotaUse::countLimit);
+    quotas(Gauge.QUOTA_BYTES_LIMIT_PER_NAMESPACE, quotas, QuotaUse::bytesLimit);
+    quotas(Gauge.QUOTA_COUNT_USAGE_PER_NAMESPACE, quotas, QuotaUse::count);
+    quotas(Gauge.QUOTA_BYTES_USAGE_PER_NAMESPACE, quotas, QuotaUse::bytes);
   }
 
   private void quotas(
-      String key, SortedMap<String, QuotaUse> quotas, ToLongFunction<QuotaUse> figure) {
+      Gauge gauge, SortedMap<String, QuotaUse> quotas, ToLongFunction<QuotaUse> figure) {
     SortedMap<String, Long> values = new TreeMap<>();
     quotas.forEach((name, use) -> values.put(name, figure.applyAsLong(use)));
-    sink.gauges(key, values);
+    sink.gauges(gauge, values);
   }
 }

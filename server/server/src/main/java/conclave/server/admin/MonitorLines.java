@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.http.Metric;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
@@ -27,22 +28,26 @@ public final class MonitorLines implements MetricSink {
   }
 
   @Override
-  public void word(String key, Object value) {
-    line.accept(key, value);
+  public void word(TextMetric metric, Object value) {
+    line.accept(metric.key(), value);
   }
 
   @Override
-  public void gauge(String key, Number value) {
-    line.accept(key, value);
+  public void gauge(Metric metric, Number value) {
+    line.accept(metric.key(), value);
   }
 
   @Override
-  public void counter(String key, long value) {
-    line.accept(key, value);
+  public void counter(Counter metric, long value) {
+    line.accept(metric.key(), value);
   }
 
   @Override
-  public void summary(String key, SummaryValues values, boolean percentiles) {
+  public void summary(Summary metric, SummaryValues values, boolean percentiles) {
+    summary(metric.key(), values, percentiles);
+  }
+
+  private void summary(String key, SummaryValues values, boolean percentiles) {
     line.accept("avg_" + key, values.average());
     line.accept("min_" + key, values.min());
     line.accept("max_" + key, values.max());
@@ -57,8 +62,8 @@ public final class MonitorLines implements MetricSink {
   }
 
   @Override
-  public void gauges(String key, Map<String, Long> byNamespace) {
-    byNamespace.forEach((name, value) -> line.accept(name + "_" + key, value));
+  public void gauges(Gauge metric, Map<String, Long> byNamespace) {
+    byNamespace.forEach((name, value) -> line.accept(name + "_" + metric.key(), value));
   }
 
   @Override

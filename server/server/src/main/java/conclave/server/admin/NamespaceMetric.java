@@ -1,15 +1,28 @@
 package conclave.server.admin;
 
-import java.util.Locale;
+import conclave.http.Metric;
 
-/** Metrics by namespace. */
-public enum NamespaceMetric {
-  READ_PER_NAMESPACE,
-  WRITE_PER_NAMESPACE,
-  QUOTA_EXCEEDED_ERROR_PER_NAMESPACE;
+/** Measurements by namespace, with their names in {@code mntr} without the namespace. */
+public enum NamespaceMetric implements Metric {
+  READ_PER_NAMESPACE(Type.SUMMARY, "bytes of one read"),
+  WRITE_PER_NAMESPACE(Type.SUMMARY, "bytes of one write"),
+  QUOTA_EXCEEDED_ERROR_PER_NAMESPACE(Type.COUNTER, "writes refused because of the quota");
 
-  /** The name in {@code mntr}, without {@code zk_} and the namespace. */
-  public String key() {
-    return name().toLowerCase(Locale.ROOT);
+  private final Type type;
+  private final String help;
+
+  NamespaceMetric(Type type, String help) {
+    this.type = type;
+    this.help = help;
+  }
+
+  @Override
+  public Type type() {
+    return type;
+  }
+
+  @Override
+  public String help() {
+    return help;
   }
 }

@@ -2,6 +2,7 @@ package conclave.server.http;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
+import conclave.http.PrometheusText;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ClassLoadingMXBean;
@@ -21,14 +22,8 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Metrics of the JVM and its process, with the names of Prometheus's Java client. */
+/** Reads and writes the {@link JvmMetric}s. */
 final class JvmMetrics {
-  private static final Map<String, ToDoubleFunction<MemoryUsage>> PARTS =
-      Map.of(
-          "used", MemoryUsage::getUsed,
-          "committed", MemoryUsage::getCommitted,
-          "max", MemoryUsage::getMax,
-          "init", MemoryUsage::getInit);
 
   private JvmMetrics() {}
 
@@ -39,8 +34,8 @@ final class JvmMetrics {
     buffers(text);
     classes(text);
     threads(text);
-    text.gauge(
-        "jvm_info",
+    text.single(
+        JvmMetric.JVM_INFO,
         1,
         "version",
         System.getProperty("java.runtime.version", "unknown"),
@@ -52,20 +47,20 @@ final class JvmMetrics {
 
   private static void process(PrometheusText text) {
     if (ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system) {
-      text.counter("process_cpu_seconds_total", system.getProcessCpuTime() / 1e9);
+      text.single(JvmMetric.PROCESS_CPU_SECONDS_TOTAL, system.getProcessCpuTime() / 1e9);
     }
     long startMs = ManagementFactory.getRuntimeMXBean().getStartTime();
-    text.gauge("process_start_time_seconds", startMs / 1e3);
+    text.single(JvmMetric.PROCESS_START_TIME_SECONDS, startMs / 1e3);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
-      text.gauge("process_open_fds", unix.getOpenFileDescriptorCount());
-      text.gauge("process_max_fds", unix.getMaxFileDescriptorCount());
+      text.single(JvmMetric.PROCESS_OPEN_FDS, unix.getOpenFileDescriptorCount());
+      text.single(JvmMetric.PROCESS_MAX_FDS, unix.getMaxFileDescriptorCount());
     }
     // Only Linux provides the other metrics.
     for (String line : linesOf(Path.of("/proc/self/status"))) {
       if (line.startsWith("VmSize:")) {
-        text.gauge("process_virtual_memory_bytes", kilobytes(line));
+        text.single(JvmMetric.PROCESS_VIRTUAL_MEMORY_BYTES, kilobytes(line));
       } else if (line.startsWith("VmRSS:")) {
-        text.gauge("process_resident_memory_bytes", kilobytes(line));
+        text.single(JvmMetric.PROCESS_RESIDENT_MEMORY_BYTES, kilobytes(line));
       }
     }
   }
@@ -83,22 +78,26 @@ final class JvmMetrics {
   }
 
   private static void collectors(PrometheusText text) {
-    text.family("jvm_gc_collection_seconds", "summary");
+    text.family(JvmMetric.JVM_GC_COLLECTION_SECONDS);
     for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
       String name = gc.getName();
-      text.sample("jvm_gc_collection_seconds_count", gc.getCollectionCount(), "gc", name);
-      text.sample("jvm_gc_collection_seconds_sum", gc.getCollectionTime() / 1e3, "gc", name);
+      text.countAndSum(
+          JvmMetric.JVM_GC_COLLECTION_SECONDS,
+          gc.getCollectionCount(),
+          gc.getCollectionTime() / 1e3,
+          "gc",
+          name);
     }
   }
 
   private static void memory(PrometheusText text) {
     MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-    each(
-        text,
-        "jvm_memory_bytes_",
-        PARTS,
-        "area",
-        Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage()));
+    Map<String, MemoryUsage> areas =
+        Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage());
+    each(text, JvmMetric.JVM_MEMORY_BYTES_USED, MemoryUsage::getUsed, "area", areas);
+    each(text, JvmMetric.JVM_MEMORY_BYTES_COMMITTED, MemoryUsage::getCommitted, "area", areas);
+    each(text, JvmMetric.JVM_MEMORY_BYTES_MAX, MemoryUsage::getMax, "area", areas);
+    each(text, JvmMetric.JVM_MEMORY_BYTES_INIT, MemoryUsage::getInit, "area", areas);
     Map<String, MemoryUsage> pools = new TreeMap<>();
     for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
       MemoryUsage usage = pool.getUsage();
@@ -107,7 +106,10 @@ final class JvmMetrics {
         pools.put(pool.getName(), usage);
       }
     }
-    each(text, "jvm_memory_pool_bytes_", PARTS, "pool", pools);
+    each(text, JvmMetric.JVM_MEMORY_POOL_BYTES_USED, MemoryUsage::getUsed, "pool", pools);
+    each(text, JvmMetric.JVM_MEMORY_POOL_BYTES_COMMITTED, MemoryUsage::getCommitted, "pool", pools);
+    each(text, JvmMetric.JVM_MEMORY_POOL_BYTES_MAX, MemoryUsage::getMax, "pool", pools);
+    each(text, JvmMetric.JVM_MEMORY_POOL_BYTES_INIT, MemoryUsage::getInit, "pool", pools);
   }
 
   private static void buffers(PrometheusText text) {
@@ -115,46 +117,43 @@ final class JvmMetrics {
     ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)
         .forEach(pool -> pools.put(pool.getName(), pool));
     each(
+        text, JvmMetric.JVM_BUFFER_POOL_USED_BYTES, BufferPoolMXBean::getMemoryUsed, "pool", pools);
+    each(
         text,
-        "jvm_buffer_pool_",
-        Map.of(
-            "used_bytes", BufferPoolMXBean::getMemoryUsed,
-            "capacity_bytes", BufferPoolMXBean::getTotalCapacity,
-            "used_buffers", BufferPoolMXBean::getCount),
+        JvmMetric.JVM_BUFFER_POOL_CAPACITY_BYTES,
+        BufferPoolMXBean::getTotalCapacity,
         "pool",
         pools);
+    each(text, JvmMetric.JVM_BUFFER_POOL_USED_BUFFERS, BufferPoolMXBean::getCount, "pool", pools);
   }
 
-  /** Writes a metric for each figure, with a sample for each item. */
+  /** Writes a metric with a sample for each item. */
   private static <T> void each(
       PrometheusText text,
-      String prefix,
-      Map<String, ToDoubleFunction<T>> figures,
+      JvmMetric metric,
+      ToDoubleFunction<T> value,
       String label,
       Map<String, T> items) {
-    figures.forEach(
-        (figure, of) -> {
-          text.family(prefix + figure, "gauge");
-          items.forEach(
-              (name, item) -> text.sample(prefix + figure, of.applyAsDouble(item), label, name));
-        });
+    text.family(metric);
+    items.forEach((name, item) -> text.sample(metric, value.applyAsDouble(item), label, name));
   }
 
   private static void classes(PrometheusText text) {
     ClassLoadingMXBean classes = ManagementFactory.getClassLoadingMXBean();
-    text.gauge("jvm_classes_loaded", classes.getLoadedClassCount());
-    text.counter("jvm_classes_loaded_total", classes.getTotalLoadedClassCount());
-    text.counter("jvm_classes_unloaded_total", classes.getUnloadedClassCount());
+    text.single(JvmMetric.JVM_CLASSES_LOADED, classes.getLoadedClassCount());
+    text.single(JvmMetric.JVM_CLASSES_LOADED_TOTAL, classes.getTotalLoadedClassCount());
+    text.single(JvmMetric.JVM_CLASSES_UNLOADED_TOTAL, classes.getUnloadedClassCount());
   }
 
   private static void threads(PrometheusText text) {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    text.gauge("jvm_threads_current", threads.getThreadCount());
-    text.gauge("jvm_threads_daemon", threads.getDaemonThreadCount());
-    text.gauge("jvm_threads_peak", threads.getPeakThreadCount());
-    text.counter("jvm_threads_started_total", threads.getTotalStartedThreadCount());
-    text.gauge("jvm_threads_deadlocked", count(threads.findDeadlockedThreads()));
-    text.gauge("jvm_threads_deadlocked_monitor", count(threads.findMonitorDeadlockedThreads()));
+    text.single(JvmMetric.JVM_THREADS_CURRENT, threads.getThreadCount());
+    text.single(JvmMetric.JVM_THREADS_DAEMON, threads.getDaemonThreadCount());
+    text.single(JvmMetric.JVM_THREADS_PEAK, threads.getPeakThreadCount());
+    text.single(JvmMetric.JVM_THREADS_STARTED_TOTAL, threads.getTotalStartedThreadCount());
+    text.single(JvmMetric.JVM_THREADS_DEADLOCKED, count(threads.findDeadlockedThreads()));
+    text.single(
+        JvmMetric.JVM_THREADS_DEADLOCKED_MONITOR, count(threads.findMonitorDeadlockedThreads()));
     Map<Thread.State, Integer> states = new EnumMap<>(Thread.State.class);
     for (Thread.State state : Thread.State.values()) {
       states.put(state, 0);
@@ -165,9 +164,9 @@ final class JvmMetrics {
         states.merge(thread.getThreadState(), 1, Integer::sum);
       }
     }
-    text.family("jvm_threads_state", "gauge");
+    text.family(JvmMetric.JVM_THREADS_STATE);
     states.forEach(
-        (state, count) -> text.sample("jvm_threads_state", count, "state", state.name()));
+        (state, count) -> text.sample(JvmMetric.JVM_THREADS_STATE, count, "state", state.name()));
   }
 
   private static int count(long @Nullable [] ids) {

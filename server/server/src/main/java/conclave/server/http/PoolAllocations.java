@@ -2,6 +2,7 @@ package conclave.server.http;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.GcInfo;
+import conclave.http.PrometheusText;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -61,9 +62,10 @@ public final class PoolAllocations implements NotificationListener, AutoCloseabl
   }
 
   synchronized void write(PrometheusText text) {
-    text.family("jvm_memory_pool_allocated_bytes_total", "counter");
+    text.family(JvmMetric.JVM_MEMORY_POOL_ALLOCATED_BYTES_TOTAL);
     allocated.forEach(
-        (pool, bytes) -> text.sample("jvm_memory_pool_allocated_bytes_total", bytes, "pool", pool));
+        (pool, bytes) ->
+            text.sample(JvmMetric.JVM_MEMORY_POOL_ALLOCATED_BYTES_TOTAL, bytes, "pool", pool));
   }
 
   @Override

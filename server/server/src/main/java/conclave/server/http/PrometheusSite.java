@@ -1,11 +1,17 @@
 package conclave.server.http;
 
+import conclave.http.Metric;
+import conclave.http.PrometheusText;
+import conclave.server.admin.Counter;
+import conclave.server.admin.Gauge;
 import conclave.server.admin.MetricSink;
 import conclave.server.admin.Monitor;
 import conclave.server.admin.NamespaceMetric;
 import conclave.server.admin.RecentQuantiles;
 import conclave.server.admin.ServerView;
+import conclave.server.admin.Summary;
 import conclave.server.admin.SummaryValues;
+import conclave.server.admin.TextMetric;
 import conclave.state.Subtrees;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /metrics} in Prometheus's text format, with the names of ZooKeeper's provider. */
 public final class PrometheusSite implements Site {
-  static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private final ServerView view;
   private final RecentQuantiles quantiles;
@@ -35,19 +40,19 @@ public final class PrometheusSite implements Site {
       return Page.WRONG_METHOD;
     }
     return request.path().equals("/metrics")
-        ? new Page(200, CONTENT_TYPE, metrics())
+        ? new Page(200, PrometheusText.CONTENT_TYPE, metrics())
         : Page.NOT_FOUND;
   }
 
   private String metrics() {
-    PrometheusText text = new PrometheusText();
+    PrometheusText text = PrometheusText.ofDoubles();
     quantiles.update();
     Monitor.request(view, new Sink(text, quantiles));
     tenants.write(view.tenants(), text);
     writeSubtrees(view.largestSubtrees(), text);
     if (servesNoObservers(view.member())) {
       // As in ZooKeeper, followers have this metric here, though not in mntr.
-      text.gauge("synced_observers", 0);
+      text.single(Gauge.SYNCED_OBSERVERS, 0);
     }
     if (allocations != null) {
       JvmMetrics.write(text);
@@ -57,10 +62,10 @@ public final class PrometheusSite implements Site {
   }
 
   private static void writeSubtrees(List<Subtrees.Size> sizes, PrometheusText text) {
-    text.family("subtree_znodes", "gauge");
-    sizes.forEach(size -> text.sample("subtree_znodes", size.znodes(), "subtree", size.path()));
-    text.family("subtree_bytes", "gauge");
-    sizes.forEach(size -> text.sample("subtree_bytes", size.bytes(), "subtree", size.path()));
+    text.family(Gauge.SUBTREE_ZNODES);
+    sizes.forEach(size -> text.sample(Gauge.SUBTREE_ZNODES, size.znodes(), "subtree", size.path()));
+    text.family(Gauge.SUBTREE_BYTES);
+    sizes.forEach(size -> text.sample(Gauge.SUBTREE_BYTES, size.bytes(), "subtree", size.path()));
   }
 
   private static boolean servesNoObservers(ServerView.@Nullable MemberView member) {
@@ -72,52 +77,48 @@ public final class PrometheusSite implements Site {
 
   private record Sink(PrometheusText text, RecentQuantiles quantiles) implements MetricSink {
 
-    /** Text values can't be metrics. */
+    /** Prometheus has no text values. */
     @Override
-    public void word(String key, Object value) {}
+    public void word(TextMetric metric, Object value) {}
 
     @Override
-    public void gauge(String key, Number value) {
-      text.gauge(key, value.doubleValue());
+    public void gauge(Metric metric, Number value) {
+      text.single(metric, value);
     }
 
     @Override
-    public void counter(String key, long value) {
-      text.counter(key, value);
+    public void counter(Counter metric, long value) {
+      text.single(metric, value);
     }
 
     @Override
-    public void summary(String key, SummaryValues values, boolean percentiles) {
-      text.family(key, "summary");
-      text.sample(key, quantiles.of(key, 0.5), "quantile", "0.5");
+    public void summary(Summary metric, SummaryValues values, boolean percentiles) {
+      text.family(metric);
+      text.sample(metric, quantiles.of(metric.key(), 0.5), "quantile", "0.5");
       if (percentiles) {
-        text.sample(key, quantiles.of(key, 0.9), "quantile", "0.9");
-        text.sample(key, quantiles.of(key, 0.99), "quantile", "0.99");
+        text.sample(metric, quantiles.of(metric.key(), 0.9), "quantile", "0.9");
+        text.sample(metric, quantiles.of(metric.key(), 0.99), "quantile", "0.99");
       }
-      text.sample(key + "_count", values.count());
-      text.sample(key + "_sum", values.sum());
+      text.countAndSum(metric, values.count(), values.sum());
     }
 
     @Override
-    public void gauges(String key, Map<String, Long> byNamespace) {
-      text.family(key, "gauge");
-      byNamespace.forEach((name, value) -> text.sample(key, value, "key", name));
+    public void gauges(Gauge metric, Map<String, Long> byNamespace) {
+      text.family(metric);
+      byNamespace.forEach((name, value) -> text.sample(metric, value, "key", name));
     }
 
     @Override
     public void counters(NamespaceMetric metric, Map<String, SummaryValues> byNamespace) {
-      text.family(metric.key(), "counter");
-      byNamespace.forEach((name, values) -> text.sample(metric.key(), values.count(), "key", name));
+      text.family(metric);
+      byNamespace.forEach((name, values) -> text.sample(metric, values.count(), "key", name));
     }
 
     @Override
     public void summaries(NamespaceMetric metric, Map<String, SummaryValues> byNamespace) {
-      text.family(metric.key(), "summary");
+      text.family(metric);
       byNamespace.forEach(
-          (name, values) -> {
-            text.sample(metric.key() + "_count", values.count(), "key", name);
-            text.sample(metric.key() + "_sum", values.sum(), "key", name);
-          });
+          (name, values) -> text.countAndSum(metric, values.count(), values.sum(), "key", name));
     }
   }
 }

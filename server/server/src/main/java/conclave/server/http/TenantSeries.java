@@ -1,5 +1,6 @@
 package conclave.server.http;
 
+import conclave.http.PrometheusText;
 import conclave.replica.session.TenantUsage;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,21 +42,21 @@ final class TenantSeries {
 
   synchronized void write(Map<String, TenantUsage> now, PrometheusText text) {
     update(now);
-    family(text, "tenant_operations", "counter", TenantUsage::operations);
-    family(text, "tenant_received_bytes", "counter", TenantUsage::receivedBytes);
-    family(text, "tenant_sent_bytes", "counter", TenantUsage::sentBytes);
-    family(text, "tenant_waited_ms", "counter", TenantUsage::waitedMs);
-    family(text, "tenant_quota_ms", "counter", TenantUsage::quotaMs);
-    family(text, "tenant_connections", "gauge", TenantUsage::connections);
-    family(text, "tenant_sessions", "gauge", TenantUsage::sessions);
-    family(text, "tenant_watches", "gauge", TenantUsage::watches);
-    family(text, "tenant_ephemerals", "gauge", TenantUsage::ephemerals);
+    family(text, TenantMetric.TENANT_OPERATIONS, TenantUsage::operations);
+    family(text, TenantMetric.TENANT_RECEIVED_BYTES, TenantUsage::receivedBytes);
+    family(text, TenantMetric.TENANT_SENT_BYTES, TenantUsage::sentBytes);
+    family(text, TenantMetric.TENANT_WAITED_MS, TenantUsage::waitedMs);
+    family(text, TenantMetric.TENANT_QUOTA_MS, TenantUsage::quotaMs);
+    family(text, TenantMetric.TENANT_CONNECTIONS, TenantUsage::connections);
+    family(text, TenantMetric.TENANT_SESSIONS, TenantUsage::sessions);
+    family(text, TenantMetric.TENANT_WATCHES, TenantUsage::watches);
+    family(text, TenantMetric.TENANT_EPHEMERALS, TenantUsage::ephemerals);
   }
 
   private void family(
-      PrometheusText text, String name, String type, ToLongFunction<TenantUsage> figure) {
-    text.family(name, type);
-    series.forEach((tenant, use) -> text.sample(name, figure.applyAsLong(use), "tenant", tenant));
+      PrometheusText text, TenantMetric metric, ToLongFunction<TenantUsage> figure) {
+    text.family(metric);
+    series.forEach((tenant, use) -> text.sample(metric, figure.applyAsLong(use), "tenant", tenant));
   }
 
   private void update(Map<String, TenantUsage> now) {

@@ -2,31 +2,87 @@ package conclave.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.http.Metric;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Compares the manual with the declarations of the metrics. */
 class MetricsPageTest {
+  private static final Path PAGE = Path.of("../../docs/metrics.md");
+  private static final String ALWAYS_ZERO = "## Always zero";
 
   @Test
-  void docsListEachMetricOnce() throws IOException {
-    List<String> shown =
-        Files.readAllLines(Path.of("../../docs/metrics.md")).stream()
-            .filter(line -> line.startsWith("| "))
-            .flatMap(line -> Pattern.compile("`(\\w+)`").matcher(line).results())
-            .map(name -> name.group(1))
-            .toList();
+  void pageListsEachMetricWithItsTypeAndHelpText() throws Exception {
+    Stream<String> declared =
+        serverMetrics().filter(metric -> !isZero(metric)).map(MetricsPageTest::row);
 
-    assertThat(shown)
-        .contains(Stream.of(Counter.values()).map(Counter::key).toArray(String[]::new))
-        .contains(Stream.of(Summary.values()).map(Summary::key).toArray(String[]::new))
-        .contains(
-            Stream.of(NamespaceMetric.values()).map(NamespaceMetric::key).toArray(String[]::new))
-        .doesNotHaveDuplicates();
+    assertThat(rows(Files.readString(PAGE).split(ALWAYS_ZERO)[0]))
+        .containsExactlyInAnyOrderElementsOf(declared.toList());
+  }
+
+  @Test
+  void pageListsTheMetricsThatAreAlwaysZero() throws Exception {
+    Stream<String> listed =
+        rows(Files.readString(PAGE).split(ALWAYS_ZERO)[1].replaceAll("(?m)^\\|[^`\n]*`", "| `"))
+            .flatMap(row -> Pattern.compile("\\w+").matcher(row).results())
+            .map(MatchResult::group);
+
+    assertThat(listed)
+        .containsExactlyInAnyOrderElementsOf(
+            serverMetrics().filter(MetricsPageTest::isZero).map(Metric::key).toList());
+  }
+
+  @Test
+  void otherPageListsTheMetricsOfEtcdAndTheJvm() throws Exception {
+    Stream<Metric> declared =
+        constants("conclave.etcd.EtcdMetric", "conclave.server.http.JvmMetric");
+
+    assertThat(rows(Files.readString(Path.of("../../docs/metrics/other.md"))))
+        .containsExactlyInAnyOrderElementsOf(declared.map(MetricsPageTest::row).toList());
+  }
+
+  /** Leaves out the summaries that are shown only as gauges. */
+  private static Stream<Metric> serverMetrics() throws ClassNotFoundException {
+    return constants(
+            TextMetric.class.getName(),
+            Gauge.class.getName(),
+            Counter.class.getName(),
+            Summary.class.getName(),
+            NamespaceMetric.class.getName(),
+            "conclave.server.http.TenantMetric")
+        .filter(metric -> !(metric instanceof Summary summary && summary.isGauge()));
+  }
+
+  /** Finds enums by name, because some are private to their packages. */
+  private static Stream<Metric> constants(String... enums) throws ClassNotFoundException {
+    List<Metric> all = new ArrayList<>();
+    for (String name : enums) {
+      all.addAll(List.of(Class.forName(name).asSubclass(Metric.class).getEnumConstants()));
+    }
+    return all.stream();
+  }
+
+  private static boolean isZero(Metric metric) {
+    return metric.help().equals(Counter.ALWAYS_ZERO);
+  }
+
+  private static String row(Metric metric) {
+    String mark = metric instanceof Summary summary && summary.hasPercentiles() ? " P" : "";
+    return "| %s | %s%s | %s |".formatted(metric.key(), metric.type().key(), mark, metric.help());
+  }
+
+  /** The table rows that begin with a metric's name, without backticks and the targets of links. */
+  private static Stream<String> rows(String page) {
+    return page.lines()
+        .filter(line -> line.startsWith("| `"))
+        .map(line -> line.replaceAll("\\[(.*?)]\\(.*?\\)", "$1").replace("`", ""));
   }
 
   @Test

@@ -2,6 +2,7 @@ package conclave.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.http.PrometheusText;
 import conclave.replica.session.TenantUsage;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +18,7 @@ class TenantSeriesTest {
   }
 
   private Map<String, Double> read(String metric) {
-    PrometheusText text = new PrometheusText();
+    PrometheusText text = PrometheusText.ofDoubles();
     series.write(Map.copyOf(tenants), text);
     Map<String, Double> values = new TreeMap<>();
     text.toString()

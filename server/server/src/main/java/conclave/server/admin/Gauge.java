@@ -1,0 +1,72 @@
+package conclave.server.admin;
+
+import conclave.http.Metric;
+
+/** Current values, with their names in {@code mntr}. {@link Monitor} reads them. */
+public enum Gauge implements Metric {
+  UPTIME("milliseconds since the start"),
+  ZNODE_COUNT("znodes"),
+  APPROXIMATE_DATA_SIZE("bytes of all paths and data"),
+  EPHEMERALS_COUNT("ephemerals"),
+  WATCH_COUNT("watches"),
+  OPEN_FILE_DESCRIPTOR_COUNT("files and sockets that the process has open"),
+  MAX_FILE_DESCRIPTOR_COUNT("the limit for open files and sockets"),
+  ETCD_KEYS("keys"),
+  ETCD_LEASES("leases"),
+  ETCD_REVISION("the last revision"),
+  ETCD_WATCHERS("watchers on this server"),
+  ETCD_USED_BYTES("memory for keys"),
+  ETCD_QUOTA_BYTES("this server's quota of memory for keys"),
+  ETCD_SPACE_ALARM("1 while writes are refused"),
+  NUM_ALIVE_CONNECTIONS("connections of clients"),
+  GLOBAL_SESSIONS("sessions of the ensemble"),
+  LOCAL_SESSIONS("local sessions of this server"),
+  CONNECTION_DROP_PROBABILITY("probability that a new connection is dropped"),
+  OUTSTANDING_TLS_HANDSHAKE("TLS handshakes in progress"),
+  AVG_LATENCY("mean time from the arrival of a request to its answer"),
+  MIN_LATENCY("shortest time from the arrival of a request to its answer"),
+  MAX_LATENCY("longest time from the arrival of a request to its answer"),
+  LAST_CLIENT_RESPONSE_SIZE("bytes of the last reply; -1 before the first"),
+  MIN_CLIENT_RESPONSE_SIZE("bytes of the smallest reply; -1 before the first"),
+  MAX_CLIENT_RESPONSE_SIZE("bytes of the largest reply; -1 before the first"),
+  OUTSTANDING_REQUESTS("in-flight requests"),
+  UNREAD_BYTES("memory that counts towards maxUnreadBytes"),
+  MAX_UNREAD_BYTES("the limit maxUnreadBytes"),
+  REQUEST_BYTES("memory that counts towards maxRequestBytes"),
+  MAX_REQUEST_BYTES("the limit maxRequestBytes"),
+  TREE_BYTES("memory of all znodes and ACLs, which counts towards maxTreeBytes"),
+  MAX_TREE_BYTES("the limit maxTreeBytes"),
+  QUOTA_COUNT_LIMIT_PER_NAMESPACE("the quota of znodes"),
+  QUOTA_COUNT_USAGE_PER_NAMESPACE("znodes that count towards the quota"),
+  QUOTA_BYTES_LIMIT_PER_NAMESPACE("the quota of bytes"),
+  QUOTA_BYTES_USAGE_PER_NAMESPACE("bytes that count towards the quota"),
+  SUBTREE_ZNODES("znodes in each of the 20 largest children of the root"),
+  SUBTREE_BYTES("bytes in each of the 20 largest children of the root"),
+  QUORUM_SIZE("voters"),
+  LEADER_UPTIME("leader: time since it began to serve clients"),
+  LEARNERS("leader: connected followers and observers"),
+  SYNCED_FOLLOWERS("leader: synchronised followers"),
+  SYNCED_NON_VOTING_FOLLOWERS("leader: synchronised followers without a vote"),
+  SYNCED_OBSERVERS("leader, or follower with observerMasterPort: synchronised observers"),
+  PENDING_SYNCS("leader: sync requests that wait"),
+  LAST_PROPOSAL_SIZE("leader: bytes of the last proposal"),
+  MIN_PROPOSAL_SIZE("leader: bytes of the smallest proposal"),
+  MAX_PROPOSAL_SIZE("leader: bytes of the largest proposal");
+
+  private final String help;
+
+  Gauge(String help) {
+
+    this.help = help;
+  }
+
+  @Override
+  public Type type() {
+    return Type.GAUGE;
+  }
+
+  @Override
+  public String help() {
+    return help;
+  }
+}
