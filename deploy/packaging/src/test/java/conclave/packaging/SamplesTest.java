@@ -3,6 +3,8 @@ package conclave.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.failover.ConfigFile;
+import conclave.harness.Directories;
+import conclave.harness.Jvm;
 import conclave.testkit.TestServer;
 import java.io.File;
 import java.io.IOException;
@@ -43,9 +45,9 @@ class SamplesTest {
   @BeforeAll
   static void build() throws Exception {
     server = TestServer.start();
-    copy(SAMPLES, dir);
+    Directories.copy(SAMPLES, dir);
     String pom = Files.readString(dir.resolve("client/pom.xml"));
-    copy(dir.resolve("client"), dir.resolve("zookeeper-first"));
+    Directories.copy(dir.resolve("client"), dir.resolve("zookeeper-first"));
     Files.writeString(
         dir.resolve("zookeeper-first/pom.xml"),
         withLastDependencyFirst(pom).replace("example-client", "example-zookeeper-first"));
@@ -82,16 +84,6 @@ class SamplesTest {
   @AfterAll
   static void stop() {
     server.close();
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path copy = to.resolve(from.relativize(file).toString());
-        Files.createDirectories(copy.getParent());
-        Files.copy(file, copy);
-      }
-    }
   }
 
   private static String withLastDependencyFirst(String pom) {
@@ -154,7 +146,7 @@ class SamplesTest {
 
   private static String java(String sample, String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin/java").toString());
+    command.add(Jvm.executable());
     command.addAll(List.of(arguments));
     command.add(server.connectString() + "/" + sample);
     return run(command.toArray(String[]::new));

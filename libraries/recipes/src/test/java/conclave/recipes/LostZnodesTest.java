@@ -3,12 +3,10 @@ package conclave.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
+import conclave.harness.Directories;
 import conclave.testkit.TestServer;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -46,11 +44,7 @@ class LostZnodesTest {
       @Override
       void happen(TestServer server, ConclaveClient other) throws IOException {
         server.stop();
-        try (Stream<Path> files = Files.walk(server.dataDir())) {
-          for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-            Files.delete(file);
-          }
-        }
+        Directories.delete(server.dataDir());
         server.restart();
       }
     };

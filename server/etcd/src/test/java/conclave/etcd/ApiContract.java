@@ -392,7 +392,7 @@ abstract class ApiContract extends KeyspaceContract {
     assertThat(members.getHeader().getClusterId()).isEqualTo(status.getHeader().getClusterId());
     assertThat(members.getMembersCount()).isEqualTo(1);
     assertThat(members.getMembers(0).getID()).isEqualTo(status.getLeader());
-    assertThat(members.getMembers(0).getName()).isEqualTo("one");
+    assertThat(members.getMembers(0).getName()).isEqualTo("member1");
     assertThat(members.getMembers(0).getClientURLsList()).hasSize(1);
   }
 

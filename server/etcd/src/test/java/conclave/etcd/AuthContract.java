@@ -93,7 +93,7 @@ abstract class AuthContract {
     assertThat(alice("user get root")).isEqualTo(DENIED);
     assertThat(alice("role get reader")).startsWith("Role reader\n");
     assertThat(alice("role get root")).isEqualTo(DENIED);
-    assertThat(alice("member list")).contains(", started, one, ");
+    assertThat(alice("member list")).contains(", started, member1, ");
     String lease = root("lease grant 100").split(" ")[1];
     assertThat(root("put z 1 --lease=" + lease)).isEqualTo("OK");
     assertThat(alice("put d2 1 --lease=" + lease)).isEqualTo(DENIED);

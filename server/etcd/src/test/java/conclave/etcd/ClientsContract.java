@@ -32,7 +32,7 @@ abstract class ClientsContract extends JsonContract {
     assertThat(etcdctl("lease", "keep-alive", "--once", "123"))
         .isEqualTo("Error: etcdserver: requested lease not found");
     assertThat(etcdctl("member", "list"))
-        .matches("\\p{XDigit}+, started, one, http.*, http.*, false");
+        .matches("\\p{XDigit}+, started, member1, http.*, http.*, false");
     assertThat(etcdctl("endpoint", "health"))
         .contains("is healthy: successfully committed proposal");
     assertThat(etcdctl("endpoint", "status")).startsWith("127.0.0.1:" + port() + ", ");

@@ -138,7 +138,8 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   @Override
   public List<Member> members() {
     return List.of(
-        new Member(1, "one", List.of("http://127.0.0.1:1"), List.of("http://127.0.0.1:2"), false));
+        new Member(
+            1, "member1", List.of("http://127.0.0.1:1"), List.of("http://127.0.0.1:2"), false));
   }
 
   @Override

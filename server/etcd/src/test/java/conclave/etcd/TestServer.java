@@ -1,6 +1,8 @@
 package conclave.etcd;
 
-import conclave.harness.FreePorts;
+import conclave.harness.ChildServer;
+import conclave.harness.EtcdCommand;
+import conclave.harness.MemberPorts;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -9,15 +11,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** A server of the API on a free loopback port. */
 interface TestServer extends AutoCloseable {
-  long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   int port();
 
@@ -75,39 +74,14 @@ interface TestServer extends AutoCloseable {
    * @param tlsFlags none for a port without TLS
    */
   static TestServer etcd(Path directory, String... tlsFlags) throws IOException {
-    while (true) {
-      int port = FreePorts.next();
-      Path log = directory.resolve("etcd-" + port + ".log");
-      Process process = startEtcd(directory.resolve("etcd-" + port), port, log, tlsFlags);
-      while (process.isAlive()) {
-        if (Files.readString(log).contains("ready to serve client requests")) {
-          return server(port, () -> process.destroyForcibly().onExit().join());
-        }
-        LockSupport.parkNanos(PAUSE_NANOS);
-      }
-      if (!Files.readString(log).contains("address already in use")) {
-        throw new IllegalStateException("etcd doesn't start:\n" + Files.readString(log));
-      }
-    }
-  }
-
-  private static Process startEtcd(Path data, int port, Path log, String... tlsFlags)
-      throws IOException {
-    String client = (tlsFlags.length == 0 ? "http" : "https") + "://127.0.0.1:" + port;
-    String peer = "http://127.0.0.1:" + FreePorts.next();
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            "etcd",
-            "--name=one",
-            "--data-dir=" + data,
-            "--listen-client-urls=" + client,
-            "--advertise-client-urls=" + client,
-            "--listen-peer-urls=" + peer,
-            "--initial-advertise-peer-urls=" + peer,
-            "--initial-cluster=one=" + peer);
-    builder.command().addAll(List.of(tlsFlags));
-    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
-    return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    MemberPorts ports = MemberPorts.free();
+    ChildServer etcd = new ChildServer(directory.resolve("etcd-" + ports.client()), ports.client());
+    String scheme = tlsFlags.length == 0 ? "http" : "https";
+    ProcessBuilder command = EtcdCommand.of(List.of(ports), 1, etcd.dataDirectory(), scheme);
+    command.command().addAll(List.of(tlsFlags));
+    etcd.start(command);
+    etcd.awaitServing(() -> etcd.log().contains("ready to serve client requests"));
+    return server(etcd.port(), etcd::close);
   }
 
   private static TestServer server(int port, Runnable close) {

@@ -1,9 +1,10 @@
 package conclave.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
-import conclave.harness.FreePorts;
+import conclave.harness.ChildServer;
+import conclave.harness.Jvm;
+import conclave.harness.MemberPorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -119,10 +120,7 @@ public final class ClassArchive {
       throws IOException {
     Path home = Files.createTempDirectory(archive.getParent(), "making");
     Path made = home.resolve("made.jsa");
-    List<String> java = new ArrayList<>();
-    java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    java.add("-Xmx384m");
-    java.addAll(ShortLife.FLAGS);
+    List<String> java = Jvm.shortLived("-Xmx384m");
     java.add("-XX:ArchiveClassesAtExit=" + made);
     java.addAll(List.of("-cp", classPath));
     try {
@@ -140,24 +138,24 @@ public final class ClassArchive {
   /** An ensemble with one member loads most of the classes of standalone servers and of members. */
   private static void runApache(Target target, List<String> java, Path home)
       throws IOException, InterruptedException {
-    int port = FreePorts.next();
-    Path data = Files.createDirectory(home.resolve("data"));
-    Files.writeString(data.resolve("myid"), "1", UTF_8);
-    String text =
-        "dataDir=%s%ntickTime=2000%ninitLimit=10%nsyncLimit=5%nstandaloneEnabled=false%n"
-            + "admin.enableServer=false%n4lw.commands.whitelist=*%n"
-            + "server.1=127.0.0.1:%d:%d:participant;127.0.0.1:%d%n";
-    Path config =
-        Files.writeString(
-            home.resolve("zoo.cfg"),
-            text.formatted(data, FreePorts.next(), FreePorts.next(), port),
-            UTF_8);
-    Process process = start(plus(java, target.command(config)), home);
-    try (ZooKeeper client = new ZooKeeper("127.0.0.1:" + port, 10_000, event -> {})) {
-      await().atMost(Duration.ofSeconds(LIMIT_SECONDS)).until(() -> use(client));
+    MemberPorts ports = MemberPorts.free();
+    try (ChildServer server = new ChildServer(home, ports.client())) {
+      server.writeMyId(1);
+      Path config =
+          server.writeConfig(
+              List.of(
+                  "tickTime=2000",
+                  "initLimit=10",
+                  "syncLimit=5",
+                  "standaloneEnabled=false",
+                  "admin.enableServer=false",
+                  "server.1=" + ports.peerAddress()));
+      server.start(new ProcessBuilder(plus(java, target.command(config))).directory(home.toFile()));
+      try (ZooKeeper client = new ZooKeeper(server.connectString(), 10_000, event -> {})) {
+        await().atMost(Duration.ofSeconds(LIMIT_SECONDS)).until(() -> use(client));
+      }
+      server.stop();
     }
-    process.destroy();
-    awaitEnd(process);
   }
 
   private static boolean use(ZooKeeper client) throws InterruptedException {

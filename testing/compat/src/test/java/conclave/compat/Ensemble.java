@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.harness.FreePorts;
+import conclave.harness.MemberPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -36,13 +37,11 @@ final class Ensemble implements AutoCloseable {
 
   private final Mix mix;
   private final List<ServerProcess> servers = new ArrayList<>();
-  private final List<Integer> quorumPorts = new ArrayList<>();
-  private final List<Integer> electionPorts = new ArrayList<>();
-  // Kills the servers when this JVM ends, even in the middle of a test.
-  private final Thread lastWill = new Thread(this::killAll, "ends the ensemble");
+  private final List<MemberPorts> ports;
 
   private Ensemble(Mix mix) {
     this.mix = mix;
+    this.ports = new ArrayList<>(MemberPorts.free(mix.size()));
   }
 
   /** The configuration that all servers share. */
@@ -105,19 +104,15 @@ final class Ensemble implements AutoCloseable {
 
   private static Ensemble prepare(Mix mix, IntFunction<ServerSpec> specs) {
     Ensemble ensemble = new Ensemble(mix);
-    Runtime.getRuntime().addShutdownHook(ensemble.lastWill);
     try {
-      for (int sid = 1; sid <= mix.size(); sid++) {
-        ensemble.quorumPorts.add(FreePorts.next());
-        ensemble.electionPorts.add(FreePorts.next());
-      }
       for (int sid = 1; sid <= mix.size(); sid++) {
         ServerProcess server =
             ServerProcess.prepare(
-                mix.kind(sid), ensemble.memberSpec(specs.apply(sid), sid), FreePorts.next());
+                mix.kind(sid),
+                ensemble.memberSpec(specs.apply(sid), sid),
+                ensemble.ports.get(sid - 1).client());
         ensemble.servers.add(server);
-        Files.createDirectories(ensemble.dataDirectory(sid));
-        Files.writeString(ensemble.dataDirectory(sid).resolve("myid"), sid + "\n", UTF_8);
+        server.writeMyId(sid);
       }
       return ensemble;
     } catch (IOException e) {
@@ -129,16 +124,13 @@ final class Ensemble implements AutoCloseable {
   private ServerSpec memberSpec(ServerSpec spec, int sid) {
     ServerSpec member = spec;
     for (int other = 1; other <= mix.size(); other++) {
-      member =
-          member.with(
-              "server." + other,
-              "127.0.0.1:%d:%d:%s"
-                  .formatted(
-                      quorumPorts.get(other - 1),
-                      electionPorts.get(other - 1),
-                      mix.isObserver(other) ? "observer" : "participant"));
+      member = member.with("server." + other, addressAndRole(other));
     }
     return mix.isObserver(sid) ? member.with("peerType", "observer") : member;
+  }
+
+  private String addressAndRole(int sid) {
+    return ports.get(sid - 1).peerAddress() + (mix.isObserver(sid) ? ":observer" : ":participant");
   }
 
   /**
@@ -198,8 +190,7 @@ final class Ensemble implements AutoCloseable {
         () -> {
           found.clear();
           for (int sid : sids()) {
-            if (server(sid).running()
-                && server(sid).mode().filter(mode -> mode.equals("leader")).isPresent()) {
+            if (server(sid).isLeader()) {
               found.add(sid);
             }
           }
@@ -230,7 +221,7 @@ final class Ensemble implements AutoCloseable {
 
   /** Whether a server reports that it serves reads and writes. */
   boolean serves(int sid) {
-    return server(sid).running() && server(sid).mode().isPresent();
+    return server(sid).isServing();
   }
 
   /** The client addresses of all running servers. */
@@ -239,28 +230,21 @@ final class Ensemble implements AutoCloseable {
   }
 
   InetSocketAddress electionAddress(int sid) {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), electionPorts.get(sid - 1));
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(sid - 1).election());
   }
 
   InetSocketAddress quorumAddress(int sid) {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), quorumPorts.get(sid - 1));
+    return new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(sid - 1).quorum());
   }
 
   /** A member's configuration with its client port, as servers print it. */
   String memberLine(int sid) {
-    return "server.%d=127.0.0.1:%d:%d:%s;127.0.0.1:%d"
-        .formatted(
-            sid,
-            quorumPorts.get(sid - 1),
-            electionPorts.get(sid - 1),
-            mix.isObserver(sid) ? "observer" : "participant",
-            server(sid).port());
+    return "server." + sid + "=" + addressAndRole(sid) + ";" + server(sid).connectString();
   }
 
   /** Assigns new quorum and election ports, which apply from the server's next start. */
   void move(int sid) {
-    quorumPorts.set(sid - 1, FreePorts.next());
-    electionPorts.set(sid - 1, FreePorts.next());
+    ports.set(sid - 1, new MemberPorts(server(sid).port(), FreePorts.next(), FreePorts.next()));
   }
 
   List<String> memberLines(List<Integer> sids) {
@@ -298,7 +282,7 @@ final class Ensemble implements AutoCloseable {
   }
 
   Path dataDirectory(int sid) {
-    return server(sid).home().resolve("data");
+    return server(sid).dataDirectory();
   }
 
   /**
@@ -423,26 +407,10 @@ final class Ensemble implements AutoCloseable {
     return text.toString();
   }
 
-  private void killAll() {
-    for (ServerProcess server : servers) {
-      if (server.alive()) {
-        server.killNow();
-      }
-    }
-  }
-
   @Override
   public void close() {
-    killAll();
-    for (ServerProcess server : servers) {
-      server.close();
-    }
-    try {
-      Runtime.getRuntime().removeShutdownHook(lastWill);
-    } catch (IllegalStateException shuttingDown) {
-      // The JVM is ending, so the hook runs anyway.
-      return;
-    }
+    servers.stream().filter(ServerProcess::alive).forEach(ServerProcess::killNow);
+    servers.forEach(ServerProcess::close);
   }
 
   @Override

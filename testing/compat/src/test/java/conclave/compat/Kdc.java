@@ -2,14 +2,13 @@ package conclave.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.harness.Directories;
 import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.apache.kerby.kerberos.kerb.KrbException;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 
@@ -88,10 +87,6 @@ record Kdc(SimpleKdcServer server, Path home) implements AutoCloseable {
     } catch (KrbException e) {
       throw new IOException(e);
     }
-    try (Stream<Path> files = Files.walk(home)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
+    Directories.delete(home);
   }
 }

@@ -83,7 +83,7 @@ final class SignalTest {
         slow.send(Requests.getData("/large", false));
       }
       awaitNothingMoves(slow.socket());
-      server.signal();
+      server.terminate();
       Awaitility.await()
           .atMost(Duration.ofSeconds(60))
           .until(() -> server.log().contains("A second signal ends the process"));

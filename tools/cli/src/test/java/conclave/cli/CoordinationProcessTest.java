@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import conclave.cli.shell.Tmux;
 import conclave.client.ConclaveClient;
+import conclave.harness.Jvm;
+import conclave.harness.Signals;
 import conclave.testkit.ConclaveExtension;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,18 +55,18 @@ class CoordinationProcessTest {
     Path other = dir.resolve("other");
     Process waiting = start(other, "lock", "/locks/a", "echo", "never");
     for (String signal : List.of("INT", "HUP")) {
-      signal(lock, signal);
+      Signals.send(signal, lock.pid());
       awaitLine(log, signal);
     }
     try (ConclaveClient client = ConclaveClient.connect(SERVER.connectString()).join()) {
       await().atMost(SOON).until(() -> client.blocking().getChildren("/locks/a").size() == 2);
-      signal(waiting, "TERM");
+      Signals.send("TERM", waiting.pid());
       assertThat(waiting.waitFor(60, TimeUnit.SECONDS)).isTrue();
       assertThat(waiting.exitValue()).isEqualTo(143);
       assertThat(other).content().endsWith("conclave lock: stopped by a signal while waiting.\n");
       assertThat(client.blocking().getChildren("/locks/a")).hasSize(1);
     }
-    signal(lock, "TERM");
+    Signals.send("TERM", lock.pid());
     assertThat(lock.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(lock.exitValue()).isEqualTo(5);
     assertThat(Files.readAllLines(log))
@@ -114,7 +116,7 @@ class CoordinationProcessTest {
     try (ConclaveClient client = ConclaveClient.connect(SERVER.connectString()).join()) {
       assertThat(client.blocking().getChildren("/NameService/orders/consumer"))
           .containsExactly("consumer-0000000000");
-      signal(provider, "TERM");
+      Signals.send("TERM", provider.pid());
       assertThat(provider.waitFor(60, TimeUnit.SECONDS)).isTrue();
       assertThat(provider.exitValue()).isZero();
       assertThat(client.blocking().getChildren("/NameService/orders/provider")).isEmpty();
@@ -122,7 +124,7 @@ class CoordinationProcessTest {
     await()
         .atMost(SOON)
         .until(() -> Files.readString(list).endsWith("host:1\nNo providers of orders.\n"));
-    signal(consumer, "INT");
+    Signals.send("INT", consumer.pid());
     assertThat(consumer.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(consumer.exitValue()).isZero();
   }
@@ -146,18 +148,9 @@ class CoordinationProcessTest {
     command.addAll(
         List.of(
             "env", "--default-signal=HUP,INT,TERM", "CONCLAVE_SERVER=" + SERVER.connectString()));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx96m"));
-    command.addAll(
-        List.of("-Dconclave.log.level=WARN", "-cp", System.getProperty("java.class.path")));
-    command.add("conclave.cli.Main");
+    command.addAll(Jvm.conclave("-Xmx96m", "-Dconclave.log.level=WARN"));
     command.addAll(List.of(arguments));
     return command;
-  }
-
-  private static void signal(Process process, String name) throws Exception {
-    Process kill = new ProcessBuilder("kill", "-s", name, Long.toString(process.pid())).start();
-    assertThat(kill.waitFor()).isZero();
   }
 
   private static void awaitLine(Path file, String line) {

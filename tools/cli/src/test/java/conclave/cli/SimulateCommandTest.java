@@ -3,6 +3,8 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import conclave.harness.Jvm;
+import conclave.harness.Signals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,8 +73,7 @@ class SimulateCommandTest {
             "^[1-9]\\d* of 1,000,000 seeds: [0-9.,]+ simulated hours, \\d+ a minute, 0 failed\\.$",
             Pattern.MULTILINE);
     await().atMost(SOON).until(() -> report.matcher(Files.readString(output)).find());
-    Process kill = new ProcessBuilder("kill", "-s", signal, Long.toString(process.pid())).start();
-    assertThat(kill.waitFor()).isZero();
+    Signals.send(signal, process.pid());
     assertThat(exitCode(process)).isEqualTo(code);
     List<String> lines = Files.readAllLines(output);
     int done = Integer.parseInt(summary(lines.get(lines.size() - 2)).group(1));
@@ -102,11 +103,8 @@ class SimulateCommandTest {
     List<String> command = new ArrayList<>();
     // Reset the signals, because the tests may have been started with some of them ignored.
     command.addAll(List.of("env", "--default-signal=INT,TERM"));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
-    command.addAll(
-        List.of("-Dconclave.log.level=WARN", "-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of("conclave.cli.Main", "simulate"));
+    command.addAll(Jvm.conclave("-Xmx256m", "-Dconclave.log.level=WARN"));
+    command.add("simulate");
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command)

@@ -2,6 +2,7 @@ package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Jvm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -137,8 +138,7 @@ class StartScriptTest {
       })
   void theJvmStartsWithTheFlags(String given) throws Exception {
     for (String command : List.of("server", "ls")) {
-      List<String> java =
-          new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin/java").toString()));
+      List<String> java = new ArrayList<>(List.of(Jvm.executable()));
       java.addAll(flags(call(Map.of("JVMFLAGS", given), command)));
       java.removeIf(flag -> flag.startsWith("-Dslf4j"));
       java.add("-version");

@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conclave.compat.ClassArchive;
 import conclave.compat.ServerProcess;
 import conclave.compat.ServerSpec;
-import conclave.compat.ShortLife;
 import conclave.compat.Target;
+import conclave.harness.Jvm;
+import conclave.harness.Signals;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -62,10 +63,8 @@ public final class ActorProcess implements AutoCloseable {
   }
 
   private static ActorProcess start(List<String> limits) {
-    List<String> java = new ArrayList<>();
-    java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    List<String> java = Jvm.shortLived();
     java.addAll(limits);
-    java.addAll(ShortLife.FLAGS);
     java.add("-Xshare:auto");
     java.addAll(ClassArchive.flags("actors", CLASS_PATH, ActorProcess::rehearse));
     java.addAll(List.of("-cp", CLASS_PATH));
@@ -193,25 +192,14 @@ public final class ActorProcess implements AutoCloseable {
 
   /** SIGSTOP: connections stay open, but the process doesn't respond. */
   public void pause() throws InterruptedException {
-    signal("STOP");
+    Signals.send("STOP", process.pid());
     paused = true;
   }
 
   /** SIGCONT. */
   public void resume() throws InterruptedException {
-    signal("CONT");
+    Signals.send("CONT", process.pid());
     paused = false;
-  }
-
-  private void signal(String signal) throws InterruptedException {
-    try {
-      String pid = Long.toString(process.pid());
-      if (new ProcessBuilder("kill", "-" + signal, pid).start().waitFor() != 0) {
-        throw new IllegalStateException("no signal " + signal + " for " + this);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /** Waits until the process ends by itself; returns the exit code. */

@@ -9,6 +9,7 @@ import conclave.failover.ElectorState;
 import conclave.failover.FailoverConfig;
 import conclave.failover.NodeStatus;
 import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
 import conclave.testkit.TestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,9 +38,7 @@ class FullPipeTest {
     try (TestServer server = TestServer.start("tickTime=200")) {
       FailoverConfig config = ConfigFile.load(config(server.connectString()), "a");
       List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", FILL_AND_RUN, "sh"));
-      command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m"));
-      command.addAll(List.of("-cp", System.getProperty("java.class.path"), "conclave.cli.Main"));
+      command.addAll(Jvm.conclave("-Xmx128m"));
       command.addAll(List.of("failover", "--node", "a", config.file().toString()));
       Process controller = new ProcessBuilder(command).start();
       try {

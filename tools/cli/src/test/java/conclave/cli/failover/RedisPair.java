@@ -8,13 +8,15 @@ import conclave.failover.ElectorState;
 import conclave.failover.FailoverConfig;
 import conclave.failover.NodeStatus;
 import conclave.failover.ServiceState;
+import conclave.harness.ChildProcess;
+import conclave.harness.ChildServer;
 import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
+import conclave.harness.MemberPorts;
+import conclave.harness.Signals;
 import conclave.testkit.Relay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -63,8 +65,8 @@ final class RedisPair implements AutoCloseable {
     private final String name;
     private final int redisPort;
     private final int controlPort;
-    private Child redis;
-    private Child controller;
+    private ChildProcess redis;
+    private ChildProcess controller;
 
     /** Whether the supervisor must leave the controller stopped. */
     private volatile boolean controllerHeld;
@@ -85,8 +87,7 @@ final class RedisPair implements AutoCloseable {
   private Path hook;
   private final Thread supervisor = new Thread(this::supervise, "supervisor");
   private volatile boolean over;
-  private final List<Child> ensemble = new ArrayList<>();
-  private final int[] clientPorts = new int[SERVERS];
+  private final List<ChildServer> ensemble = new ArrayList<>();
   private final List<Side> sides = new ArrayList<>();
   private final List<Relay> stalled = new ArrayList<>();
   private final List<TokenWriter> writers = new ArrayList<>();
@@ -111,21 +112,16 @@ final class RedisPair implements AutoCloseable {
     sides.add(new Side("redis1", FreePorts.next(), FreePorts.next()));
     sides.add(new Side("redis2", FreePorts.next(), FreePorts.next()));
     for (Side side : sides) {
-      side.redis = new Child(side.name, directory, Map.of(), redisCommand(side));
-      startRedis(side);
+      side.redis = startProcess(side.name, redisCommand(side));
+      writePid(side.redis, pidFile(side));
     }
     for (Side side : sides) {
       writeConfig(side, other(side));
-      side.controller =
-          Child.conclave(
-                  "controller-" + side.name,
-                  directory,
-                  "failover",
-                  "--node",
-                  side.name,
-                  side.config.toString())
-              .withGroup();
-      startController(side);
+      List<String> command = conclave("failover", "--node", side.name, side.config.toString());
+      // In its own process group, as under a supervisor.
+      command.add(0, "setsid");
+      side.controller = startProcess("controller-" + side.name, command);
+      writePid(side.controller, controllerPidFile(side));
       writers.add(new TokenWriter(side.name, side.redisPort, tokens, writes));
     }
     supervisor.setDaemon(true);
@@ -134,29 +130,23 @@ final class RedisPair implements AutoCloseable {
   }
 
   private void startEnsemble() throws Exception {
-    List<String> members = new ArrayList<>();
-    for (int i = 0; i < SERVERS; i++) {
-      clientPorts[i] = FreePorts.next();
-      members.add("server.%d=127.0.0.1:%d:%d".formatted(i + 1, FreePorts.next(), FreePorts.next()));
-    }
-    for (int i = 0; i < SERVERS; i++) {
-      Path home = Files.createDirectories(directory.resolve("server" + (i + 1)));
-      Path data = Files.createDirectories(home.resolve("data"));
-      Files.writeString(data.resolve("myid"), (i + 1) + "\n");
-      List<String> lines =
-          new ArrayList<>(
-              List.of(
-                  "dataDir=" + data,
-                  "clientPort=" + clientPorts[i],
-                  "clientPortAddress=127.0.0.1",
-                  "tickTime=400",
-                  "initLimit=20",
-                  "syncLimit=4",
-                  "admin.enableServer=false",
-                  "4lw.commands.whitelist=*"));
-      lines.addAll(members);
-      Path cfg = Files.write(home.resolve("zoo.cfg"), lines);
-      ensemble.add(Child.conclave("server" + (i + 1), directory, "server", cfg.toString()).start());
+    List<MemberPorts> members = MemberPorts.free(SERVERS);
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "clientPortAddress=127.0.0.1",
+                "tickTime=400",
+                "initLimit=20",
+                "syncLimit=4",
+                "admin.enableServer=false",
+                "4lw.commands.whitelist=*"));
+    lines.addAll(MemberPorts.serverLines(members));
+    for (int id = 1; id <= SERVERS; id++) {
+      ChildServer server =
+          new ChildServer(directory.resolve("server" + id), members.get(id - 1).client());
+      ensemble.add(server);
+      server.writeMyId(id);
+      server.start(new ProcessBuilder(conclave("server", server.writeConfig(lines).toString())));
     }
     await("the ensemble has a leader", () -> leader() >= 0);
   }
@@ -203,12 +193,14 @@ final class RedisPair implements AutoCloseable {
       LockSupport.parkNanos(SUPERVISOR_NANOS);
       for (Side side : sides) {
         try {
-          if (!over && !side.redis.isAlive()) {
+          if (!over && !side.redis.alive()) {
             LockSupport.parkNanos(SUPERVISOR_NANOS);
-            startRedis(side);
+            side.redis.startAgain();
+            writePid(side.redis, pidFile(side));
           }
-          if (!over && !side.controllerHeld && !side.controller.isAlive()) {
-            startController(side);
+          if (!over && !side.controllerHeld && !side.controller.alive()) {
+            side.controller.startAgain();
+            writePid(side.controller, controllerPidFile(side));
           }
         } catch (IOException e) {
           throw new UncheckedIOException(e);
@@ -217,14 +209,20 @@ final class RedisPair implements AutoCloseable {
     }
   }
 
-  private void startRedis(Side side) throws IOException {
-    side.redis.start();
-    Files.writeString(pidFile(side), side.redis.pid() + "\n");
+  private static List<String> conclave(String... arguments) {
+    List<String> command = Jvm.conclave("-Xmx256m");
+    command.addAll(List.of(arguments));
+    return command;
   }
 
-  private void startController(Side side) throws IOException {
-    side.controller.start();
-    Files.writeString(controllerPidFile(side), side.controller.pid() + "\n");
+  private ChildProcess startProcess(String name, List<String> command) throws IOException {
+    ChildProcess process = new ChildProcess(directory.resolve(name + ".log"));
+    process.start(new ProcessBuilder(command));
+    return process;
+  }
+
+  private static void writePid(ChildProcess process, Path file) throws IOException {
+    Files.writeString(file, process.pid() + "\n");
   }
 
   private Path pidFile(Side side) {
@@ -241,8 +239,8 @@ final class RedisPair implements AutoCloseable {
    */
   private void writeConfig(Side side, Side other) throws IOException {
     List<String> servers = new ArrayList<>();
-    for (int port : clientPorts) {
-      servers.add("127.0.0.1:" + through(side, port));
+    for (ChildServer server : ensemble) {
+      servers.add("127.0.0.1:" + through(side, server.port()));
     }
     String text =
         """
@@ -323,16 +321,18 @@ final class RedisPair implements AutoCloseable {
     lastFault = fault.text + ", " + active.name + ", at " + Instant.now();
     switch (fault) {
       case KILL_REDIS -> active.redis.kill();
-      case STOP_REDIS -> active.redis.stop();
+      case STOP_REDIS -> active.redis.pause();
       case KILL_CONTROLLER -> {
         active.controllerHeld = true;
-        active.controller.killGroup();
+        // The whole process group, with its hooks.
+        Signals.send("KILL", -active.controller.pid());
+        active.controller.awaitEnd();
       }
-      case STOP_CONTROLLER -> active.controller.stop();
+      case STOP_CONTROLLER -> active.controller.pause();
       case CUT_NETWORK -> cut(active);
       case GRACEFUL -> graceful(active, standby);
       case KILL_LEADER -> ensemble.get(leader).kill();
-      case STOP_LEADER -> ensemble.get(leader).stop();
+      case STOP_LEADER -> ensemble.get(leader).pause();
     }
     String told;
     if (fault.failsOver) {
@@ -368,35 +368,33 @@ final class RedisPair implements AutoCloseable {
     Side standby = other(active);
     lastFault = "a frozen hook, " + standby.name + ", at " + Instant.now();
     Path mark = Files.writeString(Path.of(hook + "-freezes-" + standby.name), "");
-    Child command =
-        Child.conclave(
-            "frozen", directory, "failover", "--to", standby.name, standby.config.toString());
-    command.start();
+    ChildProcess command =
+        startProcess(
+            "frozen", conclave("failover", "--to", standby.name, standby.config.toString()));
     await("the hook is frozen", () -> !Files.exists(mark));
     List<ProcessHandle> hooks =
         ProcessHandle.of(standby.controller.pid()).orElseThrow().descendants().toList();
-    standby.controller.stop();
+    standby.controller.pause();
     long atNanos = System.nanoTime();
     Writes.Accepted before = writes.last();
     await(
         active.name + " takes writes again",
         () -> writes.last().endedNanos() > atNanos && !writes.last().equals(before));
     for (ProcessHandle process : hooks) {
-      new ProcessBuilder("kill", "-CONT", Long.toString(process.pid())).start().waitFor();
+      Signals.sendIfAlive("CONT", process.pid());
     }
-    await("the command has ended", () -> !command.isAlive());
+    await("the command has ended", () -> !command.alive());
     await("one is active, the other follows", this::isSettled);
     assertThat(active()).isSameAs(active);
     return "%-36s %s is active".formatted("a hook frozen in becomeActive", active.name);
   }
 
   private void graceful(Side from, Side to) throws Exception {
-    Child command =
-        Child.conclave("graceful", directory, "failover", "--to", to.name, to.config.toString());
-    command.start();
-    await("the command has ended", () -> !command.isAlive());
+    ChildProcess command =
+        startProcess("graceful", conclave("failover", "--to", to.name, to.config.toString()));
+    await("the command has ended", () -> !command.alive());
     assertThat(command.log()).contains(to.name + " is active.");
-    assertThat(from.redis.isAlive()).as("no node was fenced").isTrue();
+    assertThat(from.redis.alive()).as("no node was fenced").isTrue();
   }
 
   /** Cuts all connections between this side and the others. */
@@ -422,7 +420,7 @@ final class RedisPair implements AutoCloseable {
       case KILL_CONTROLLER -> side.controllerHeld = false;
       case STOP_CONTROLLER -> side.controller.resume();
       case CUT_NETWORK -> reconnect();
-      case KILL_LEADER -> ensemble.get(leader).start();
+      case KILL_LEADER -> ensemble.get(leader).startAgain();
       case STOP_LEADER -> ensemble.get(leader).resume();
       case KILL_REDIS, GRACEFUL -> {}
     }
@@ -519,7 +517,7 @@ final class RedisPair implements AutoCloseable {
   /** The index of the leader; -1 for none. */
   private int leader() {
     for (int i = 0; i < SERVERS; i++) {
-      if (word(i, "srvr").contains("Mode: leader")) {
+      if (ensemble.get(i).isLeader()) {
         return i;
       }
     }
@@ -527,22 +525,7 @@ final class RedisPair implements AutoCloseable {
   }
 
   private boolean allServe() {
-    for (int i = 0; i < SERVERS; i++) {
-      if (!word(i, "srvr").contains("Mode: ")) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private String word(int server, String word) {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), clientPorts[server])) {
-      socket.setSoTimeout(300);
-      socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
-      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-    } catch (IOException e) {
-      return "";
-    }
+    return ensemble.stream().allMatch(ChildServer::isServing);
   }
 
   // --- results
@@ -606,7 +589,7 @@ final class RedisPair implements AutoCloseable {
   /** Returns the reported roles and the last log lines of all processes. */
   private String state() throws Exception {
     StringBuilder text = new StringBuilder("last write: " + writes.last() + "\n");
-    List<Child> children = new ArrayList<>();
+    List<ChildProcess> children = new ArrayList<>();
     for (Side side : sides) {
       if (side.config != null) {
         text.append(side.name).append(": ").append(status(side)).append('\n');
@@ -615,7 +598,7 @@ final class RedisPair implements AutoCloseable {
       children.add(side.redis);
     }
     children.addAll(ensemble);
-    for (Child child : children) {
+    for (ChildProcess child : children) {
       if (child != null) {
         text.append(child.tail(LOG_LINES));
       }
@@ -637,7 +620,7 @@ final class RedisPair implements AutoCloseable {
       side.redis.close();
       side.network.keySet().forEach(Relay::close);
     }
-    for (Child server : ensemble) {
+    for (ChildProcess server : ensemble) {
       server.close();
     }
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import conclave.client.ConclaveClient;
 import conclave.harness.ClosedPort;
+import conclave.harness.Jvm;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
@@ -68,9 +69,7 @@ class TerminalTest {
     return String.join(
         " ",
         "CONCLAVE_HISTORY=" + dir.resolve("history"),
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx128m -Dconclave.log.level=WARN",
-        "-cp '" + System.getProperty("java.class.path") + "' conclave.cli.Main shell",
+        "'" + String.join("' '", Jvm.conclave("-Xmx128m", "-Dconclave.log.level=WARN")) + "' shell",
         String.join(" ", arguments));
   }
 

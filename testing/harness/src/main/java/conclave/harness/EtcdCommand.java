@@ -1,0 +1,43 @@
+package conclave.harness;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Builds the command for the {@code etcd} on the PATH. */
+public final class EtcdCommand {
+  private EtcdCommand() {}
+
+  /**
+   * Returns the command for a member of a new cluster; the caller may add flags.
+   *
+   * @param id from 1
+   * @param scheme of the client port: http or https
+   */
+  public static ProcessBuilder of(List<MemberPorts> cluster, int id, Path data, String scheme) {
+    String client = scheme + "://127.0.0.1:" + cluster.get(id - 1).client();
+    String peer = peerUrl(cluster.get(id - 1));
+    String members =
+        IntStream.rangeClosed(1, cluster.size())
+            .mapToObj(each -> "member" + each + "=" + peerUrl(cluster.get(each - 1)))
+            .collect(Collectors.joining(","));
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            "etcd",
+            "--name=member" + id,
+            "--data-dir=" + data,
+            "--listen-client-urls=" + client,
+            "--advertise-client-urls=" + client,
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=" + members);
+    // etcd refuses to start if a variable and a flag have the same setting.
+    builder.environment().keySet().removeIf(name -> name.startsWith("ETCD_"));
+    return builder;
+  }
+
+  private static String peerUrl(MemberPorts member) {
+    return "http://127.0.0.1:" + member.quorum();
+  }
+}
