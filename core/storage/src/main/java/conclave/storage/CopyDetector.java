@@ -9,29 +9,51 @@ import java.util.Objects;
 import java.util.zip.CRC32;
 
 /**
- * Distinguishes a server's own directory from a copy. {@code conclave.inode} contains its own inode
- * number, which is different in a copy.
+ * Recognises a copy of a running server's directory. In such a copy, {@link SyncedMark} may be
+ * newer than the log. In the original, and in a copy of a server that had stopped in order, that
+ * proves that the end of the log is lost.
  *
- * <p>In a copy that was made while the server ran, {@link SyncedMark} may be newer than the log. In
- * the original, that proves that the end of the log is lost.
+ * <p>{@code conclave.inode} contains its own inode number, which is different in a copy:
  *
  * <pre>
  * inode number, hexadecimal; a space; CRC32 of the number's text; a line feed
  * </pre>
+ *
+ * <p>{@code conclave.stopped} exists from a stop in order to the next start, and contains the last
+ * zxid in the format of a {@link SyncedMark}. It doesn't count once the log has advanced: an older
+ * release doesn't delete it, nor does {@code rsync} in an earlier copy.
  */
 final class CopyDetector {
   private static final int LONGEST = 40;
 
   private final Disk disk;
   private final Path path;
+  private final Path stopped;
+  private final Path mark;
 
   CopyDetector(Disk disk, Path logDirectory) {
     this.disk = disk;
     this.path = logDirectory.resolve(FileNames.INODE);
+    this.stopped = logDirectory.resolve(FileNames.STOPPED);
+    this.mark = logDirectory.resolve(FileNames.SYNCED_MARK);
   }
 
-  /** Whether the directory is a copy; false if unknown, as after ZooKeeper. */
-  boolean isCopy() throws IOException {
+  /** Whether the directory is such a copy; false if unknown, as after ZooKeeper. */
+  boolean isCopyOfRunningServer() throws IOException {
+    return isCopy() && !hadStopped();
+  }
+
+  private boolean hadStopped() throws IOException {
+    try {
+      SyncedMark atStop = SyncedMark.read(disk, stopped);
+      SyncedMark latest = SyncedMark.read(disk, mark);
+      return atStop != null && (latest == null || latest.zxid() <= atStop.zxid());
+    } catch (DamagedException notByCopying) {
+      return true;
+    }
+  }
+
+  private boolean isCopy() throws IOException {
     if (!disk.exists(path)) {
       return false;
     }
@@ -45,8 +67,9 @@ final class CopyDetector {
         && !text.equals(format(Long.toHexString(inode)));
   }
 
-  /** Marks this directory as the original; durable when this returns. */
-  void markAsOriginal() throws IOException {
+  /** Marks this directory as the original of a running server; durable when this returns. */
+  void markAsRunning() throws IOException {
+    SyncedMark.delete(disk, stopped);
     if (disk.exists(path) && read().equals(format(Long.toHexString(disk.inode(path))))) {
       return;
     }
@@ -61,6 +84,11 @@ final class CopyDetector {
     }
     disk.rename(unfinished, path);
     disk.forceDirectory(Objects.requireNonNull(path.getParent()));
+  }
+
+  /** Records a stop in order; durable when this returns. */
+  void markAsStopped(long lastZxid) throws IOException {
+    new SyncedMark(0, 0, lastZxid).replace(disk, stopped);
   }
 
   private String read() throws IOException {

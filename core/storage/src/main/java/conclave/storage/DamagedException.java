@@ -1,5 +1,6 @@
 package conclave.storage;
 
+import conclave.protocol.Zxid;
 import java.nio.file.Path;
 
 /**
@@ -34,6 +35,13 @@ public final class DamagedException extends StorageException {
     this.missingAfter = missingAfter;
   }
 
+  private DamagedException(DamagedException damage, String advice) {
+    super(damage.getMessage() + ". " + advice);
+    this.path = damage.path;
+    this.offset = damage.offset;
+    this.missingAfter = damage.missingAfter;
+  }
+
   /**
    * Transactions are missing.
    *
@@ -41,6 +49,28 @@ public final class DamagedException extends StorageException {
    */
   static DamagedException missing(Path path, long offset, long after, String what) {
     return new DamagedException(path, offset, after, what);
+  }
+
+  /** The log ends at {@code lastZxid}, before the {@link SyncedMark}. */
+  static DamagedException endsBeforeMark(StorageOptions options, long lastZxid, long markZxid) {
+    return missing(
+        options.logDirectory(),
+        -1,
+        lastZxid,
+        "the log ends at "
+            + Zxid.hex(lastZxid)
+            + ", but writes up to "
+            + Zxid.hex(markZxid)
+            + " were acknowledged. Log files are missing or truncated. Restore them. To start anyway"
+            + " and LOSE the writes after "
+            + Zxid.hex(lastZxid)
+            + ", delete "
+            + options.markFile());
+  }
+
+  /** The same damage, with more sentences at the end of the message. */
+  DamagedException withAdvice(String advice) {
+    return new DamagedException(this, advice);
   }
 
   /** The last transaction before a gap; &minus;1 for other damage. */

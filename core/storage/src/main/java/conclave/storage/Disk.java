@@ -56,6 +56,17 @@ public interface Disk {
   /** Renames a file and replaces the target if it exists, within the same file system. */
   void rename(Path from, Path to) throws IOException;
 
+  /** Copies a file to a new one and syncs the copy. Its name isn't durable yet. */
+  default void copy(Path from, Path to) throws IOException {
+    try (DiskFile source = openForRead(from);
+        DiskFile target = create(to)) {
+      DiskStreams.Output out = DiskStreams.output(target);
+      DiskStreams.input(source).transferTo(out);
+      out.flush();
+      target.force(true);
+    }
+  }
+
   /** Deletes an existing file. */
   void delete(Path path) throws IOException;
 

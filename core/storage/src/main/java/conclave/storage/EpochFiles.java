@@ -132,6 +132,11 @@ public final class EpochFiles {
     return disk.exists(accepted()) || disk.exists(current());
   }
 
+  /** Whether both files exist and are readable. */
+  boolean areReadable() throws IOException {
+    return hasReadableAccepted() && disk.exists(current()) && !isUnusable(current());
+  }
+
   /** Whether {@code acceptedEpoch} exists and is readable. */
   boolean hasReadableAccepted() throws IOException {
     return disk.exists(accepted()) && !isUnusable(accepted());

@@ -23,8 +23,10 @@ final class FileNames {
 
   static final String SYNCED_MARK = "conclave.synced";
 
-  /** Contains its own inode number, which shows whether this directory is a copy. */
+  /** These show whether this directory is a copy of a running server's: {@link CopyDetector}. */
   static final String INODE = "conclave.inode";
+
+  static final String STOPPED = "conclave.stopped";
 
   /** Prefix for files whose names contradict their contents. */
   static final String MISNAMED_PREFIX = "misnamed-";

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The key files of a data directory. They contain the keys of the etcd API, which ZooKeeper's
  * snapshots have no place for.
  *
- * <p>A key file may be older than the snapshots, because it can be large and is rewritten less
- * often. Then the log after it is still needed.
+ * <p>A key file is written with each snapshot, and has the same zxid in its name.
  */
 public final class KeyFiles {
   private static final int READ_BYTES = 256 << 10;

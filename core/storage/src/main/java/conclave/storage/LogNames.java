@@ -28,19 +28,14 @@ final class LogNames {
     this.warnings = warnings;
   }
 
-  /** The first zxids of the log files, ascending, after correcting wrong names. */
-  List<Long> list() throws IOException {
-    List<Long> zxids = new ArrayList<>();
+  /** Renames the log files whose names contradict their first entries. */
+  void correct() throws IOException {
     for (long zxid : Snapshots.listLogs(disk, directory)) {
       long first = firstZxid(FileNames.log(zxid));
-      if (first < 0 || first == zxid) {
-        zxids.add(zxid);
-      } else if (rename(FileNames.log(zxid), first)) {
-        zxids.add(first);
+      if (first >= 0 && first != zxid) {
+        rename(FileNames.log(zxid), first);
       }
     }
-    zxids.sort(Comparator.naturalOrder());
-    return zxids;
   }
 
   /** Files that start with "log." but don't have a log file's name. */

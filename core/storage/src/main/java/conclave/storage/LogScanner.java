@@ -25,6 +25,9 @@ final class LogScanner implements AutoCloseable {
    */
   private static final int LONGEST_ENTRY_BYTES = 1 << 30;
 
+  /** More zeros in a row than the fields of a transaction have. */
+  private static final int LEAST_UNWRITTEN_BYTES = 32;
+
   private static final byte[] ZEROS = new byte[64 << 10];
 
   private final DiskFile file;
@@ -134,6 +137,11 @@ final class LogScanner implements AutoCloseable {
 
   long entryZxid() {
     return entryZxid;
+  }
+
+  /** The transaction's time, which follows its zxid. */
+  long entryTimeMs() {
+    return BigEndian.getLong(window, entryOffset + LogFormat.ZXID_AT + Long.BYTES);
   }
 
   /** The end of the entries read so far. */
@@ -260,6 +268,49 @@ final class LogScanner implements AutoCloseable {
     return end > fileLength || hasZeroSector(position + 4, end);
   }
 
+  /**
+   * Whether the invalid entry at {@link #position} looks as if a copying program had read it before
+   * it was written. Such a program reads whole sectors, so the entry's rest is missing, or zeros up
+   * to the end of a sector. Later sectors may have been read after the write.
+   */
+  boolean wasReadBeforeWritten() throws IOException {
+    if (tail() == Tail.CLEAN || isZeros(position, sectorEnd(position + 4))) {
+      return true;
+    }
+    int length = lengthAtPosition();
+    long lastAt = position + LogFormat.PREFIX_LENGTH + (isPlausible(length) ? length : 0);
+    if (lastAt >= fileLength || isZeros(lastAt, sectorEnd(lastAt))) {
+      return !hasWrongLength();
+    }
+    for (long end = sectorEnd(position); end <= lastAt; end += SECTOR) {
+      if (isZeros(Math.max(position, end - LEAST_UNWRITTEN_BYTES), end)) {
+        return !hasWrongLength();
+      }
+    }
+    return false;
+  }
+
+  /** Whether the data after the prefix at {@link #position} has the checksum, at any length. */
+  private boolean hasWrongLength() throws IOException {
+    if (!load(position, LogFormat.PREFIX_LENGTH)) {
+      return false;
+    }
+    long checksum = BigEndian.getLong(window, index(position));
+    long bodyAt = position + LogFormat.PREFIX_LENGTH;
+    adler.reset();
+    for (long at = bodyAt; at - bodyAt <= maxEntryBytes && load(at, 1); at++) {
+      if (window[index(at)] == LogFormat.ENTRY_END && adler.getValue() == checksum) {
+        return true;
+      }
+      adler.update(window[index(at)]);
+    }
+    return false;
+  }
+
+  private long sectorEnd(long at) {
+    return Math.min(at - at % SECTOR + SECTOR, fileLength);
+  }
+
   /** Whether only zeros follow the entry's prefix, or follow its data. */
   private boolean endsWithin() throws IOException {
     int length = lengthAtPosition();
@@ -333,7 +384,7 @@ final class LogScanner implements AutoCloseable {
   private boolean hasZeroSector(long from, long to) throws IOException {
     for (long at = from; at < to; ) {
       // A lost sector loses what follows the entry, too, so check the sector to its end.
-      long sectorEnd = Math.min(at - at % SECTOR + SECTOR, fileLength);
+      long sectorEnd = sectorEnd(at);
       if (isZeros(at, sectorEnd)) {
         return true;
       }

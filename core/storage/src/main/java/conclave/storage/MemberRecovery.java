@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * doesn't vote until a leader has resynchronised it.
  *
  * <p>The loss is recorded durably before anything is changed, so an interrupted start doesn't hide
- * it.
+ * it. No file changes before a {@link Recovery} has succeeded.
  */
 final class MemberRecovery {
   private final Disk disk;
@@ -31,39 +32,33 @@ final class MemberRecovery {
   private final List<String> warnings = new ArrayList<>();
 
   private final Salvage salvage;
-  private final CopyDetector copyDetector;
-
-  /** Whether the directories were copied from another member or an earlier backup. */
-  private boolean copy;
+  private final LiveCopy copy;
 
   private boolean hadSnapshots;
 
   /** The log's epoch according to {@link SyncedMark}. */
   private long epochOfMark;
 
-  MemberRecovery(Disk disk, StorageOptions options, Path snapshotDirectory, Path logDirectory) {
+  MemberRecovery(DeferredDisk disk, StorageOptions options) throws IOException {
     this.disk = disk;
     this.options = options;
-    this.snapshotDirectory = snapshotDirectory;
-    this.logDirectory = logDirectory;
-    this.mark = logDirectory.resolve(FileNames.SYNCED_MARK);
+    this.snapshotDirectory = options.snapshotDirectory();
+    this.logDirectory = options.logDirectory();
+    this.mark = options.markFile();
     this.proofOfMembership = snapshotDirectory.resolve(FileNames.MEMBER);
     this.epochFiles = new EpochFiles(disk, snapshotDirectory);
     this.marker = new IncompleteMarker(disk, snapshotDirectory);
     this.salvage = new Salvage(disk, snapshotDirectory, logDirectory, warnings);
-    this.copyDetector = new CopyDetector(disk, logDirectory);
+    this.copy = LiveCopy.examine(disk, options);
   }
 
-  /** Recovers the state from the files; may be called repeatedly. */
-  interface Loader {
-    Recovered load();
-  }
-
-  Member run(Loader loader) throws IOException {
+  /**
+   * @param attempt runs a new {@link Recovery}
+   */
+  Member run(Supplier<Recovered> attempt) throws IOException {
     // A killed start may have left changes that aren't durable yet.
     disk.forceDirectory(snapshotDirectory);
     disk.forceDirectory(logDirectory);
-    copy = copyDetector.isCopy();
     boolean afterZooKeeper = epochFiles.isAcceptedByZooKeeper();
     if (epochFiles.isResynchronisedByZooKeeper()) {
       marker.delete();
@@ -83,7 +78,7 @@ final class MemberRecovery {
     } else {
       checkMayBeEmpty();
     }
-    Recovered recovered = load(loader);
+    Recovered recovered = load(attempt);
     Epochs epochs = loadEpochs(recovered.lastZxid());
     recordMembership(recovered.lastZxid());
     if (afterZooKeeper) {
@@ -184,14 +179,15 @@ final class MemberRecovery {
     }
   }
 
-  private Recovered load(Loader loader) throws IOException {
+  private Recovered load(Supplier<Recovered> attempt) throws IOException {
     for (boolean cleared = true; ; ) {
       try {
-        return loader.load();
+        return attempt.get();
       } catch (DamagedException e) {
         String why = String.valueOf(e.getMessage());
-        if (copy) {
-          warnings.add("This is an inconsistent copy of a directory that was in use: " + why);
+        boolean isExcused = copy.explains(e);
+        if (isExcused) {
+          warnings.add(LiveCopy.warning(e));
         } else {
           noteEpochOfMark();
           recordLoss(Lost.HISTORY, why);
@@ -199,7 +195,7 @@ final class MemberRecovery {
         if (!cleared) {
           throw e;
         }
-        if (!copy && !e.path().equals(mark)) {
+        if (!isExcused && !e.path().equals(mark)) {
           // Must precede the repair: if both epoch files are ZooKeeper's, the next start would
           // regard this member as resynchronised.
           salvage.put(epochFiles.currentFiles());
@@ -243,11 +239,12 @@ final class MemberRecovery {
       epochFiles.resetCurrent();
     }
     long current = epochFiles.currentOrZero();
-    if (copy && current > Zxid.epoch(lastZxid)) {
+    // Copying can make the epoch files contradict each other and the log, but damages neither.
+    boolean isExcused = copy.isCopy() && epochFiles.areReadable();
+    if (isExcused && current > Zxid.epoch(lastZxid)) {
       // The epoch file may have been copied after the log. Elections compare the current epoch
       // first, so this copy would win against members with longer logs of that epoch.
       salvage.put(epochFiles.currentFiles());
-      salvage.put(epochFiles.unusable());
       return epochFiles.repair(lastZxid, Math.max(epochOfMark, current));
     }
     try {
@@ -260,7 +257,7 @@ final class MemberRecovery {
       }
       return epochFiles.load(lastZxid);
     } catch (DamagedException e) {
-      if (!copy) {
+      if (!isExcused) {
         recordLoss(Lost.PROMISE, e.getMessage() + ": this server may have accepted a later epoch");
       }
       salvage.put(epochFiles.unusable());
@@ -274,7 +271,7 @@ final class MemberRecovery {
     if (!disk.exists(proofOfMembership)) {
       WholeFile.replace(disk, proofOfMembership, new byte[0]);
     }
-    copyDetector.markAsOriginal();
+    new CopyDetector(disk, logDirectory).markAsRunning();
   }
 
   private void recordLoss(Lost what, String why) throws IOException {

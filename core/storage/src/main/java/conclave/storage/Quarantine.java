@@ -1,7 +1,6 @@
 package conclave.storage;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -15,7 +14,6 @@ import java.util.Set;
  */
 final class Quarantine {
   private static final String PREFIX = "damaged-";
-  private static final int COPY_BYTES = 256 << 10;
 
   private final Disk disk;
   private final List<String> warnings;
@@ -67,20 +65,7 @@ final class Quarantine {
   /** Copies a file; the copy is durable when this returns. */
   void copy(Path file) throws IOException {
     Path target = target(file);
-    try (DiskFile from = disk.openForRead(file);
-        DiskFile to = disk.create(target)) {
-      long size = from.size();
-      byte[] bytes = new byte[(int) Math.min(COPY_BYTES, size)];
-      for (long at = 0; at < size; ) {
-        int count = FullReads.fully(from, bytes, 0, (int) Math.min(bytes.length, size - at), at);
-        if (count == 0) {
-          throw new IOException(file + " shrank while it was copied");
-        }
-        to.write(ByteBuffer.wrap(bytes, 0, count), at);
-        at += count;
-      }
-      to.force(true);
-    }
+    disk.copy(file, target);
     disk.forceDirectory(parent(target));
     warnings.add("Copied " + file + " to " + target + " before truncating its damaged end");
   }

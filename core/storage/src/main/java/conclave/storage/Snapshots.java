@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes and purges snapshots. For one background thread; {@link #name} is for any thread.
  *
+ * <p>If there are keys of the etcd API, a snapshot and the key file of the same zxid are written
+ * together, as one checkpoint. So nothing needs the log before a snapshot, as ZooKeeper's tools
+ * assume.
+ *
  * <p>A failed snapshot isn't fatal, because the log has all transactions. The caller gets the
  * exception and retries later.
  */
@@ -70,7 +74,7 @@ public final class Snapshots {
     private final Path unfinished;
     private final String name;
 
-    /** The name of the key file that belongs to it; null if an older one does. */
+    /** The name of the key file that belongs to it; null if there are no keys. */
     private final @Nullable String keysName;
 
     private Unnamed(Path unfinished, String name, @Nullable String keysName) {
@@ -94,12 +98,16 @@ public final class Snapshots {
       disk.delete(unfinished);
     }
     try {
-      boolean hasKeys = writeKeysIfDue(image);
+      Keyspace keys = image.keyspace();
+      if (keys != null) {
+        deleteOrphanedKeys();
+        writeUnnamedKeys(keys, image.zxid());
+      }
       writeTo(unfinished, image, shared);
       return new Unnamed(
           unfinished,
           FileNames.snapshot(image.zxid(), options.compression()),
-          hasKeys ? FileNames.keys(image.zxid()) : null);
+          keys != null ? FileNames.keys(image.zxid()) : null);
     } catch (IOException | RuntimeException e) {
       deleteUnfinished(unfinished, e);
       throw e;
@@ -120,10 +128,8 @@ public final class Snapshots {
       synchronized (names) {
         checkNotEnded();
         if (snapshot.keysName != null) {
-          disk.rename(unfinishedKeys(), directory.resolve(snapshot.keysName));
-          // A snapshot must not appear without its keys after a power cut.
-          disk.forceDirectory(directory);
-          verified.add(snapshot.keysName);
+          // First and durably: a snapshot must not appear without its keys after a power cut.
+          nameKeys(snapshot.keysName);
         }
         disk.rename(snapshot.unfinished, path);
         disk.forceDirectory(directory);
@@ -161,39 +167,42 @@ public final class Snapshots {
     return directory.resolve("conclave.keys" + FileNames.UNFINISHED_SUFFIX);
   }
 
-  /**
-   * Writes the keys of the etcd API if there is no key file yet, or the log after it has grown by
-   * its size. This limits both the bytes written and the log that a start must replay.
-   */
-  private boolean writeKeysIfDue(SnapshotImage image) throws IOException {
-    Keyspace keyspace = image.keyspace();
-    if (keyspace == null) {
-      return false;
-    }
-    List<Long> files = KeyFiles.list(disk, directory);
-    if (!files.isEmpty()) {
-      long last = files.get(0);
-      long logBytes = 0;
-      for (long log : listLogs(disk, logDirectory)) {
-        logBytes += log > last ? size(logDirectory.resolve(FileNames.log(log))) : 0;
-      }
-      // An observer may write no log.
-      boolean isInLog = logBytes > 0 && logBytes < size(directory.resolve(FileNames.keys(last)));
-      if (last == image.zxid() || isInLog) {
-        return false;
-      }
-    }
+  /** Adds the key file to an existing snapshot. Only during recovery. */
+  void writeKeys(Keyspace keys, long snapshotZxid) throws IOException {
+    writeUnnamedKeys(keys, snapshotZxid);
+    nameKeys(FileNames.keys(snapshotZxid));
+  }
+
+  private void writeUnnamedKeys(Keyspace keys, long zxid) throws IOException {
     Path path = unfinishedKeys();
     if (disk.exists(path)) {
       disk.delete(path);
     }
-    KeyFiles.write(disk, path, keyspace, image.zxid());
-    return true;
+    KeyFiles.write(disk, path, keys, zxid);
   }
 
-  private long size(Path path) throws IOException {
-    try (DiskFile file = disk.openForRead(path)) {
-      return file.size();
+  private void nameKeys(String name) throws IOException {
+    disk.rename(unfinishedKeys(), directory.resolve(name));
+    disk.forceDirectory(directory);
+    verified.add(name);
+  }
+
+  /**
+   * Deletes the key files of snapshots that another program has deleted. ZooKeeper's {@code
+   * PurgeTxnLog} doesn't know key files, so they would fill the disk.
+   */
+  private void deleteOrphanedKeys() throws IOException {
+    List<SnapshotName> left = list(disk, directory);
+    long oldestSnapshot = left.isEmpty() ? 0 : left.get(left.size() - 1).zxid();
+    if (unneededKeys(oldestSnapshot).isEmpty()) {
+      return;
+    }
+    long oldestKeys = oldestKeptKeys(oldestSnapshot);
+    synchronized (names) {
+      checkNotEnded();
+      for (Path keys : unneededKeys(oldestKeys)) {
+        delete(keys);
+      }
     }
   }
 
@@ -288,7 +297,7 @@ public final class Snapshots {
    */
   public List<Path> purge(int retain) throws IOException {
     long oldestKept = oldestKept(Math.max(retain, FEWEST_KEPT));
-    long oldestKeys = oldestKeptKeys();
+    long oldestKeys = oldestKeptKeys(oldestKept);
     synchronized (names) {
       checkNotEnded();
       return oldestKept < 0 ? List.of() : purgeBefore(oldestKept, oldestKeys);
@@ -311,7 +320,7 @@ public final class Snapshots {
         files.add(directory.resolve(snapshot.name()));
       }
     }
-    long oldestKeys = oldestKeptKeys();
+    long oldestKeys = oldestKeptKeys(oldestKept);
     files.addAll(unneededKeys(oldestKeys));
     files.addAll(unneededLogs(Math.min(oldestKept, oldestKeys)));
     return files;
@@ -326,7 +335,6 @@ public final class Snapshots {
     for (SnapshotName snapshot : list(disk, directory)) {
       if (snapshot.zxid() < oldestKept) {
         deleted.add(delete(directory.resolve(snapshot.name())));
-        verified.remove(snapshot.name());
       }
     }
     if (!deleted.isEmpty()) {
@@ -369,15 +377,17 @@ public final class Snapshots {
   }
 
   /**
-   * The zxid of the second newest valid key file, so that one may get damaged. The log after it is
-   * kept, too. Without any key file, {@link Long#MAX_VALUE}.
+   * The zxid of the oldest key file to keep, with the log after it: a valid one for the oldest
+   * snapshot, and at least two valid ones, so that one may get damaged. Without any key file,
+   * {@link Long#MAX_VALUE}.
    */
-  private long oldestKeptKeys() throws IOException {
+  private long oldestKeptKeys(long oldestSnapshot) throws IOException {
     List<Long> files = KeyFiles.list(disk, directory);
     long oldest = files.isEmpty() ? Long.MAX_VALUE : 0;
     int good = 0;
     for (long zxid : files) {
-      if (good < FEWEST_KEY_FILES && isGoodKeyFile(FileNames.keys(zxid))) {
+      if ((good < FEWEST_KEY_FILES || oldest > oldestSnapshot)
+          && isGoodKeyFile(FileNames.keys(zxid))) {
         good++;
         oldest = zxid;
       }
@@ -400,6 +410,7 @@ public final class Snapshots {
 
   private Path delete(Path path) throws IOException {
     disk.delete(path);
+    verified.remove(String.valueOf(path.getFileName()));
     return path;
   }
 

@@ -44,8 +44,8 @@ public final class Storage implements AutoCloseable {
   private Storage(StorageOptions options, Disk disk, List<Disk.Lock> locks) {
     this.disk = disk;
     this.options = options;
-    this.snapshotDirectory = snapshotDirectory(options);
-    this.logDirectory = logDirectory(options);
+    this.snapshotDirectory = options.snapshotDirectory();
+    this.logDirectory = options.logDirectory();
     this.incomplete = new IncompleteMarker(disk, snapshotDirectory);
     this.locks = locks;
   }
@@ -56,8 +56,8 @@ public final class Storage implements AutoCloseable {
    * @throws DataDirectoryException if one is missing, unusable, swapped or in use
    */
   public static Storage open(StorageOptions options, Disk disk) {
-    Path snapshotDirectory = snapshotDirectory(options);
-    Path logDirectory = logDirectory(options);
+    Path snapshotDirectory = options.snapshotDirectory();
+    Path logDirectory = options.logDirectory();
     List<Disk.Lock> locks = new ArrayList<>();
     try {
       Directories.prepare(disk, snapshotDirectory, options.createDirectories());
@@ -83,84 +83,25 @@ public final class Storage implements AutoCloseable {
     }
   }
 
-  private static Path snapshotDirectory(StorageOptions options) {
-    return options.dataDir().resolve(FileNames.VERSION_DIRECTORY);
-  }
-
-  private static Path logDirectory(StorageOptions options) {
-    return options.dataLogDir().resolve(FileNames.VERSION_DIRECTORY);
-  }
-
   /**
    * Recovers the state of a standalone server from the newest valid snapshot and the log. All of it
    * is durable when this returns. Call once.
    *
-   * @throws DamagedException if acknowledged transactions are missing or damaged
+   * @throws DamagedException if acknowledged transactions are missing or damaged; no file has
+   *     changed then
    * @throws StorageFailedException if the disk reports an error
    */
   public Recovered recover(StateConfig config, Notices notices) {
     checkNotRecovered();
-    Path mark = logDirectory.resolve(FileNames.SYNCED_MARK);
-    boolean afterZooKeeper;
-    try {
-      afterZooKeeper = epochs().isAcceptedByZooKeeper();
-      if (epochs().isResynchronisedByZooKeeper()) {
-        incomplete.delete();
-      }
-      if (incomplete()) {
-        throw new DamagedException(
-            snapshotDirectory.resolve(FileNames.INCOMPLETE),
-            "this server lost data while it belonged to an ensemble and was never resynchronised."
-                + " To start standalone with the remaining, possibly incomplete data, delete this"
-                + " file");
-      }
-      if (afterZooKeeper) {
-        SyncedMark.delete(disk, mark);
-      }
-    } catch (IOException e) {
-      throw new StorageFailedException("cannot recover from", snapshotDirectory, e);
-    }
     Snapshots writer = new Snapshots(disk, snapshotDirectory, logDirectory, options);
-    CopyDetector copyDetector = new CopyDetector(disk, logDirectory);
+    DeferredDisk deferred = new DeferredDisk(disk);
     try {
-      Recovered recovered =
-          copyDetector.isCopy()
-              ? recoverCopy(writer, config, notices)
-              : recovery(writer, config, notices).run();
-      copyDetector.markAsOriginal();
-      if (afterZooKeeper) {
-        SyncedMark.createIfMissing(disk, mark, recovered.lastZxid());
-        epochs().rewriteAccepted();
-      }
-      return begin(writer, recovered);
+      return begin(
+          writer,
+          new StandaloneRecovery(deferred, options)
+              .run(() -> new Recovery(deferred, options, writer, config, notices).run()));
     } catch (IOException e) {
       throw new StorageFailedException("cannot recover from", logDirectory, e);
-    }
-  }
-
-  /**
-   * Recovers from a copy that was made while the server ran, whose files may contradict each other.
-   * The state ends before the first missing transaction, and a warning says so.
-   */
-  private Recovered recoverCopy(Snapshots writer, StateConfig config, Notices notices)
-      throws IOException {
-    List<String> warnings = new ArrayList<>();
-    Salvage salvage = new Salvage(disk, snapshotDirectory, logDirectory, warnings);
-    while (true) {
-      try {
-        return recovery(writer, config, notices).run().withWarnings(warnings);
-      } catch (DamagedException e) {
-        warnings.add(
-            "This is an inconsistent copy of a directory that was in use: " + e.getMessage());
-        if (!salvage.clear(e)) {
-          throw new DamagedException(
-              e.path(),
-              "this is an incomplete copy of a directory that was in use. Copy it while its server"
-                  + " is stopped, or fetch a snapshot from that server's AdminServer"
-                  + " (/commands/snapshot). "
-                  + e.getMessage());
-        }
-      }
     }
   }
 
@@ -174,10 +115,11 @@ public final class Storage implements AutoCloseable {
   public Member recoverMember(StateConfig config, Notices notices) {
     checkNotRecovered();
     Snapshots writer = new Snapshots(disk, snapshotDirectory, logDirectory, options);
+    DeferredDisk deferred = new DeferredDisk(disk);
     try {
       Member member =
-          new MemberRecovery(disk, options, snapshotDirectory, logDirectory)
-              .run(() -> recovery(writer, config, notices).runOrBegin());
+          new MemberRecovery(deferred, options)
+              .run(() -> new Recovery(deferred, options, writer, config, notices).runOrBegin());
       begin(writer, member.recovered());
       return member;
     } catch (IOException e) {
@@ -195,10 +137,6 @@ public final class Storage implements AutoCloseable {
     } catch (IOException e) {
       throw new StorageFailedException("cannot delete a file in", snapshotDirectory, e);
     }
-  }
-
-  private boolean incomplete() throws IOException {
-    return !incomplete.read().isEmpty();
   }
 
   private void checkNotRecovered() {
@@ -222,7 +160,7 @@ public final class Storage implements AutoCloseable {
     log().close();
     Snapshots writer = new Snapshots(disk, snapshotDirectory, logDirectory, options);
     try {
-      Recovered recovered = recovery(writer, config, notices).upTo(zxid);
+      Recovered recovered = new Replayer(disk, options, config, notices).upToZxid(zxid);
       snapshots().end();
       new Truncation(disk, options, snapshotDirectory, logDirectory).run(zxid, recovered);
       return begin(writer, recovered);
@@ -264,8 +202,7 @@ public final class Storage implements AutoCloseable {
     snapshots().end();
     Snapshots writer = new Snapshots(disk, snapshotDirectory, logDirectory, options);
     try {
-      // Without a limit, a recovery would repair files.
-      Recovered recovered = recovery(writer, config, notices).upTo(Long.MAX_VALUE - 1);
+      Recovered recovered = new Replayer(disk, options, config, notices).toEnd();
       if (recovered.lastZxid() < loggedZxid) {
         throw new DamagedException(
             logDirectory,
@@ -275,10 +212,6 @@ public final class Storage implements AutoCloseable {
     } catch (IOException e) {
       throw new StorageFailedException("cannot recover from", logDirectory, e);
     }
-  }
-
-  private Recovery recovery(Snapshots writer, StateConfig config, Notices notices) {
-    return new Recovery(disk, options, snapshotDirectory, logDirectory, writer, config, notices);
   }
 
   private Recovered begin(Snapshots writer, Recovered recovered) {
@@ -362,15 +295,27 @@ public final class Storage implements AutoCloseable {
     return it;
   }
 
-  /** Syncs and closes the log, and unlocks the directories. */
+  /** Syncs and closes the log, records the stop, and unlocks the directories. */
   @Override
   public void close() {
     try {
       if (log != null) {
         log.close();
+        recordStop(log.syncedZxid());
       }
     } finally {
       release(locks);
+    }
+  }
+
+  private void recordStop(long lastZxid) {
+    try {
+      // After an earlier close, another server may be using the directories.
+      if (!locks.isEmpty()) {
+        new CopyDetector(disk, logDirectory).markAsStopped(lastZxid);
+      }
+    } catch (IOException likeACrash) {
+      // Only a copy notices it: its end is checked as if the server had been running.
     }
   }
 

@@ -53,6 +53,22 @@ public record StorageOptions(
         true);
   }
 
+  Path snapshotDirectory() {
+    return dataDir.resolve(FileNames.VERSION_DIRECTORY);
+  }
+
+  Path logDirectory() {
+    return dataLogDir.resolve(FileNames.VERSION_DIRECTORY);
+  }
+
+  Path logFile(long firstZxid) {
+    return logDirectory().resolve(FileNames.log(firstZxid));
+  }
+
+  Path markFile() {
+    return logDirectory().resolve(FileNames.SYNCED_MARK);
+  }
+
   public StorageOptions withDataLogDir(Path newDataLogDir) {
     return with(newDataLogDir, compression);
   }

@@ -9,6 +9,7 @@
  * dataLogDir/version-2/log.&lt;first zxid, hex&gt;     entries, then zeros
  *                      conclave.synced           how much of the log is durable
  *                      conclave.inode            distinguishes this directory from a copy
+ *                      conclave.stopped          the server has stopped in order
  *                      conclave.lock             locked while a server runs
  * dataDir/version-2/snapshot.&lt;zxid, hex&gt;[.gz|.snappy]
  *                   keys.&lt;zxid, hex&gt;           keys of the etcd API: {@link conclave.storage.KeyFiles}
@@ -30,6 +31,7 @@
  *   <li>A file is synced, then renamed, then its directory is synced, before anything relies on it.
  *   <li>An interrupted write at the end of the last log file is truncated. Any other damage is
  *       refused ({@link conclave.storage.DamagedException} names file and offset).
+ *   <li>A start that is refused changes no file ({@link conclave.storage.DeferredDisk}).
  *   <li>If the ensemble has another history than this server, {@link
  *       conclave.storage.Storage#truncate} deletes the end and {@link
  *       conclave.storage.Storage#install} replaces everything. If interrupted, each leaves the old
@@ -44,7 +46,8 @@
  * and {@link conclave.storage.Storage#complete} is called. {@code
  * docs/decisions/incomplete-members.md} has the reasons.
  *
- * <p>A leader uses {@link conclave.storage.SnapshotStreamWriter} and {@link
+ * <p>{@link conclave.storage.Replayer} computes a state from the files without changing them. A
+ * leader uses {@link conclave.storage.SnapshotStreamWriter} and {@link
  * conclave.storage.LogHistory}, a learner {@link conclave.storage.ReceivedSnapshot}.
  *
  * <p>Nothing here logs, reads clocks or uses random numbers.

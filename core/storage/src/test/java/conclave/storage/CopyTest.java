@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CopyTest {
   private static final Path DIRECTORY = Path.of("/data/version-2");
   private static final int TXNS = 160;
-  private static final int PIECE = 700;
+  private static final int PIECE = 2 * SimulatedDisk.SECTOR;
 
   private static final StorageOptions OPTIONS = TestStorage.options("/data");
 

@@ -33,7 +33,6 @@ class KeyFilesTest {
   private static final StorageOptions OPTIONS = TestStorage.options("/logs");
   private static final Path DIRECTORY = Path.of("/data/version-2");
 
-  /** With values of this size, key files are rewritten less often than snapshots. */
   private static final int LARGE = 3000;
 
   private final KeyHistory history = new KeyHistory(3, LARGE);
@@ -69,7 +68,9 @@ class KeyFilesTest {
 
   @Test
   void startReplaysTheLogFromTheOlderOfSnapshotAndKeyFile() {
-    assertThat(keyFiles(files)).hasSizeBetween(3, 6).doesNotContain(6L);
+    assertThat(keyFiles(files)).containsExactly(18L, 30L, 42L, 54L, 66L, 78L, 90L);
+    files.remove(keyFile(90));
+    files.remove(keyFile(78));
     assertThat(recovered(files).warnings()).isEmpty();
     for (long snapshot = 90; snapshot > 6; snapshot -= 12) {
       files.remove(DIRECTORY.resolve(FileNames.snapshot(snapshot, Compression.NONE)));
@@ -199,7 +200,7 @@ class KeyFilesTest {
   }
 
   @Test
-  void purgeKeepsTwoKeyFilesAndTheLogAfterThem() throws IOException {
+  void purgeKeepsTheKeyFilesOfTheSnapshotsThatItKeeps() throws IOException {
     SimulatedDisk disk = SimulatedDisk.of(files, Faults.NONE);
     try (Storage storage = Storage.open(OPTIONS, disk)) {
       recover(storage);
@@ -208,9 +209,9 @@ class KeyFilesTest {
     }
     Map<Path, byte[]> left = new HashMap<>(disk.files());
     List<Long> zxids = keyFiles(left);
-    assertThat(zxids).hasSize(2);
+    assertThat(zxids).containsExactly(66L, 78L, 90L);
     assertThat(recovered(left).warnings()).isEmpty();
-    left.put(keyFile(zxids.get(1)), new byte[100]);
+    left.put(keyFile(90), new byte[100]);
     assertThat(recovered(left).warnings()).hasSize(1);
   }
 

@@ -216,6 +216,7 @@ class MemberTest {
       assertThat(member.epochs()).isEqualTo(new Epochs(3, 2));
       assertThat(member.recovered().lastZxid()).isEqualTo(LAST);
       assertThat(member.recovered().warnings()).isEmpty();
+      disk.remove(LOGS.resolve("conclave.stopped"));
       assertThat(disk.files()).containsOnlyKeys(files.keySet());
     }
   }

@@ -143,6 +143,7 @@ class RecoveryEdgeTest {
       write(storage, recover(storage, false).state(), 1, 10);
     }
     SimulatedDisk copy = SimulatedDisk.copyOf(original.files());
+    copy.remove(DATA.resolve("conclave.stopped"));
     copy.remove(DATA.resolve("snapshot.0"));
     copy.flip(DATA.resolve("log.1"), 40, 1);
     for (int i = 0; i < 2; i++) {

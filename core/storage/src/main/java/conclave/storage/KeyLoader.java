@@ -1,6 +1,7 @@
 package conclave.storage;
 
 import conclave.keyspace.DivergedException;
+import conclave.keyspace.Keyspace;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
@@ -14,13 +15,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers the keys of the etcd API: loads the newest complete key file. {@link Recovery} replays
- * the log from the older of snapshot and key file.
+ * Adds the keys of the etcd API to a {@link Replay}, from the newest complete key file. Only reads.
+ *
+ * <p>That file is older than the snapshot if a newer one is damaged, or if release 0.2.0 wrote it.
+ * Then the keys need the log between the two.
  */
-final class KeyRecovery {
+final class KeyLoader {
   private final Disk disk;
   private final Path directory;
   private final int maxEntryBytes;
+  private final StateMachine state;
+  private final long snapshotZxid;
   private final List<String> warnings;
 
   /** The key file that was loaded. */
@@ -28,36 +33,43 @@ final class KeyRecovery {
 
   private long loadedZxid;
 
-  KeyRecovery(Disk disk, Path directory, int maxEntryBytes, List<String> warnings) {
+  /** See {@link #withoutFile}; follows the log up to the snapshot. */
+  private @Nullable Keyspace withoutFile;
+
+  /**
+   * @param state from a snapshot
+   */
+  KeyLoader(Disk disk, StorageOptions options, StateMachine state, List<String> warnings) {
     this.disk = disk;
-    this.directory = directory;
-    this.maxEntryBytes = maxEntryBytes;
+    this.directory = options.snapshotDirectory();
+    this.maxEntryBytes = options.maxEntryBytes();
+    this.state = state;
+    this.snapshotZxid = state.lastAppliedZxid();
     this.warnings = warnings;
   }
 
   /**
    * Loads the newest complete key file.
    *
-   * @param state from a snapshot
    * @param limit ignores key files after this transaction
    * @param logs the first zxids of the log files, ascending
    * @return the transaction after which the log must be replayed
    * @throws DamagedException if the keys are neither in a file nor in the log
    */
-  long restore(StateMachine state, long limit, List<Long> logs) throws IOException {
-    long treeZxid = state.lastAppliedZxid();
+  long load(long limit, List<Long> logs) throws IOException {
     Stat znode = state.keys().exist() ? state.stat(Paths.KEYS) : null;
     for (long zxid : KeyFiles.list(disk, directory)) {
       Path path = directory.resolve(FileNames.keys(zxid));
-      if (zxid <= treeZxid && znode == null) {
+      if (zxid <= snapshotZxid && znode == null) {
         warnings.add("Skipped key file " + path + ": the snapshot belongs to a history without it");
-      } else if (zxid <= limit && isReached(zxid, treeZxid, logs) && load(path, zxid, state)) {
-        return Math.min(zxid, treeZxid);
+      } else if (zxid <= limit && isReached(zxid, logs) && load(path, zxid)) {
+        withoutFile = zxid < snapshotZxid ? state.keys().keyspace() : null;
+        return znode != null && zxid < znode.mzxid() ? Math.min(zxid, snapshotZxid) : snapshotZxid;
       }
     }
     if (state.keys().isConsistent()) {
       // There are none, or the snapshot was downloaded and contains them.
-      return treeZxid;
+      return snapshotZxid;
     }
     // The log may go back to the first change.
     long first = Objects.requireNonNull(znode).czxid();
@@ -73,18 +85,19 @@ final class KeyRecovery {
               + ". Restore the files keys.ZXID. Warnings: "
               + warnings);
     }
-    return Math.min(first - 1, treeZxid);
+    withoutFile = state.keys().keyspace();
+    return Math.min(first - 1, snapshotZxid);
   }
 
   /**
    * An observer without a log has a key file that is newer than its snapshot if the power failed
    * between their renames.
    */
-  private static boolean isReached(long zxid, long treeZxid, List<Long> logs) {
-    return zxid <= treeZxid || !logs.isEmpty();
+  private boolean isReached(long zxid, List<Long> logs) {
+    return zxid <= snapshotZxid || !logs.isEmpty();
   }
 
-  private boolean load(Path path, long zxid, StateMachine state) {
+  private boolean load(Path path, long zxid) {
     try {
       state.keys().restore(KeyFiles.read(disk, path, zxid, maxEntryBytes), zxid);
       loaded = path;
@@ -101,12 +114,13 @@ final class KeyRecovery {
    *
    * @throws DamagedException if the key file belongs to another history
    */
-  void apply(StateMachine state, LoggedTxn txn) {
+  void apply(LoggedTxn txn) {
     try {
-      if (txn.zxid() > state.lastAppliedZxid()) {
+      if (txn.zxid() > snapshotZxid) {
         state.apply(txn, EventSink.NONE);
       } else {
         state.keys().catchUp(txn);
+        withoutFile = state.keys().keyspace();
       }
     } catch (DivergedException e) {
       throw new DamagedException(
@@ -115,13 +129,28 @@ final class KeyRecovery {
     }
   }
 
+  /** Adds the reason to a gap in the part of the log that only the keys need. */
+  DamagedException explain(DamagedException damage) {
+    if (damage.missingAfter() < 0 || damage.missingAfter() >= snapshotZxid) {
+      return damage;
+    }
+    return damage.withAdvice(
+        "The keys of the etcd API need the log up to the snapshot at "
+            + Zxid.hex(snapshotZxid)
+            + (loaded == null
+                ? ", because there is no usable key file"
+                : ", because the newest usable key file is " + loaded)
+            + ". Restore the log files, which ZooKeeper's PurgeTxnLog may have deleted, or "
+            + FileNames.keys(snapshotZxid));
+  }
+
   /**
    * Checks the keys after the log was replayed.
    *
    * @param lastZxid the end of the log
    * @throws DamagedException if changes are missing
    */
-  void check(StateMachine state, long lastZxid) {
+  void check(long lastZxid) {
     Path path = loaded == null ? directory : loaded;
     if (loadedZxid > lastZxid) {
       throw DamagedException.missing(
@@ -133,14 +162,8 @@ final class KeyRecovery {
     }
   }
 
-  /** Renames key files that belong to no data, so that later starts don't load them. */
-  void ignoreAll() throws IOException {
-    for (long zxid : KeyFiles.list(disk, directory)) {
-      Path path = directory.resolve(FileNames.keys(zxid));
-      String to = FileNames.MISNAMED_PREFIX + path.getFileName();
-      disk.rename(path, path.resolveSibling(to));
-      disk.forceDirectory(directory);
-      warnings.add("Renamed " + path + " to " + to + ", because it belongs to no snapshot or log");
-    }
+  /** The snapshot's keys if they came from an older key file or from the log; otherwise null. */
+  @Nullable Keyspace withoutFile() {
+    return withoutFile;
   }
 }
