@@ -52,12 +52,12 @@ final class BaselineScenario implements Scenario {
       load.turn().runFor(TURN_NANOS);
     }
 
-    void beginMeasurement() throws IOException, InterruptedException {
+    void beginMeasurement() throws IOException {
       server.pause();
       startCpuMicros = server.cpuMicros();
     }
 
-    void takeTurn() throws IOException, InterruptedException {
+    void takeTurn() throws IOException {
       server.resume();
       long beganNanos = System.nanoTime();
       operations += load.turn().runFor(TURN_NANOS);
@@ -65,7 +65,7 @@ final class BaselineScenario implements Scenario {
       server.pause();
     }
 
-    void endMeasurement(Metric rate, Metric cpu) throws IOException, InterruptedException {
+    void endMeasurement(Metric rate, Metric cpu) throws IOException {
       bench.record(cpu, (double) (server.cpuMicros() - startCpuMicros) / operations);
       bench.record(rate, operations * 1e9 / nanos);
       server.resume();
@@ -100,9 +100,9 @@ final class BaselineScenario implements Scenario {
         (bench, servers) -> new Side(bench, servers, workload.open(servers, settings)),
         sides -> {
           // The longest warm-up of the other scenarios.
-          sides.takeTurns(3 * Bench.nanos(settings.warmUp()) / TURN_NANOS, Side::warmUp);
+          sides.takeTurns(3 * settings.warmUp().toNanos() / TURN_NANOS, Side::warmUp);
           sides.onEach(Side::beginMeasurement);
-          sides.takeTurns(Bench.nanos(settings.measured()) / TURN_NANOS, Side::takeTurn);
+          sides.takeTurns(settings.measured().toNanos() / TURN_NANOS, Side::takeTurn);
           sides.onEach(side -> side.endMeasurement(rate, cpu));
         });
   }

@@ -1,16 +1,12 @@
 package conclave.bench;
 
+import conclave.harness.Directories;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /** The context of a scenario: one implementation, one round, empty directories, and the results. */
 final class Bench {
@@ -72,7 +68,7 @@ final class Bench {
   /** Deletes the data directories and logs, unless they are to be kept. */
   void tidy() throws InterruptedException {
     if (!keep) {
-      attempt(() -> deleteTree(workDirectory));
+      attempt(() -> Directories.delete(workDirectory));
     }
   }
 
@@ -113,6 +109,18 @@ final class Bench {
     return EnsembleProcesses.start(launcher, implementation, freshDirectory(), members);
   }
 
+  /** Starts servers of etcd's API on empty directories, and waits until all are healthy. */
+  EtcdServers startForEtcdClients(Size size) throws IOException {
+    return EtcdServers.start(launcher, implementation, freshDirectory(), size.servers());
+  }
+
+  /** Starts a Conclave server, whatever this implementation is, and waits for its first read. */
+  ServerProcess startConclave() throws IOException {
+    ServerProcess server = launcher.start(Implementation.CONCLAVE, workDirectory);
+    awaitFirstRead(server, "/");
+    return server;
+  }
+
   /** Starts a server process without waiting for it. */
   ServerProcess start(Path directory) throws IOException {
     return launcher.start(implementation, directory);
@@ -132,7 +140,7 @@ final class Bench {
     }
   }
 
-  void record(Metric metric, double value) {
+  void record(Quantity metric, double value) {
     results.add(new Sample(implementation, metric, round, value));
     note("%s %s", metric.title(), metric.unit().show(value));
   }
@@ -144,49 +152,5 @@ final class Bench {
         round,
         implementation.title(),
         String.format(Locale.ROOT, format, arguments));
-  }
-
-  static long nanos(Duration duration) {
-    return duration.toNanos();
-  }
-
-  static void copyTree(Path from, Path to) throws IOException {
-    Files.walkFileTree(
-        from,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes)
-              throws IOException {
-            Files.createDirectories(to.resolve(from.relativize(directory)));
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.copy(file, to.resolve(from.relativize(file)));
-            return FileVisitResult.CONTINUE;
-          }
-        });
-  }
-
-  static void deleteTree(Path root) throws IOException {
-    Files.walkFileTree(
-        root,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
-              throws IOException {
-            Files.delete(directory);
-            return FileVisitResult.CONTINUE;
-          }
-        });
   }
 }

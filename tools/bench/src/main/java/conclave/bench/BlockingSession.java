@@ -16,7 +16,6 @@ import java.util.Set;
 /** A session that waits for each reply, for preparations and latency measurements. */
 final class BlockingSession implements AutoCloseable {
   static final int TIMEOUT_MS = 40_000;
-  private static final int WORD_TIMEOUT_MS = 1_000;
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final SocketChannel channel;
@@ -88,15 +87,6 @@ final class BlockingSession implements AutoCloseable {
   void limitSilence(int ms) throws IOException {
     channel.socket().setSoTimeout(ms);
     replies = Channels.newChannel(channel.socket().getInputStream());
-  }
-
-  /** Sends a four-letter word on a separate connection and returns the answer. */
-  static String fourLetterWord(InetSocketAddress server, String word) throws IOException {
-    try (SocketChannel channel = SocketChannel.open(server)) {
-      channel.socket().setSoTimeout(WORD_TIMEOUT_MS);
-      channel.write(ByteBuffer.wrap(word.getBytes(StandardCharsets.US_ASCII)));
-      return new String(channel.socket().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 
   private void exchange(byte[] frame) throws IOException {

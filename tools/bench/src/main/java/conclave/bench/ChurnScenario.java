@@ -21,8 +21,8 @@ final class ChurnScenario implements OneByOne {
       Settings settings = bench.settings();
       // Opening and closing sessions uses more code than a single kind of request, so its
       // compilation takes longer.
-      long warmUpNanos = 3 * Bench.nanos(settings.warmUp());
-      Window window = load.run(warmUpNanos, Bench.nanos(settings.measured()));
+      long warmUpNanos = 3 * settings.warmUp().toNanos();
+      Window window = load.run(warmUpNanos, settings.measured().toNanos());
       bench.record(cpu, window.serverMicrosPerOperation());
       bench.record(rate, window.perSecond());
     }

@@ -1,5 +1,6 @@
 package conclave.bench;
 
+import conclave.harness.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -7,8 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -85,39 +84,24 @@ final class ClientCommand implements Callable<Integer> {
     List<Implementation> needed = new ArrayList<>(List.of(Implementation.CONCLAVE));
     needed.addAll(implementations());
     LaunchOptions options = peers.launchOptions(needed);
-    Path home = peers.freshHome();
-    String name = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-    Results results = new Results(peers.json(), name);
-    Machine machine = Machine.describe(peers.javaHome());
-    results.describe(machine, peers.commandLine());
-    System.out.println(machine);
-    boolean complete = runAll(options, home, results);
-    new Report(results).print(System.out);
+    Run run = new Run(peers, options, quick);
+    boolean complete = runAll(options, run);
+    run.report().compareWithZooKeeper();
     if (quick) {
       System.out.println("Quick run: the results aren't meaningful.");
     }
-    if (!peers.keep()) {
-      Bench.deleteTree(home);
-    }
-    return complete ? 0 : 1;
+    return run.finish(complete);
   }
 
   /** The clients alternate, so that a temporary disturbance affects both. */
-  private boolean runAll(LaunchOptions options, Path home, Results results)
-      throws IOException, InterruptedException {
-    Launcher launcher = new Launcher(options);
-    Settings settings = quick ? Settings.quick() : Settings.full();
+  private boolean runAll(LaunchOptions options, Run run) throws IOException, InterruptedException {
     boolean complete = true;
     for (ClientLoad.Operation operation : only) {
       System.err.println(operation.name().toLowerCase(Locale.ROOT));
       for (int round = 1; round <= rounds; round++) {
         for (Implementation client : implementations()) {
-          Path directory = Files.createTempDirectory(home, "run-");
-          Bench bench =
-              new Bench(
-                  client, round, launcher, directory, peers.keep(), settings, results, System.err);
-          complete &=
-              bench.attempt(() -> measure(bench, client, operation, launcher, options, directory));
+          Bench bench = run.bench(client, round);
+          complete &= bench.attempt(() -> measure(bench, operation, options));
           bench.tidy();
         }
       }
@@ -125,21 +109,21 @@ final class ClientCommand implements Callable<Integer> {
     return complete;
   }
 
-  private void measure(
-      Bench bench,
-      Implementation client,
-      ClientLoad.Operation operation,
-      Launcher launcher,
-      LaunchOptions options,
-      Path directory)
+  private void measure(Bench bench, ClientLoad.Operation operation, LaunchOptions options)
       throws IOException, InterruptedException {
     boolean get = operation == ClientLoad.Operation.GET;
-    try (ServerProcess server = launcher.start(Implementation.CONCLAVE, directory)) {
-      bench.awaitFirstRead(server, "/");
-      String address = "127.0.0.1:" + server.address().getPort();
+    Path directory = bench.freshDirectory();
+    try (ServerProcess server = bench.startConclave()) {
       ClientLoad.Result result =
           load(
-              command(client, options, directory, address, operation, bench.settings()), directory);
+              command(
+                  bench.implementation(),
+                  options,
+                  directory,
+                  server.connectString(),
+                  operation,
+                  bench.settings()),
+              directory);
       bench.record(get ? Metric.CLIENT_GET_OPS : Metric.CLIENT_SET_OPS, result.perSecond());
       bench.record(
           get ? Metric.CLIENT_GET_CPU : Metric.CLIENT_SET_CPU, result.cpuMicrosPerOperation());
@@ -156,7 +140,7 @@ final class ClientCommand implements Callable<Integer> {
       throws IOException {
     Path logback = Files.writeString(directory.resolve("client-logback.xml"), LOGBACK);
     List<String> command = new ArrayList<>();
-    command.add(options.javaHome().resolve("bin").resolve("java").toString());
+    command.add(Jvm.executable(options.javaHome()));
     command.add("-Xmx" + options.heap());
     command.add("-Dlogback.configurationFile=" + logback);
     command.add("-cp");

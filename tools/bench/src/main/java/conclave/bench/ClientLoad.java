@@ -92,6 +92,7 @@ final class ClientLoad {
     return switch (implementation) {
       case APACHE -> new ApachePipelinedClient(servers);
       case CONCLAVE, BASELINE -> new ConclavePipelinedClient(servers);
+      case ETCD -> throw new IllegalArgumentException("etcd has no client for znodes");
     };
   }
 

@@ -1,11 +1,8 @@
 package conclave.bench;
 
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -14,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,38 +116,31 @@ final class CompareCommand implements Callable<Integer> {
     }
     Comparison comparison =
         baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
-    Path home = peers.freshHome();
-    String name = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-    Results results = new Results(peers.json(), name);
-    Machine machine = Machine.describe(peers.javaHome());
-    results.describe(machine, peers.commandLine());
-    System.out.println(machine);
+    Run run = new Run(peers, comparison.options(), quick);
     if (ensemble) {
       System.out.println("Ensembles of three servers each; CPU is the sum of all three.");
     }
-    boolean complete = comparison.run(home, results);
+    boolean complete = runAll(comparison.scenarios(), run);
+    comparison.report().accept(run);
     if (quick) {
       System.out.println("Quick run with less time and data: the results aren't meaningful.");
     }
-    if (!peers.keep()) {
-      Bench.deleteTree(home);
-    }
-    return complete ? 0 : 1;
+    return run.finish(complete);
   }
 
-  /** Measures and prints the report; returns whether all measurements succeeded. */
-  private interface Comparison {
-    boolean run(Path home, Results results) throws IOException, InterruptedException;
-  }
+  /**
+   * What to measure, and how to print it.
+   *
+   * @param scenarios by the title that announces them; an empty title isn't printed
+   */
+  private record Comparison(
+      Map<String, Scenario> scenarios, LaunchOptions options, Consumer<Run> report) {}
 
   private Comparison withZooKeeper() {
-    Map<String, Scenario> scenarios = scenarios();
-    Launcher launcher = new Launcher(peers.launchOptions(implementations(1)));
-    return (home, results) -> {
-      boolean complete = runAll(scenarios, launcher, home, results, System.err);
-      new Report(results).print(System.out);
-      return complete;
-    };
+    return new Comparison(
+        scenarios(),
+        peers.launchOptions(implementations(1)),
+        run -> run.report().compareWithZooKeeper());
   }
 
   private Comparison withBaseline(Path script) {
@@ -163,38 +154,19 @@ final class CompareCommand implements Callable<Integer> {
     Map<String, Scenario> scenarios = scenarios();
     scenarios.replaceAll((title, scenario) -> scenario.forBaseline());
     List<String> command = List.of(script.toAbsolutePath().toString());
-    Launcher launcher = new Launcher(peers.launchOptions(implementations(1), command));
-    return (home, results) -> {
-      boolean complete = runAll(scenarios, launcher, home, results, System.err);
-      new BaselineReport(results).print(System.out);
-      return complete;
-    };
+    return new Comparison(
+        scenarios,
+        peers.launchOptions(implementations(1), command),
+        run -> run.report().compareWithBaseline());
   }
 
   private Comparison withEtcd() {
-    Set<EtcdComparison.Operation> operations = etcdOperations();
-    List<EtcdServers.Kind> kinds =
-        servers == Servers.BOTH
-            ? List.of(EtcdServers.Kind.values())
-            : List.of(EtcdServers.Kind.valueOf(servers.name()));
-    Launcher launcher = new Launcher(peers.launchOptions(List.of(Implementation.CONCLAVE)));
-    return (home, results) -> {
-      EtcdComparison comparison =
-          new EtcdComparison(
-              ensemble ? Size.THREE : Size.ONE, operations, quick, results, System.err);
-      boolean complete = true;
-      for (int round = 1; round <= rounds; round++) {
-        for (EtcdServers.Kind kind : kinds) {
-          Path directory = Files.createTempDirectory(home, "run-");
-          complete &= comparison.measure(kind, round, launcher, directory);
-          if (!peers.keep()) {
-            Bench.deleteTree(directory);
-          }
-        }
-      }
-      comparison.report(System.out);
-      return complete;
-    };
+    EtcdComparison comparison =
+        new EtcdComparison(ensemble ? Size.THREE : Size.ONE, etcdOperations(), quick);
+    return new Comparison(
+        Map.of("", comparison),
+        peers.launchOptions(List.of(Implementation.CONCLAVE)),
+        run -> comparison.report(run.results(), System.out));
   }
 
   private Set<EtcdComparison.Operation> etcdOperations() {
@@ -215,31 +187,17 @@ final class CompareCommand implements Callable<Integer> {
   }
 
   /** The servers alternate, so that a temporary disturbance affects both. */
-  private boolean runAll(
-      Map<String, Scenario> scenarios,
-      Launcher launcher,
-      Path home,
-      Results results,
-      PrintStream progress)
+  private boolean runAll(Map<String, Scenario> scenarios, Run run)
       throws IOException, InterruptedException {
-    Settings settings = quick ? Settings.quick() : Settings.full();
     boolean complete = true;
     for (Map.Entry<String, Scenario> entry : scenarios.entrySet()) {
-      progress.println(entry.getKey());
+      if (!entry.getKey().isEmpty()) {
+        System.err.println(entry.getKey());
+      }
       for (int round = 1; round <= rounds; round++) {
         List<Bench> benches = new ArrayList<>();
         for (Implementation implementation : implementations(round)) {
-          Path directory = Files.createTempDirectory(home, "run-");
-          benches.add(
-              new Bench(
-                  implementation,
-                  round,
-                  launcher,
-                  directory,
-                  peers.keep(),
-                  settings,
-                  results,
-                  progress));
+          benches.add(run.bench(implementation, round));
         }
         complete &= entry.getValue().measure(benches);
       }
@@ -329,10 +287,11 @@ final class CompareCommand implements Callable<Integer> {
           : List.of(Implementation.CONCLAVE, Implementation.BASELINE);
     }
     return switch (servers) {
-      case BOTH -> List.of(Implementation.APACHE, Implementation.CONCLAVE);
+      case BOTH ->
+          List.of(etcd ? Implementation.ETCD : Implementation.APACHE, Implementation.CONCLAVE);
       case APACHE -> List.of(Implementation.APACHE);
       case CONCLAVE -> List.of(Implementation.CONCLAVE);
-      case ETCD -> throw new IllegalStateException("requires --etcd");
+      case ETCD -> List.of(Implementation.ETCD);
     };
   }
 }

@@ -16,16 +16,16 @@ final class ControlServer implements Closeable {
   private final PipelinedLoad load;
 
   /** Warms the server up and pauses it. The first turn must follow within a session timeout. */
-  ControlServer(ServerProcess server, Settings settings) throws IOException, InterruptedException {
+  ControlServer(ServerProcess server, Settings settings) throws IOException {
     this.server = server;
     Requests sets = Requests.sets(PipelinedScenario.createZnodes(server), Bench.data());
     this.load = PipelinedLoad.open(server, sets);
-    load.run(0, 3 * Bench.nanos(settings.warmUp()), Long.MAX_VALUE / 2);
+    load.run(0, 3 * settings.warmUp().toNanos(), Long.MAX_VALUE / 2);
     server.pause();
   }
 
   /** Returns the sets per second in one turn, during which the other server is paused. */
-  double takeTurnFrom(ServerProcess other) throws IOException, InterruptedException {
+  double takeTurnFrom(ServerProcess other) throws IOException {
     other.pause();
     try {
       server.resume();
@@ -42,8 +42,6 @@ final class ControlServer implements Closeable {
   public void close() throws IOException {
     try (load) {
       server.resume();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -27,13 +27,13 @@ final class FailoverScenario implements OneByOne {
     try (EnsembleProcesses ensemble = bench.startEnsemble(MEMBERS);
         EagerClients clients = EagerClients.open(ensemble.addresses(), Habits.DURING_FAILOVER)) {
       clients.pumpUntilAllWrite();
-      clients.pump(Bench.nanos(settings.warmUp()));
+      clients.pump(settings.warmUp().toNanos());
       List<Double> gaps = new ArrayList<>();
       for (int i = 0; i < settings.failovers(); i++) {
         double gapMs = killLeader(ensemble, clients) / 1e6;
         gaps.add(gapMs);
         bench.record(Metric.FAILOVER_GAP, gapMs);
-        clients.pump(Bench.nanos(settings.settle()));
+        clients.pump(settings.settle().toNanos());
       }
       if (clients.expired() > 0) {
         throw new IOException(clients.expired() + " sessions have expired");
@@ -50,10 +50,10 @@ final class FailoverScenario implements OneByOne {
     int leader = ensemble.leader();
     clients.pumpUntilAllWrite();
     clients.takeGapNanos(WATCHED);
-    ensemble.member(leader).kill();
+    ensemble.member(leader).killWithChildren();
     clients.pumpUntilAllWrite();
     long gap = clients.takeGapNanos(WATCHED);
-    ensemble.restart(leader);
+    ensemble.member(leader).startAgain();
     while (!ensemble.isServing()) {
       if (!ensemble.isAlive()) {
         throw new IOException("a server process has exited: " + ensemble.member(leader).logTail());

@@ -6,7 +6,9 @@ enum Implementation {
   CONCLAVE("Conclave"),
 
   /** Another build of Conclave. */
-  BASELINE("Baseline");
+  BASELINE("Baseline"),
+
+  ETCD("etcd");
 
   private final String title;
 

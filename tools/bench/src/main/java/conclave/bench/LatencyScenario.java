@@ -109,7 +109,7 @@ final class LatencyScenario implements Scenario {
   private static void warmUp(UnderLoad server, Requests requests, Duration time)
       throws IOException {
     try (PipelinedLoad load = PipelinedLoad.open(server, requests)) {
-      load.run(Bench.nanos(time), 0, Long.MAX_VALUE / 2);
+      load.run(time.toNanos(), 0, Long.MAX_VALUE / 2);
     }
   }
 

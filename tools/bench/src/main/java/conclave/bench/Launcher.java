@@ -1,9 +1,9 @@
 package conclave.bench;
 
-import conclave.harness.FreePorts;
+import conclave.harness.EtcdCommand;
+import conclave.harness.Jvm;
+import conclave.harness.MemberPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,11 +12,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Starts either server with the same configuration file. ZooKeeper is started with the command that
- * its own script would run, so the script's time isn't measured. Conclave is started by {@code
- * bin/conclave}, whose time is measured.
+ * Starts the servers; ZooKeeper and Conclave get the same configuration file. ZooKeeper is started
+ * with the command that its own script would run, so the script's time isn't measured. Conclave is
+ * started by {@code bin/conclave}, whose time is measured.
  */
 final class Launcher {
+  static final int TICK_MS = 2000;
+  private static final int INIT_LIMIT = 10;
+  private static final int SYNC_LIMIT = 5;
+  static final int SYNC_LIMIT_MS = SYNC_LIMIT * TICK_MS;
 
   /** The default of ZooKeeper's distribution: INFO and above, to the console. */
   private static final String LOGBACK =
@@ -37,71 +41,70 @@ final class Launcher {
     this.options = options;
   }
 
-  /** Starts a server with the data directory {@code directory/data}. */
+  /** Starts a standalone server with the data directory {@code directory/data}. */
   ServerProcess start(Implementation implementation, Path directory) throws IOException {
-    Files.createDirectories(directory.resolve("data"));
-    return start(implementation, directory, freeAddress(), List.of());
+    return startMember(implementation, directory, MemberPorts.free(1), 1, List.of());
   }
 
-  /** The configuration of a new ensemble, with free ports. */
-  MemberConfig newEnsemble(int size) throws IOException {
-    List<InetSocketAddress> clients = new ArrayList<>();
-    List<InetSocketAddress> peers = new ArrayList<>();
-    List<Integer> elections = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
-      clients.add(freeAddress());
-      peers.add(freeAddress());
-      elections.add(freeAddress().getPort());
-    }
-    return new MemberConfig(clients, peers, elections);
-  }
-
-  /** Starts or restarts a member on its directory. */
+  /**
+   * Starts a member in the directory {@code memberID} below this one. The only member is a
+   * standalone server, and uses the directory itself.
+   *
+   * @param more additional lines of {@code zoo.cfg}
+   */
   ServerProcess startMember(
-      Implementation implementation, Path directory, MemberConfig members, int id)
+      Implementation implementation,
+      Path directory,
+      List<MemberPorts> ports,
+      int id,
+      List<String> more)
       throws IOException {
-    Files.createDirectories(directory.resolve("data"));
-    Files.writeString(directory.resolve("data").resolve("myid"), id + "\n");
-    return start(implementation, directory, members.clients().get(id - 1), members.lines());
-  }
-
-  /** Starts a server with additional lines of {@code zoo.cfg}. */
-  ServerProcess start(
-      Implementation implementation, Path directory, InetSocketAddress address, List<String> more)
-      throws IOException {
-    Path config = directory.resolve("zoo.cfg");
-    Files.write(config, configLines(directory, address, more));
-    Path log = directory.resolve("server.log");
+    Path home = ports.size() == 1 ? directory : directory.resolve("member" + id);
+    ServerProcess server = new ServerProcess(home, ports.get(id - 1).client(), options.javaHome());
+    Files.createDirectories(server.dataDirectory());
+    if (implementation != Implementation.ETCD) {
+      configure(server, ports, id, more);
+    }
     ProcessBuilder builder =
         switch (implementation) {
-          case APACHE -> apache(directory, config);
-          case CONCLAVE -> conclave(options.conclaveCommand(), config);
-          case BASELINE -> conclave(options.baselineCommand(), config);
+          case APACHE -> apache(home, server.configFile());
+          case CONCLAVE -> conclave(options.conclaveCommand(), server.configFile());
+          case BASELINE -> conclave(options.baselineCommand(), server.configFile());
+          case ETCD -> etcd(ports, id, server.dataDirectory());
         };
-    builder.directory(directory.toFile());
-    builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    long startedNanos = System.nanoTime();
-    return new ServerProcess(builder.start(), address, log, options.javaHome(), startedNanos);
+    server.start(builder.directory(home.toFile()));
+    return server;
   }
 
-  private List<String> configLines(Path directory, InetSocketAddress address, List<String> more) {
+  private void configure(ServerProcess server, List<MemberPorts> ports, int id, List<String> more)
+      throws IOException {
     List<String> lines = new ArrayList<>();
-    lines.add("tickTime=" + MemberConfig.TICK_MS);
+    lines.add("tickTime=" + TICK_MS);
     lines.add("maxClientCnxns=0");
-    lines.add("dataDir=" + directory.resolve("data"));
-    lines.add("clientPort=" + address.getPort());
-    lines.add("clientPortAddress=" + address.getAddress().getHostAddress());
+    lines.add("clientPortAddress=127.0.0.1");
     lines.add("admin.enableServer=false");
+    if (ports.size() > 1) {
+      server.writeMyId(id);
+      lines.add("initLimit=" + INIT_LIMIT);
+      lines.add("syncLimit=" + SYNC_LIMIT);
+      lines.addAll(MemberPorts.serverLines(ports));
+    }
     lines.addAll(more);
     lines.addAll(options.configLines());
-    return lines;
+    server.writeConfig(lines);
+  }
+
+  private static ProcessBuilder etcd(List<MemberPorts> ports, int id, Path data) {
+    ProcessBuilder builder = EtcdCommand.of(ports, id, data, "http");
+    // Otherwise etcd spends CPU on a warning for each request that takes over 100 ms.
+    builder.command().addAll(List.of("--logger=zap", "--log-level=error"));
+    return builder;
   }
 
   private ProcessBuilder apache(Path directory, Path config) throws IOException {
     Files.writeString(directory.resolve("logback.xml"), LOGBACK);
     List<String> command = new ArrayList<>();
-    command.add(options.javaHome().resolve("bin").resolve("java").toString());
+    command.add(Jvm.executable(options.javaHome()));
     command.add("-Xmx" + options.heap());
     command.addAll(options.apacheJvmFlags());
     command.add("-cp");
@@ -135,9 +138,5 @@ final class Launcher {
     flags.addAll(options.conclaveJvmFlags());
     environment.put("SERVER_JVMFLAGS", String.join(" ", flags));
     return builder;
-  }
-
-  InetSocketAddress freeAddress() throws IOException {
-    return new InetSocketAddress(InetAddress.getByName("127.0.0.1"), FreePorts.next());
   }
 }

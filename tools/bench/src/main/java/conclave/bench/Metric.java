@@ -3,7 +3,7 @@ package conclave.bench;
 import java.util.Locale;
 
 /** All metrics with their units and Conclave's targets. */
-enum Metric {
+enum Metric implements Quantity {
   GET_OPS("get, pipelined: rate", Unit.PER_SECOND, Target.ratioAtLeast(2.5)),
   GET_CPU("get, pipelined: server CPU", Unit.MICROSECONDS, Target.ratioAtMost(0.05)),
   GET_P50("get, pipelined: p50", Unit.MICROSECONDS, Target.NONE),
@@ -98,13 +98,11 @@ enum Metric {
       "3 servers: churn: CPU per session", Unit.MICROSECONDS, Target.ratioAtMost(1.0 / 3)),
   ENSEMBLE_CHURN_OPS("3 servers: churn: sessions", Unit.PER_SECOND, Target.NONE),
   LEADER_ALONE(
-      "leader without quorum serves for",
-      Unit.MILLISECONDS,
-      Target.atMost(MemberConfig.SYNC_LIMIT_MS)),
+      "leader without quorum serves for", Unit.MILLISECONDS, Target.atMost(Launcher.SYNC_LIMIT_MS)),
   FOLLOWER_ALONE(
       "follower without quorum serves for",
       Unit.MILLISECONDS,
-      Target.atMost(MemberConfig.SYNC_LIMIT_MS)),
+      Target.atMost(Launcher.SYNC_LIMIT_MS)),
   CLIENT_GET_OPS("client, one session: get, pipelined", Unit.PER_SECOND, Target.atLeast(100_000)),
   CLIENT_GET_CPU("client, one session: own CPU per get", Unit.MICROSECONDS, Target.NONE),
   CLIENT_SET_OPS("client, one session: set, pipelined", Unit.PER_SECOND, Target.atLeast(100_000)),
@@ -121,15 +119,18 @@ enum Metric {
     this.target = target;
   }
 
-  String title() {
+  @Override
+  public String title() {
     return title;
   }
 
-  Unit unit() {
+  @Override
+  public Unit unit() {
     return unit;
   }
 
-  Target target() {
+  @Override
+  public Target target() {
     return target;
   }
 

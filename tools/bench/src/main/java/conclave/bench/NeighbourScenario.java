@@ -18,7 +18,7 @@ final class NeighbourScenario implements OneByOne {
    * a noticeable share of a small machine from the noisy client.
    */
   private static final Habits CALM =
-      new Habits("127.0.0.2", 2 * MemberConfig.TICK_MS, 40, 2 * MemberConfig.TICK_MS / 3);
+      new Habits("127.0.0.2", 2 * Launcher.TICK_MS, 40, 2 * Launcher.TICK_MS / 3);
 
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -43,9 +43,9 @@ final class NeighbourScenario implements OneByOne {
           ParallelLoads load = new ParallelLoads(List.of(noise.start(server, bench.settings())));
           EagerClients calm = EagerClients.open(addresses(server), CALM)) {
         // Together, or the server would compile its code again when the calm client arrives.
-        runTogether(load, calm, Bench.nanos(size.warmUp(bench.settings())));
+        runTogether(load, calm, size.warmUp(bench.settings()).toNanos());
         calm.latency().reset();
-        runTogether(load, calm, Bench.nanos(bench.settings().measured()));
+        runTogether(load, calm, bench.settings().measured().toNanos());
         double p99Ms = p99Ms(calm);
         calm.pumpUntilAllWrite();
         // Not earlier: output can block on a busy disk, and the client would be silent meanwhile.
@@ -76,7 +76,7 @@ final class NeighbourScenario implements OneByOne {
       Bench bench, Noise noise, ParallelLoads load, EagerClients calm) throws IOException {
     long alone = 0;
     long beside = 0;
-    long turns = 2 * Bench.nanos(bench.settings().measured()) / TURN_NANOS;
+    long turns = 2 * bench.settings().measured().toNanos() / TURN_NANOS;
     for (long turn = 0; turn < turns; turn++) {
       beside += runTogether(load, calm, TURN_NANOS);
       load.run(ALONE_AFTER_NANOS);
@@ -100,9 +100,9 @@ final class NeighbourScenario implements OneByOne {
   private void measureAlone(Bench bench) throws IOException {
     try (UnderLoad server = bench.startFresh(size);
         EagerClients calm = EagerClients.open(addresses(server), CALM)) {
-      calm.pump(Bench.nanos(size.warmUp(bench.settings())));
+      calm.pump(size.warmUp(bench.settings()).toNanos());
       calm.latency().reset();
-      calm.pump(Bench.nanos(bench.settings().measured()));
+      calm.pump(bench.settings().measured().toNanos());
       bench.record(Metric.CALM_BESIDE_NOTHING, p99Ms(calm));
     }
   }

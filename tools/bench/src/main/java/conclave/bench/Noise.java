@@ -28,7 +28,7 @@ enum Noise {
     Load start(UnderLoad server, Settings settings) throws IOException {
       byte[] data = new byte[LARGE_BYTES];
       Arrays.fill(data, (byte) 'x');
-      List<List<String>> paths = znodes(server, "/large", 8, 1);
+      List<List<String>> paths = PipelinedScenario.createZnodes(server, "/large", 8, 1);
       return pipelined(server, Requests.sets(paths, data), new Shape(8, 2, 3 * LARGE_BYTES));
     }
   },
@@ -55,7 +55,8 @@ enum Noise {
   MULTIS(Metric.CALM_BESIDE_MULTIS, true) {
     @Override
     Load start(UnderLoad server, Settings settings) throws IOException {
-      List<List<String>> paths = znodes(server, "/multis", 4, SETS_PER_MULTI);
+      List<List<String>> paths =
+          PipelinedScenario.createZnodes(server, "/multis", 4, SETS_PER_MULTI);
       return pipelined(
           server,
           Requests.multiSets(paths, SETS_PER_MULTI, Bench.data()),
@@ -66,7 +67,8 @@ enum Noise {
   RECONNECTS(Metric.CALM_BESIDE_RECONNECTS, true) {
     @Override
     Load start(UnderLoad server, Settings settings) throws IOException {
-      List<String> watched = znodes(server, "/watched", 1, WATCHES_PER_CLIENT).get(0);
+      List<String> watched =
+          PipelinedScenario.createZnodes(server, "/watched", 1, WATCHES_PER_CLIENT).get(0);
       byte[] setWatches = Frames.setWatches(1, Long.MAX_VALUE, watched);
       Crowd crowd = new Crowd(server, settings.crowd(), BlockingSession.TIMEOUT_MS, setWatches);
       return new Load() {
@@ -140,7 +142,7 @@ enum Noise {
   private static final int LARGE_BYTES = 1_000_000;
   private static final int SETS_PER_MULTI = 1_000;
   private static final int WATCHES_PER_CLIENT = 100;
-  private static final int SHORTEST_TIMEOUT_MS = 2 * MemberConfig.TICK_MS;
+  private static final int SHORTEST_TIMEOUT_MS = 2 * Launcher.TICK_MS;
   private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Metric calm;
@@ -178,25 +180,6 @@ enum Noise {
         load.close();
       }
     };
-  }
-
-  /** Creates separate znodes for each connection. */
-  private static List<List<String>> znodes(UnderLoad server, String top, int connections, int each)
-      throws IOException {
-    List<String> parents = PipelinedScenario.createParents(server, top, connections);
-    List<List<String>> paths =
-        parents.stream()
-            .map(
-                parent ->
-                    IntStream.range(0, each)
-                        .mapToObj(i -> String.format(Locale.ROOT, "%s/n%06d", parent, i))
-                        .toList())
-            .toList();
-    List<String> all = paths.stream().flatMap(List::stream).toList();
-    try (PipelinedLoad load = PipelinedLoad.open(server, Requests.createAll(all, Bench.data()))) {
-      load.runExactly(all.size());
-    }
-    return paths;
   }
 
   private static boolean awaitExpiry(UnderLoad server, String parent, long endNanos)

@@ -21,7 +21,7 @@ final class OverloadScenario implements OneByOne {
 
   /** The shortest session timeout, and so few writes that they hardly enlarge the tree. */
   private static final Habits CALM =
-      new Habits("127.0.0.2", 2 * MemberConfig.TICK_MS, 1000, 2 * MemberConfig.TICK_MS / 3);
+      new Habits("127.0.0.2", 2 * Launcher.TICK_MS, 1000, 2 * Launcher.TICK_MS / 3);
 
   private static final int PEAK_MEASUREMENTS = 3;
   private static final int PERIODS = 20;
@@ -72,7 +72,7 @@ final class OverloadScenario implements OneByOne {
   private static Period runPeriod(
       Bench bench, ServerProcess server, ControlServer control, OfferedSets load, EagerClients calm)
       throws IOException, InterruptedException {
-    long nanos = Bench.nanos(bench.settings().overload()) / PERIODS;
+    long nanos = bench.settings().overload().toNanos() / PERIODS;
     long turns = Math.max(1, nanos / TURN_NANOS);
     double offeredRate = 0;
     double rate = 0;
@@ -123,8 +123,8 @@ final class OverloadScenario implements OneByOne {
     try (PipelinedLoad load = PipelinedLoad.open(server, sets)) {
       double peak = 0;
       for (int i = 0; i < PEAK_MEASUREMENTS; i++) {
-        long warmUpNanos = i == 0 ? Bench.nanos(settings.warmUp()) : 0;
-        Window window = load.run(warmUpNanos, Bench.nanos(settings.measured()), Long.MAX_VALUE / 2);
+        long warmUpNanos = i == 0 ? settings.warmUp().toNanos() : 0;
+        Window window = load.run(warmUpNanos, settings.measured().toNanos(), Long.MAX_VALUE / 2);
         peak = Math.max(peak, window.perSecond());
       }
       return peak;

@@ -1,5 +1,6 @@
 package conclave.bench;
 
+import conclave.harness.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,7 +115,7 @@ final class PeerOptions {
   private List<String> conclaveCommand() {
     if (!conclaveClassPath.isEmpty()) {
       List<String> command = new ArrayList<>();
-      command.add(javaHome.resolve("bin").resolve("java").toString());
+      command.add(Jvm.executable(javaHome));
       command.add("-Xmx" + heap);
       command.addAll(conclaveJvmFlags);
       command.addAll(List.of("-cp", conclaveClassPath, "conclave.cli.Main"));

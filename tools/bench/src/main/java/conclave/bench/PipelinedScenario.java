@@ -39,7 +39,7 @@ final class PipelinedScenario implements OneByOne {
       Settings settings = bench.settings();
       long limit = operation == Operation.CREATE ? settings.createLimit() : Long.MAX_VALUE / 2;
       Window window =
-          load.run(Bench.nanos(size.warmUp(settings)), Bench.nanos(settings.measured()), limit);
+          load.run(size.warmUp(settings).toNanos(), settings.measured().toNanos(), limit);
       bench.record(metrics.rate(), window.perSecond());
       bench.record(metrics.cpu(), window.serverMicrosPerOperation());
       bench.record(metrics.median(), window.latencyMicros(50));
@@ -62,7 +62,7 @@ final class PipelinedScenario implements OneByOne {
           nanos -> load.run(0, nanos, Long.MAX_VALUE / 2).operations(), load);
     }
     // The trees of both builds grow alike, and the measurement adds as many znodes as elsewhere.
-    long measuredNanos = Bench.nanos(settings.measured());
+    long measuredNanos = settings.measured().toNanos();
     return new BaselineScenario.Load(
         nanos -> load.runExactly(settings.createLimit() * nanos / measuredNanos).operations(),
         load);
@@ -79,12 +79,18 @@ final class PipelinedScenario implements OneByOne {
 
   /** Creates separate znodes for each connection. */
   static List<List<String>> createZnodes(UnderLoad server) throws IOException {
-    List<String> parents = createParents(server, "/bench", PipelinedLoad.CONNECTIONS);
+    return createZnodes(server, "/bench", PipelinedLoad.CONNECTIONS, ZNODES_PER_CONNECTION);
+  }
+
+  /** Creates a number of znodes for each connection, below {@code top}. */
+  static List<List<String>> createZnodes(UnderLoad server, String top, int connections, int each)
+      throws IOException {
+    List<String> parents = createParents(server, top, connections);
     List<List<String>> paths =
         parents.stream()
             .map(
                 parent ->
-                    IntStream.range(0, ZNODES_PER_CONNECTION)
+                    IntStream.range(0, each)
                         .mapToObj(i -> String.format(Locale.ROOT, "%s/n%06d", parent, i))
                         .toList())
             .toList();

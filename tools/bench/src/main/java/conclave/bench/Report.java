@@ -1,56 +1,105 @@
 package conclave.bench;
 
 import java.io.PrintStream;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
-/** Prints the table at the end of a run: medians or sums, ratio, target. */
+/** Prints the tables at the end of a run. */
 final class Report {
-  private static final String LINE = "%-42s %14s %14s %8s  %-9s %s%n";
+  private static final String LINE = "%-42s %14s %14s %8s  %s%n";
+  private static final String TARGET = "%-9s %s";
 
   private final Results results;
+  private final PrintStream out;
 
-  Report(Results results) {
+  Report(Results results, PrintStream out) {
     this.results = results;
+    this.out = out;
   }
 
-  void print(PrintStream out) {
-    out.printf(Locale.ROOT, LINE, "", "ZooKeeper", "Conclave", "ratio", "target", "");
-    for (Metric metric : Metric.values()) {
-      OptionalDouble apache = results.figure(Implementation.APACHE, metric);
-      OptionalDouble conclave = results.figure(Implementation.CONCLAVE, metric);
-      if (apache.isPresent() || conclave.isPresent()) {
-        out.printf(
-            Locale.ROOT,
-            LINE,
-            metric.title(),
-            show(metric, apache),
-            show(metric, conclave),
-            ratio(apache, conclave),
-            metric.target(),
-            verdict(metric, apache, conclave));
-      }
+  /** Prints the medians or sums of ZooKeeper and Conclave, their ratio, and the target. */
+  void compareWithZooKeeper() {
+    compare(Implementation.APACHE, "ZooKeeper", measured(Implementation.APACHE));
+  }
+
+  /** Prints a row for each quantity, with another server as the reference. */
+  void compare(Implementation reference, String heading, List<? extends Quantity> quantities) {
+    header("", heading, "Conclave");
+    for (Quantity quantity : quantities) {
+      row(quantity, results.figure(reference, quantity), quantity.target());
     }
   }
 
-  static String show(Metric metric, OptionalDouble value) {
-    return value.isPresent() ? metric.unit().show(value.getAsDouble()) : "-";
+  /**
+   * Prints the comparison with another build. The change is the median of the rounds' ratios,
+   * because the machine's speed differs between rounds.
+   */
+  void compareWithBaseline() {
+    line("", "baseline", "Conclave", "change", "range of the rounds");
+    for (Metric metric : measured(Implementation.BASELINE)) {
+      double[] ratios = results.ratiosToBaseline(metric).sorted().toArray();
+      boolean isEmpty = ratios.length == 0;
+      line(
+          metric.title(),
+          show(metric, results.figure(Implementation.BASELINE, metric)),
+          show(metric, results.figure(Implementation.CONCLAVE, metric)),
+          isEmpty ? "" : change(Results.median(Arrays.stream(ratios)).orElseThrow()),
+          isEmpty ? "" : change(ratios[0]) + " to " + change(ratios[ratios.length - 1]));
+    }
   }
 
-  private static String ratio(OptionalDouble apache, OptionalDouble conclave) {
-    if (apache.isEmpty() || conclave.isEmpty() || apache.getAsDouble() == 0) {
+  /** Prints the header for calls of {@link #row}. */
+  void header(String title, String reference, String conclave) {
+    line(title, reference, conclave, "ratio", TARGET.formatted("target", ""));
+  }
+
+  /** Prints Conclave's value beside a reference value, and whether it meets the target. */
+  void row(Quantity quantity, OptionalDouble reference, Target target) {
+    OptionalDouble conclave = results.figure(Implementation.CONCLAVE, quantity);
+    line(
+        quantity.title(),
+        show(quantity, reference),
+        show(quantity, conclave),
+        ratio(reference, conclave),
+        TARGET.formatted(target, verdict(target, reference, conclave)));
+  }
+
+  private List<Metric> measured(Implementation reference) {
+    return Arrays.stream(Metric.values())
+        .filter(
+            metric ->
+                results.figure(reference, metric).isPresent()
+                    || results.figure(Implementation.CONCLAVE, metric).isPresent())
+        .toList();
+  }
+
+  private void line(String title, String reference, String conclave, String ratio, String rest) {
+    out.printf(Locale.ROOT, LINE, title, reference, conclave, ratio, rest);
+  }
+
+  private static String show(Quantity quantity, OptionalDouble value) {
+    return value.isPresent() ? quantity.unit().show(value.getAsDouble()) : "-";
+  }
+
+  private static String ratio(OptionalDouble reference, OptionalDouble conclave) {
+    if (reference.isEmpty() || conclave.isEmpty() || reference.getAsDouble() == 0) {
       return "";
     }
-    return String.format(Locale.ROOT, "%.2f×", conclave.getAsDouble() / apache.getAsDouble());
+    return String.format(Locale.ROOT, "%.2f×", conclave.getAsDouble() / reference.getAsDouble());
   }
 
-  private static String verdict(Metric metric, OptionalDouble apache, OptionalDouble conclave) {
-    Target target = metric.target();
+  private static String change(double ratio) {
+    return String.format(Locale.ROOT, "%+.1f %%", (ratio - 1) * 100);
+  }
+
+  private static String verdict(Target target, OptionalDouble reference, OptionalDouble conclave) {
     if (target.kind() == Target.Kind.NONE
         || conclave.isEmpty()
-        || (apache.isEmpty() && !target.isAbsolute())) {
+        || (reference.isEmpty() && !target.isAbsolute())) {
       return "";
     }
-    return target.reached(apache.orElse(0), conclave.getAsDouble()) ? "reached" : "MISSED";
+    return target.reached(reference.orElse(0), conclave.getAsDouble()) ? "reached" : "MISSED";
   }
 }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
 /** All samples of a run. Each is appended to a JSON lines file immediately. */
 final class Results {
@@ -28,26 +29,16 @@ final class Results {
 
   void add(Sample sample) {
     samples.add(sample);
-    write(
-        sample.implementation().name(),
-        sample.metric().name(),
-        sample.metric().unit(),
-        sample.round(),
-        sample.value());
-  }
-
-  /** Appends a sample to the file. */
-  void write(String server, String metric, Metric.Unit unit, int round, double value) {
     append(
         String.format(
             Locale.ROOT,
             "{\"run\":%s,\"server\":%s,\"metric\":%s,\"unit\":%s,\"round\":%d,\"value\":%.3f}",
             quote(run),
-            quote(lower(server)),
-            quote(lower(metric)),
-            quote(unit.symbol()),
-            round,
-            value));
+            quote(lower(sample.implementation().name())),
+            quote(lower(sample.metric().name())),
+            quote(sample.metric().unit().symbol()),
+            sample.round(),
+            sample.value()));
   }
 
   /** Writes the first line of a run: the machine and the command. */
@@ -67,28 +58,23 @@ final class Results {
   }
 
   /** The median of all rounds, or their sum for a metric whose target is {@link Target#NEVER}. */
-  OptionalDouble figure(Implementation implementation, Metric metric) {
+  OptionalDouble figure(Implementation implementation, Quantity metric) {
     return metric.target().equals(Target.NEVER)
-        ? sum(implementation, metric)
+        ? samples(implementation, metric).mapToDouble(Sample::value).reduce(Double::sum)
         : median(implementation, metric);
   }
 
-  private OptionalDouble sum(Implementation implementation, Metric metric) {
-    return samples.stream()
-        .filter(s -> s.implementation() == implementation && s.metric() == metric)
-        .mapToDouble(Sample::value)
-        .reduce(Double::sum);
+  OptionalDouble median(Implementation implementation, Quantity metric) {
+    return median(samples(implementation, metric).mapToDouble(Sample::value));
   }
 
-  OptionalDouble median(Implementation implementation, Metric metric) {
-    return median(
-        samples.stream()
-            .filter(s -> s.implementation() == implementation && s.metric() == metric)
-            .mapToDouble(Sample::value));
+  private Stream<Sample> samples(Implementation implementation, Quantity metric) {
+    return samples.stream()
+        .filter(s -> s.implementation() == implementation && s.metric().equals(metric));
   }
 
   /** Conclave's median divided by the baseline's, for each round that has measured both. */
-  DoubleStream ratiosToBaseline(Metric metric) {
+  DoubleStream ratiosToBaseline(Quantity metric) {
     return samples.stream()
         .mapToInt(Sample::round)
         .distinct()
@@ -99,10 +85,9 @@ final class Results {
         .filter(Double::isFinite);
   }
 
-  private double medianOfRound(Implementation implementation, Metric metric, int round) {
+  private double medianOfRound(Implementation implementation, Quantity metric, int round) {
     return median(
-            samples.stream()
-                .filter(s -> s.implementation() == implementation && s.metric() == metric)
+            samples(implementation, metric)
                 .filter(s -> s.round() == round)
                 .mapToDouble(Sample::value))
         .orElse(Double.NaN);

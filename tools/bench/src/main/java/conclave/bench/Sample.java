@@ -1,4 +1,4 @@
 package conclave.bench;
 
 /** One measured value. */
-record Sample(Implementation implementation, Metric metric, int round, double value) {}
+record Sample(Implementation implementation, Quantity metric, int round, double value) {}

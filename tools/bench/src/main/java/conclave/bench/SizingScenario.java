@@ -93,8 +93,8 @@ final class SizingScenario implements OneByOne {
         PipelinedScenario.createParents(server, "/writes", connections).stream()
             .map(List::of)
             .toList();
-    long nanos = Bench.nanos(bench.settings().measured()) / 3;
-    long warmUpNanos = Bench.nanos(bench.settings().warmUp());
+    long nanos = bench.settings().measured().toNanos() / 3;
+    long warmUpNanos = bench.settings().warmUp().toNanos();
     for (Writes writes : WRITES) {
       int depth = Math.min(PipelinedLoad.DEPTH, BYTES_IN_FLIGHT / writes.bytes());
       Shape shape = new Shape(connections, depth, 2 * BYTES_IN_FLIGHT);

@@ -1,5 +1,6 @@
 package conclave.bench;
 
+import conclave.harness.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +27,7 @@ final class TreeScenario implements OneByOne {
         restart(bench, directory);
       }
     }
-    Bench.deleteTree(directory);
+    Directories.delete(directory);
   }
 
   private void load(Bench bench, Path directory) throws IOException, InterruptedException {
@@ -50,12 +51,12 @@ final class TreeScenario implements OneByOne {
   /** Each restart uses a copy, because a starting server may change its files. */
   private static void restart(Bench bench, Path loaded) throws IOException {
     Path copy = bench.freshDirectory();
-    Bench.copyTree(loaded.resolve("data"), copy.resolve("data"));
+    Directories.copy(loaded.resolve("data"), copy.resolve("data"));
     String last =
         String.format(Locale.ROOT, "%s/d000/n%08d", TOP, Requests.Creates.CHILDREN_PER_PARENT - 1);
     try (ServerProcess server = bench.start(copy)) {
       bench.record(Metric.RESTART, bench.awaitFirstRead(server, last));
     }
-    Bench.deleteTree(copy);
+    Directories.delete(copy);
   }
 }

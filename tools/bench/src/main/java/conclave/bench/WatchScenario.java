@@ -23,7 +23,7 @@ final class WatchScenario implements OneByOne {
     int rounds = bench.settings().notificationRounds();
     // As long as for session churn. After five seconds, compilation still took up to a third of the
     // measured time.
-    long warmUpNanos = 3 * Bench.nanos(bench.settings().warmUp());
+    long warmUpNanos = 3 * bench.settings().warmUp().toNanos();
     try (ServerProcess server = bench.startFresh();
         BlockingSession writer = BlockingSession.open(server.address())) {
       prepare(writer);

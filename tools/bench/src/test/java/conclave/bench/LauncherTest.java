@@ -3,6 +3,7 @@ package conclave.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.MemberPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,24 +48,24 @@ final class LauncherTest {
   @Test
   void membersHaveTheSameConfigurationAndTheirOwnId() throws IOException {
     Launcher launcher = launcher(script("exec sleep 600"), List.of());
-    MemberConfig members = launcher.newEnsemble(3);
+    List<MemberPorts> members = MemberPorts.free(3);
 
     ServerProcess second =
-        launcher.startMember(Implementation.CONCLAVE, directory.resolve("two"), members, 2);
+        launcher.startMember(Implementation.CONCLAVE, directory, members, 2, List.of());
     second.kill();
 
     assertThat(second.isAlive()).isFalse();
-    assertThat(second.address()).isEqualTo(members.clients().get(1));
-    assertThat(directory.resolve("two/data/myid")).hasContent("2");
-    assertThat(Files.readAllLines(directory.resolve("two/zoo.cfg")))
-        .contains("syncLimit=5", "clientPort=" + members.clients().get(1).getPort())
+    assertThat(second.port()).isEqualTo(members.get(1).client());
+    assertThat(directory.resolve("member2/data/myid")).hasContent("2");
+    assertThat(Files.readAllLines(directory.resolve("member2/zoo.cfg")))
+        .contains("syncLimit=5", "clientPort=" + members.get(1).client())
         .containsAll(
             List.of(serverLine(members, 1), serverLine(members, 2), serverLine(members, 3)));
   }
 
-  private static String serverLine(MemberConfig members, int id) {
+  private static String serverLine(List<MemberPorts> members, int id) {
     return "server.%d=127.0.0.1:%d:%d"
-        .formatted(id, members.peers().get(id - 1).getPort(), members.elections().get(id - 1));
+        .formatted(id, members.get(id - 1).quorum(), members.get(id - 1).election());
   }
 
   @Test

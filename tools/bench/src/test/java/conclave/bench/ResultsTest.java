@@ -89,7 +89,7 @@ final class ResultsTest {
     results.add(new Sample(Implementation.CONCLAVE, Metric.FAILOVER_LOST, 1, 0));
 
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    new BaselineReport(results).print(new PrintStream(bytes, true, StandardCharsets.UTF_8));
+    new Report(results, new PrintStream(bytes, true, StandardCharsets.UTF_8)).compareWithBaseline();
 
     assertThat(bytes.toString(StandardCharsets.UTF_8))
         .contains("+2.5 %  -5.0 % to +10.0 %", "lost writes")
@@ -104,7 +104,8 @@ final class ResultsTest {
 
   private String table() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    new Report(results).print(new PrintStream(bytes, true, StandardCharsets.UTF_8));
+    new Report(results, new PrintStream(bytes, true, StandardCharsets.UTF_8))
+        .compareWithZooKeeper();
     return bytes.toString(StandardCharsets.UTF_8);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.bench.PipelinedScenario.Metrics;
 import conclave.bench.PipelinedScenario.Operation;
+import conclave.harness.Jvm;
 import conclave.server.ConclaveServer;
 import conclave.server.config.ZooCfg;
 import java.io.ByteArrayOutputStream;
@@ -32,7 +33,7 @@ final class ScenariosTest {
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
   private static final List<String> SERVER =
       List.of(
-          JAVA_HOME.resolve("bin/java").toString(),
+          Jvm.executable(),
           "-cp",
           System.getProperty("java.class.path"),
           ServerMain.class.getName());
