@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.bench.EagerClients.Habits;
 import conclave.bench.Noise.Load;
+import conclave.harness.RawClient;
 import conclave.testkit.TestServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -79,12 +80,15 @@ final class NoiseTest {
   }
 
   private static int sessions(TestServer server) throws IOException {
-    return BlockingSession.fourLetterWord(address(server), "mntr")
-        .lines()
-        .filter(line -> line.startsWith("zk_global_sessions"))
-        .mapToInt(line -> Integer.parseInt(line.split("\t", 2)[1].trim()))
-        .findFirst()
-        .orElseThrow();
+    try (RawClient client = RawClient.open(server.port())) {
+      return client
+          .word("mntr")
+          .lines()
+          .filter(line -> line.startsWith("zk_global_sessions"))
+          .mapToInt(line -> Integer.parseInt(line.split("\t", 2)[1].trim()))
+          .findFirst()
+          .orElseThrow();
+    }
   }
 
   private static InetSocketAddress address(TestServer server) {

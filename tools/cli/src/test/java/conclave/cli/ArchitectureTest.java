@@ -65,6 +65,7 @@ class ArchitectureTest {
                   "consensus",
                   "replica",
                   "storage")),
+          Map.entry("harness", List.of("protocol")),
           Map.entry("client", List.of("protocol")),
           Map.entry("recipes", List.of("protocol", "client")),
           Map.entry("failover", List.of("protocol", "client", "recipes", "http")));
