@@ -1,5 +1,6 @@
 package conclave.failover;
 
+import conclave.protocol.FileText;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +23,8 @@ public final class CommandCheck {
   /** A shell command that begins with the path of a program. */
   private static final Pattern PATH = Pattern.compile("(\\.{0,2}/[A-Za-z0-9_./+-]+)(\\s.*)?");
 
+  private static final Pattern QUOTED = Pattern.compile("'[^']*'|\"[^\"]*\"");
+
   private final List<String> problems = new ArrayList<>();
   private final List<String> missing = new ArrayList<>();
 
@@ -40,6 +43,9 @@ public final class CommandCheck {
         (key, call) -> {
           if (call instanceof Call.Command command) {
             checkProgram(key + ".command", program(command.words()));
+            checkSpaces(key + ".command", String.join(" ", command.words()));
+          } else if (call instanceof Call.Ssh ssh) {
+            checkSpaces(key + ".command", ssh.command());
           }
         });
   }
@@ -62,6 +68,14 @@ public final class CommandCheck {
     }
     var path = PATH.matcher(words.get(2).strip().lines().findFirst().orElse(""));
     return path.matches() ? path.group(1) : "";
+  }
+
+  /** A shell doesn't split words at such a character, which would show only in a failover. */
+  private void checkSpaces(String key, String command) {
+    String invisible = FileText.invisibleIn(QUOTED.matcher(command).replaceAll(""));
+    if (invisible != null) {
+      problems.add(key + " contains " + invisible + ". Retype it, or put it in quotes.");
+    }
   }
 
   private void checkProgram(String key, String program) {
@@ -87,8 +101,18 @@ public final class CommandCheck {
       problems.add(named + " is a directory.");
     } else if (!Files.isExecutable(file)) {
       problems.add(named + " is not executable. Use chmod +x.");
-    } else if (hasWindowsLineEnd(file)) {
+    } else {
+      checkFirstLine(named, beginningOf(file));
+    }
+  }
+
+  /** The kernel takes a CR for a part of the interpreter's name, and misses #! behind a mark. */
+  private void checkFirstLine(String named, String start) {
+    int end = start.indexOf('\n');
+    if (start.startsWith("#!") && end > 0 && start.charAt(end - 1) == '\r') {
       problems.add(named + " has Windows line ends. Convert it, for example with dos2unix.");
+    } else if (start.startsWith("\u00ef\u00bb\u00bf") || start.startsWith("\u00ff\u00fe")) {
+      problems.add(named + " has a byte-order mark. Convert it, for example with dos2unix.");
     }
   }
 
@@ -102,18 +126,12 @@ public final class CommandCheck {
     return false;
   }
 
-  /**
-   * Whether the first line ends with CR LF. The kernel would include the CR in the interpreter's
-   * name.
-   */
-  private static boolean hasWindowsLineEnd(Path file) {
+  private static String beginningOf(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      String start = new String(in.readNBytes(LONGEST_FIRST_LINE), StandardCharsets.ISO_8859_1);
-      int end = start.indexOf('\n');
-      return start.startsWith("#!") && end > 0 && start.charAt(end - 1) == '\r';
+      return new String(in.readNBytes(LONGEST_FIRST_LINE), StandardCharsets.ISO_8859_1);
     } catch (IOException e) {
       // An executable file that can't be read may still be a binary, which runs.
-      return false;
+      return "";
     }
   }
 }

@@ -1,6 +1,7 @@
 package conclave.failover;
 
 import conclave.client.ConnectString;
+import conclave.protocol.FileText;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,16 +44,27 @@ public final class ConfigFile {
    */
   public static FailoverConfig load(Path file, @Nullable String nodeName) throws ConfigException {
     try {
-      return new ConfigFile(file).read(Files.readString(file), nodeName);
+      return new ConfigFile(file).parse(FileText.decode(Files.readAllBytes(file)), nodeName);
     } catch (NoSuchFileException e) {
       throw new ConfigException("There is no file " + file + ".", e);
     } catch (IOException e) {
       throw new ConfigException(file + " can't be read: " + e.getMessage() + ".", e);
+    }
+  }
+
+  private FailoverConfig parse(String text, @Nullable String nodeName) throws ConfigException {
+    // An invisible character causes errors that seem senseless, often in another line.
+    String invisible = FileText.lineWithInvisible(text);
+    String cause = invisible == null ? "" : " Possible cause: " + invisible + ".";
+    try {
+      return read(text, nodeName);
     } catch (MarkedYamlEngineException e) {
       String line = e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1)).orElse("");
-      throw new ConfigException(file + line + " is not YAML: " + e.getProblem() + ".", e);
+      throw new ConfigException(file + line + " is not YAML: " + e.getProblem() + "." + cause, e);
     } catch (YamlEngineException e) {
-      throw new ConfigException(file + " is not YAML: " + e.getMessage() + ".", e);
+      throw new ConfigException(file + " is not YAML: " + e.getMessage() + "." + cause, e);
+    } catch (ConfigException e) {
+      throw cause.isEmpty() ? e : new ConfigException(e.getMessage() + cause, e);
     }
   }
 
@@ -392,7 +404,7 @@ public final class ConfigFile {
     }
     Path beside = file.toAbsolutePath().resolveSibling(name);
     try {
-      String secret = Files.readString(beside).strip();
+      String secret = FileText.decode(Files.readAllBytes(beside)).strip();
       if (!secret.isEmpty() && secret.chars().allMatch(c -> c > 0x20 && c < 0x7f)) {
         return secret;
       }

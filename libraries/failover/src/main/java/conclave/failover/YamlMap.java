@@ -1,5 +1,6 @@
 package conclave.failover;
 
+import conclave.protocol.FileText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,7 +106,13 @@ final class YamlMap {
 
   private String scalar(String key, Node node, String what) throws ConfigException {
     if (node instanceof ScalarNode scalar && !scalar.getValue().isBlank()) {
-      return scalar.getValue().strip();
+      String text = scalar.getValue().strip();
+      // For example, two nodes with parents that only look alike would both become active.
+      String ends = "" + text.charAt(0) + text.charAt(text.length() - 1);
+      if (scalar.isPlain() && FileText.invisibleIn(ends) != null) {
+        throw wrong(node, named(key) + " begins or ends with an invisible character");
+      }
+      return text;
     }
     throw wrong(node, named(key) + " is not valid; expected " + what);
   }
@@ -167,10 +174,12 @@ final class YamlMap {
       return otherwise;
     }
     String text = scalar(key, node, "true or false");
-    if (!text.equals("true") && !text.equals("false")) {
-      throw wrong(node, named(key) + " is \"" + text + "\"; expected true or false");
-    }
-    return text.equals("true");
+    // The spellings of YAML 1.2's core schema.
+    return switch (text) {
+      case "true", "True", "TRUE" -> true;
+      case "false", "False", "FALSE" -> false;
+      default -> throw wrong(node, named(key) + " is \"" + text + "\"; expected true or false");
+    };
   }
 
   /** Returns an address in the form {@code host:port}. */

@@ -188,4 +188,53 @@ class ConfigFileTest {
   private static MachineOptions options(FailoverConfig config) {
     return config.machineOptions(config.roster(config.self().identity()));
   }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "True,true", "TRUE,true", "False,false", "FALSE,false"})
+  void booleansHaveTheSpellingsOfYaml(String text, boolean value) throws Exception {
+    String health = "command: role\n  reportsRole: " + text;
+    assertThat(load(GOOD.replace("tcp: 10.0.0.1:6379", health), null).health().reportsRole())
+        .isEqualTo(value);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'ensemble: '|'ensemble:_ '|1",
+        "'ensemble: '|ensemble:_|1",
+        "/failover/redis|/failover/redis_|2",
+        "'  timeout: 8s'|'__timeout: 8s'|5",
+        "200ms|200_ms|11"
+      })
+  void noBreakSpaceIsNamed(String good, String bad, int line) {
+    assertThatThrownBy(() -> load(GOOD.replace(good, bad.replace('_', '\u00a0')), null))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("line " + line + " contains a no-break space (U+00A0)");
+  }
+
+  @Test
+  void checkFindsCommandsThatAnEditorHasSpoilt() throws Exception {
+    Path script = Files.writeString(directory.resolve("fence"), "\ufeff#!/bin/bash\n");
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    String text =
+        GOOD.replace("pkill redis", "pkill\u00a0redis")
+            .replace("promote", "echo 'a\u00a0b'")
+            .replace("/bin/fence", script.toString());
+    assertThat(new CommandCheck(load(text, null)).problems())
+        .satisfiesExactly(
+            problem -> assertThat(problem).contains("fencing.ssh", "no-break space"),
+            problem -> assertThat(problem).contains("fencing.shell", "byte-order mark"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+  void filesMayHaveAByteOrderMark(String encoding) throws Exception {
+    String text = "\ufeff" + GOOD.replace("\n", "\r\n") + "secretFile: secret\r\n";
+    Path file = Files.write(directory.resolve("f.yaml"), text.getBytes(encoding));
+    Files.write(directory.resolve("secret"), "\ufeffsesame\r\n".getBytes(encoding));
+    FailoverConfig config = ConfigFile.load(file, null);
+    assertThat(config.ensemble()).isEqualTo("zk1:2181,zk2:2181/apps");
+    assertThat(config.secret()).isEqualTo("sesame");
+  }
 }

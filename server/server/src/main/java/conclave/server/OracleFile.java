@@ -5,11 +5,13 @@ import conclave.server.loop.Clock;
 import conclave.server.loop.ReplicaLoop;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +31,8 @@ final class OracleFile implements AutoCloseable {
    */
   private static final long ASK_EVERY_MS = 100;
 
-  private static final int YES = '1';
+  /** The digit 1, also behind the byte-order mark of UTF-8 or of PowerShell's UTF-16. */
+  private static final Pattern YES = Pattern.compile("(\u00ef\u00bb\u00bf|\u00ff\u00fe)?1");
 
   private final Path file;
   private final Listener listener;
@@ -72,12 +75,12 @@ final class OracleFile implements AutoCloseable {
 
   private boolean read() {
     try (InputStream in = Files.newInputStream(file)) {
-      int first = in.read();
+      String first = new String(in.readNBytes(4), StandardCharsets.ISO_8859_1);
       if (!readable) {
         readable = true;
         LOG.info("oraclePath {} is readable again.", file);
       }
-      return first == YES;
+      return YES.matcher(first).lookingAt();
     } catch (IOException e) {
       if (readable) {
         readable = false;

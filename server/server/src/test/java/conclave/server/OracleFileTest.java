@@ -36,7 +36,7 @@ class OracleFileTest {
     try (OracleFile oracle =
         new OracleFile(file, (alone, atMs) -> said.add(alone + " " + atMs), new Ticking())) {
       oracle.poll();
-      for (String text : List.of("1", "1\n", "0\n", "", " 1", "yes")) {
+      for (String text : List.of("1", "\ufeff1\r\n", "\ufeff0\n", "", " 1", "yes")) {
         Files.writeString(file, text);
         oracle.poll();
       }

@@ -190,4 +190,12 @@ class ImportTest {
           .doesNotContain("hunter2", "secret");
     }
   }
+
+  @Test
+  void fileMayHaveAByteOrderMark() throws IOException {
+    String text = "\ufeff" + TREE.replace("/app", "/marked").replace("\n", "\r\n");
+    Path file = Files.writeString(dir.resolve("marked.json"), text);
+    run("shell", SERVER.connectString(), "import", file.toString());
+    assertThat(run("get", "--server", SERVER.connectString(), "/marked").strip()).isEqualTo("top");
+  }
 }

@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.protocol.FileText;
 import conclave.server.config.ServerConfig.Security;
 import java.util.HashMap;
 import java.util.Map;
@@ -46,6 +47,13 @@ public final class SaslLogin {
         throw new SaslSetupException("Cannot read the JAAS configuration", e);
       }
       return null;
+    }
+    String marked = FileText.BYTE_ORDER_MARK + security.saslSection();
+    if (entries == null
+        && Configuration.getConfiguration().getAppConfigurationEntry(marked) != null) {
+      // The JDK takes the mark for a part of the section's name, which would disable SASL.
+      throw new SaslSetupException(
+          "The JAAS file begins with a byte-order mark; save it without one");
     }
     return entries == null ? null : of(security, entries);
   }

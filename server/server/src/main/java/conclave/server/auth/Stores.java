@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.protocol.FileText;
 import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.StoreType;
 import java.io.ByteArrayInputStream;
@@ -57,7 +58,7 @@ final class Stores {
       return store.password() == null ? new char[0] : store.password().text().toCharArray();
     }
     try {
-      return Files.readString(file).stripTrailing().toCharArray();
+      return FileText.decode(Files.readAllBytes(file)).stripTrailing().toCharArray();
     } catch (IOException e) {
       throw new TlsException(store.place() + ": cannot read its password file", e);
     }

@@ -1,6 +1,8 @@
 package conclave.server.config;
 
+import conclave.protocol.FileText;
 import conclave.server.config.Setting.Numbers;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class SettingLookup {
   private static final int MOST_TYPOS = 2;
   private static final Pattern COMMENT = Pattern.compile("\\s#");
+  private static final String INVISIBLE = ", which is a part of its key or value; retype it";
 
   static final String PREFIX = "zookeeper.";
 
@@ -36,6 +39,7 @@ final class SettingLookup {
     this.systemProperties = systemProperties;
     this.problems = new ArrayList<>(text.problems());
     for (PropertiesText.Entry entry : text.entries()) {
+      warnAboutInvisible(entry);
       PropertiesText.Entry earlier = file.put(entry.key(), entry);
       if (earlier != null && !earlier.value().equals(entry.value())) {
         warnAtLine(
@@ -44,6 +48,21 @@ final class SettingLookup {
                 .formatted(entry.key(), earlier.line()));
       }
     }
+  }
+
+  /** Only a warning, because ZooKeeper keeps such a character, for example in dataDir. */
+  private void warnAboutInvisible(PropertiesText.Entry entry) {
+    String latin = entry.key() + entry.value();
+    String utf8 = new String(latin.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    String invisible = FileText.invisibleIn(utf8.contains("\ufffd") ? latin : utf8);
+    if (invisible != null) {
+      warnAtLine(entry.line(), "the line contains " + invisible + INVISIBLE);
+    }
+  }
+
+  /** The warnings about invisible characters, which may explain the problems. */
+  List<String> invisibleCharacters() {
+    return warnings.stream().filter(warning -> warning.endsWith(INVISIBLE)).toList();
   }
 
   /** What makes the configuration invalid; mutable. */

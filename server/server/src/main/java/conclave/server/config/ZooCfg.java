@@ -138,6 +138,7 @@ public final class ZooCfg {
     ServerConfig config = new ZooCfg(file, isToRun, options).read();
     if (!options.problems().isEmpty()) {
       options.problems().addAll(options.inWrongCase());
+      options.problems().addAll(options.invisibleCharacters());
       throw new ConfigException(subject, options.problems());
     }
     return config;

@@ -297,6 +297,23 @@ class ZooCfgTest {
         .isEqualTo(7);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "ISO-8859-1"})
+  void noBreakSpaceIsNamed(String encoding) throws Exception {
+    Path file = dir.resolve("zoo.cfg");
+    String good = "dataDir=" + dir + "\nclientPort=2181\nsecureClientPortNote=voil\u00e0\n";
+    Files.write(file, (good + "forceSync\u00a0=no\n").getBytes(encoding));
+    assertThat(ZooCfg.load(file, Map.of()).warnings())
+        .filteredOn(warning -> warning.contains("no-break space"))
+        .singleElement()
+        .asString()
+        .startsWith("zoo.cfg:4: ");
+
+    Files.write(file, (good + "tickTime=\u00a02000\n").getBytes(encoding));
+    assertThatThrownBy(() -> ZooCfg.load(file, Map.of()))
+        .hasMessageContaining("zoo.cfg:4: the line contains a no-break space");
+  }
+
   @Test
   void malformedMyidIsRefused() throws Exception {
     Files.writeString(dir.resolve("myid"), "one\n");

@@ -2,6 +2,7 @@ package conclave.cli.common;
 
 import conclave.client.ClientOptions;
 import conclave.client.SaslOptions;
+import conclave.protocol.FileText;
 import java.util.Properties;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
@@ -38,6 +39,11 @@ public final class ClientSasl {
       throws CommandFailure {
     String section = properties.getProperty("zookeeper.sasl.clientconfig", "Client");
     AppConfigurationEntry[] entries = jaas.getAppConfigurationEntry(section);
+    if (entries == null
+        && jaas.getAppConfigurationEntry(FileText.BYTE_ORDER_MARK + section) != null) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "The JAAS file begins with a byte-order mark; save it without one.");
+    }
     if (entries == null
         || entries.length == 0
         || !Boolean.parseBoolean(properties.getProperty("zookeeper.sasl.client", "true"))) {

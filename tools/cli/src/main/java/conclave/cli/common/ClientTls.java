@@ -2,8 +2,9 @@ package conclave.cli.common;
 
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
+import conclave.protocol.FileText;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -34,15 +35,33 @@ public final class ClientTls {
   /** Returns the settings in a properties file; null if it doesn't enable TLS. */
   public static @Nullable TlsOptions fromFile(String file) throws CommandFailure {
     Properties properties = new Properties();
-    try (Reader in = Files.newBufferedReader(Path.of(file))) {
-      properties.load(in);
+    try {
+      properties.load(new StringReader(FileText.decode(Files.readAllBytes(Path.of(file)))));
     } catch (IOException | IllegalArgumentException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "The file " + file + " can't be read: " + e.getMessage() + ".", e);
     }
-    return Boolean.parseBoolean(properties.getProperty("zookeeper.client.secure"))
-        ? read(properties, file)
-        : null;
+    refuseInvisible(properties, file);
+    return flag(properties, "zookeeper.client.secure", false) ? read(properties, file) : null;
+  }
+
+  /** Such a character would silently disable TLS, or the verification of hosts. */
+  private static void refuseInvisible(Properties properties, String file) throws CommandFailure {
+    for (String key : properties.stringPropertyNames()) {
+      String text = key.endsWith(".password") ? key : key + properties.getProperty(key);
+      String invisible = key.contains("zookeeper.") ? FileText.invisibleIn(text) : null;
+      if (invisible != null) {
+        // The rest of the key may be a password behind a separator that is invisible.
+        String name = key.replaceFirst("(?<=\\w)[^\\w.].*", "");
+        throw new CommandFailure(
+            ExitCode.USAGE, file + ": " + name + " contains " + invisible + "; retype it.");
+      }
+    }
+  }
+
+  private static boolean flag(Properties properties, String key, boolean byDefault) {
+    String text = properties.getProperty(key);
+    return text == null ? byDefault : Boolean.parseBoolean(text.strip());
   }
 
   private static TlsOptions read(Properties properties, String source) throws CommandFailure {
@@ -67,13 +86,13 @@ public final class ClientTls {
   }
 
   private static boolean verifiesHosts(Properties properties) {
-    return Boolean.parseBoolean(properties.getProperty(PREFIX + "hostnameVerification", "true"));
+    return flag(properties, PREFIX + "hostnameVerification", true);
   }
 
   private static char[] password(Properties properties, String store) throws IOException {
     String file = properties.getProperty(PREFIX + store + ".passwordPath");
     return file == null
         ? properties.getProperty(PREFIX + store + ".password", "").toCharArray()
-        : Files.readString(Path.of(file)).strip().toCharArray();
+        : FileText.decode(Files.readAllBytes(Path.of(file))).strip().toCharArray();
   }
 }

@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.protocol.FileText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ public record Credentials(String scheme, byte[] secret) {
     List<Credentials> all = new ArrayList<>();
     int number = 0;
     try {
-      for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
+      for (String line : FileText.decode(Files.readAllBytes(file)).lines().toList()) {
         number++;
         if (!line.isBlank() && !line.startsWith("#")) {
           all.add(parse(line, file + ", line " + number + ","));
@@ -56,6 +57,10 @@ public record Credentials(String scheme, byte[] secret) {
       throw new CommandFailure(
           ExitCode.USAGE,
           where + " must have the form scheme:credentials, as in digest:user:password.");
+    }
+    String invisible = FileText.invisibleIn(text.substring(0, colon));
+    if (invisible != null) {
+      throw new CommandFailure(ExitCode.USAGE, where + " has " + invisible + " in its scheme.");
     }
     return new Credentials(
         text.substring(0, colon), text.substring(colon + 1).getBytes(StandardCharsets.UTF_8));

@@ -9,6 +9,7 @@ import conclave.cli.common.PathText;
 import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
+import conclave.protocol.FileText;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import java.io.IOException;
@@ -72,7 +73,10 @@ final class EditCommand implements ShellCommand {
       throw new CommandFailure(
           ExitCode.REFUSED, "The editor exited with code " + code + "; nothing was changed.");
     }
-    String after = Files.readString(file, UTF_8);
+    String saved = Files.readString(file, UTF_8);
+    // Some editors add a byte-order mark.
+    String after =
+        before.startsWith(FileText.BYTE_ORDER_MARK) ? saved : FileText.withoutMark(saved);
     // Remove the newline that many editors append to the last line.
     return !before.endsWith("\n") && after.endsWith("\n")
         ? after.substring(0, after.length() - 1)

@@ -2,10 +2,10 @@ package conclave.cli.shell;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.protocol.FileText;
 import conclave.protocol.Paths;
 import conclave.recipes.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -92,7 +92,7 @@ final class ImportCommand implements ShellCommand {
 
   private static String read(String file) throws CommandFailure {
     try {
-      return Files.readString(Path.of(file), StandardCharsets.UTF_8);
+      return FileText.decode(Files.readAllBytes(Path.of(file)));
     } catch (NoSuchFileException e) {
       throw new CommandFailure(ExitCode.USAGE, "The file " + file + " does not exist.", e);
     } catch (IOException e) {

@@ -7,6 +7,7 @@ import conclave.cli.common.ExitCode;
 import conclave.cli.common.StatText;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
+import conclave.protocol.FileText;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,9 +93,16 @@ final class ReconfigCommand implements ShellCommand {
     }
   }
 
-  private static String read(Path file) throws CommandFailure {
+  /** Returns the members in a file, in the format of a request. */
+  static String read(Path file) throws CommandFailure {
     try {
-      return EnsembleText.members(Files.readString(file));
+      String text = FileText.decode(Files.readAllBytes(file));
+      // A line that isn't recognised would remove its server from the ensemble.
+      String invisible = FileText.lineWithInvisible(text);
+      if (invisible != null) {
+        throw new CommandFailure(ExitCode.USAGE, file + ": " + invisible + ".");
+      }
+      return EnsembleText.members(text);
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "The file " + file + " can't be read: " + e.getMessage() + ".", e);

@@ -5,6 +5,7 @@ import conclave.cli.common.CredentialOptions;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
 import conclave.cli.common.Tty;
+import conclave.protocol.FileText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -189,7 +190,8 @@ public final class ShellEntry implements Callable<Integer> {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null && !shell.isOver(); line = in.readLine()) {
-      int code = shell.execute(line);
+      // In any line, because scripts may be concatenated files.
+      int code = shell.execute(FileText.withoutMark(line));
       failed = code == ExitCode.DONE ? failed : code;
     }
     return failed;

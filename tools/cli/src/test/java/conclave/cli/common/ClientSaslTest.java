@@ -1,5 +1,9 @@
 package conclave.cli.common;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.security.URIParameter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -56,5 +60,12 @@ class ClientSaslTest {
     assertThat(ClientSasl.read(section("Server", DIGEST, Map.of()), properties)).isNull();
     properties.setProperty("zookeeper.sasl.client", "false");
     assertThat(ClientSasl.read(section("Client", DIGEST, Map.of()), properties)).isNull();
+  }
+
+  @Test
+  void refusesAFileWithAByteOrderMark(@TempDir Path dir) throws Exception {
+    Path file = Files.writeString(dir.resolve("jaas"), "\ufeffClient { " + KERBEROS + " required; };");
+    Configuration jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+    assertThatThrownBy(() -> ClientSasl.read(jaas, properties)).hasMessageContaining("byte-order mark");
   }
 }
