@@ -18,5 +18,10 @@ home=${bin%/*}
 . "$bin/zkEnv.sh"
 require_config
 data=$(setting dataDir "$config")
+if [ -z "$data" ]; then
+  # An empty path would mean the current directory.
+  echo "dataDir is missing in $config." >&2
+  exit 1
+fi
 logs=$(setting dataLogDir "$config")
 exec "$bin/conclave" purge "${logs:-$data}" "$data" "$@"

@@ -39,16 +39,12 @@ require_config() {
 }
 
 # Prints the value of the setting $1 in the file $2, without surrounding spaces. If it occurs twice, the last value
-# applies.
+# applies. Like the server, accepts a byte-order mark, and a colon or a space for the equals sign.
 setting() {
-  local line key value=
+  local line value='' entry='^[[:space:]]*([^=:[:space:]]+)[[:space:]]*[=:]?[[:space:]]*(.*)$'
   while IFS= read -r line || [ -n "$line" ]; do
-    line=${line%$'\r'}
-    key=${line%%=*}
-    key=${key//[[:space:]]/}
-    if [ "$key" = "$1" ] && [ "$line" != "${line#*=}" ]; then
-      value=${line#*=}
-      value=${value#"${value%%[![:space:]]*}"}
+    if [[ ${line#$'\xef\xbb\xbf'} =~ $entry ]] && [ "${BASH_REMATCH[1]}" = "$1" ]; then
+      value=${BASH_REMATCH[2]}
       value=${value%"${value##*[![:space:]]}"}
     fi
   done <"$2"

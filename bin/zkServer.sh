@@ -62,7 +62,59 @@ is_running() {
   esac
 }
 
-# Sets `pid` to the process id in the file, or to an empty string if that process has ended.
+# Sets `arguments` to the command line of process $1.
+read_arguments() {
+  local word
+  arguments=()
+  if [ -r /proc/self/cmdline ]; then
+    { while IFS= read -r -d '' word; do arguments+=("$word"); done <"/proc/$1/cmdline"; } 2>/dev/null
+  else
+    read -r -a arguments < <(ps -ww -o args= -p "$1")
+  fi
+}
+
+# Prints the path $2 as process $1 resolves it.
+path_of() {
+  case $2 in
+    /*) printf '%s\n' "$2" ;;
+    *) printf '%s\n' "/proc/$1/cwd/$2" ;;
+  esac
+}
+
+# Whether process $1 is the server that the pid file belongs to. After a reboot or in a new container, another program
+# may have the recorded id. A copied data directory has the id of the original's server.
+is_our_server() {
+  local word previous='' is_server='' its_config='' its_data
+  read_arguments "$1"
+  for word in ${arguments[@]+"${arguments[@]}"}; do
+    if [ -n "$is_server" ]; then
+      its_config=$(path_of "$1" "$word")
+      break
+    fi
+    # The script bin/conclave before it has started the JVM, the JVM, and ZooKeeper before a migration.
+    case "${previous##*/} $word" in
+      'conclave server' | 'conclave.cli.Main server' | *.QuorumPeerMain | *.ZooKeeperServerMain) is_server=yes ;;
+    esac
+    previous=$word
+  done
+  [ -n "$is_server" ] || return 1
+  # If its file has been moved, nothing proves that it is another server.
+  if [ ! -f "$its_config" ] || [ ! -r "$its_config" ] || [ "$its_config" -ef "$config" ]; then
+    return 0
+  fi
+  its_data=$(setting dataDir "$its_config")
+  if [ "$(path_of "$1" "$its_data")/zookeeper_server.pid" -ef "$ZOOPIDFILE" ] ||
+    [ "$(path_of "$1" "$its_data")" -ef "$(setting dataDir "$config")" ]; then
+    return 0
+  fi
+  # With ZOOPIDFILE, "stop" needs no configuration file.
+  { while IFS= read -r -d '' word; do
+    [ "${word%%=*}" != ZOOPIDFILE ] || [ ! "$(path_of "$1" "${word#*=}")" -ef "$ZOOPIDFILE" ] || return 0
+  done <"/proc/$1/environ"; } 2>/dev/null
+  return 1
+}
+
+# Sets `pid` to the process id in the file, or to an empty string if this server isn't running with that id.
 read_pid() {
   pid=
   [ ! -f "$ZOOPIDFILE" ] || read -r pid <"$ZOOPIDFILE" || true
@@ -70,6 +122,10 @@ read_pid() {
     '' | *[!0-9]*) pid= ;;
     *) is_running "$pid" || pid= ;;
   esac
+  if [ -n "$pid" ] && ! is_our_server "$pid"; then
+    echo "Ignoring $ZOOPIDFILE: process $pid is not the server of $config." >&2
+    pid=
+  fi
 }
 
 # If root started the server, the service's user couldn't write to the new files later.
@@ -108,7 +164,7 @@ start() {
   printf 'Starting zookeeper ... '
   # Otherwise, the output of an earlier run would look like a successful start.
   : >"$out"
-  nohup "$bin/conclave" server "$config" >"$out" 2>&1 </dev/null &
+  ZOOPIDFILE=$ZOOPIDFILE nohup "$bin/conclave" server "$config" >"$out" 2>&1 </dev/null &
   pid=$!
   if ! echo "$pid" >"$ZOOPIDFILE"; then
     kill "$pid"
@@ -154,7 +210,8 @@ stop() {
     sleep 0.1
     tenths=$((tenths + 1))
   done
-  rm -f "$ZOOPIDFILE"
+  # A supervisor may have started the next server already.
+  [ "$(cat "$ZOOPIDFILE" 2>/dev/null)" != "$pid" ] || rm -f "$ZOOPIDFILE"
   echo STOPPED
 }
 
@@ -169,7 +226,7 @@ find_client_port() {
     data=$(setting dataDir "$config")
     [ ! -r "$data/myid" ] || read -r id <"$data/myid" || true
     dynamic=$(setting dynamicConfigFile "$config")
-    line=$(setting "server.${id//[[:space:]]/}" "${dynamic:-$config}")
+    line=$(setting "server.${id//[!0-9]/}" "${dynamic:-$config}")
     case $line in
       *\;*)
         port=${line##*;}

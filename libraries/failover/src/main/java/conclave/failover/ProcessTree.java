@@ -78,7 +78,10 @@ final class ProcessTree {
   /** Sends SIGSTOP. Returns false if the {@code kill} command can't be started. */
   private static boolean stop(List<ProcessHandle> processes) throws InterruptedException {
     StringBuilder line = new StringBuilder("kill -STOP");
-    processes.forEach(process -> line.append(' ').append(process.pid()));
+    // Unlike kill, a handle notices that another process has taken its id since the search.
+    processes.stream()
+        .filter(ProcessHandle::isAlive)
+        .forEach(process -> line.append(' ').append(process.pid()));
     try {
       return new ProcessBuilder("/bin/sh", "-c", line.toString())
           .redirectErrorStream(true)

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,19 +128,9 @@ final class EnsembleCommand implements Callable<Integer> {
   static void refuseBesideOrphans(EnsembleLayout layout) throws CommandFailure {
     List<String> pids = new ArrayList<>();
     for (EnsembleLayout.Member member : layout.members()) {
-      try {
-        String pid = Files.readString(member.pidFile()).strip();
-        boolean runs =
-            ProcessHandle.of(Long.parseLong(pid))
-                .flatMap(process -> process.info().command())
-                .filter(command -> command.endsWith("java"))
-                .isPresent();
-        if (runs) {
-          pids.add(pid);
-        }
-      } catch (IOException | NumberFormatException e) {
-        // This server was never started.
-        continue;
+      long pid = new MemberProcess(member).leftBehind();
+      if (pid >= 0) {
+        pids.add(Long.toString(pid));
       }
     }
     if (!pids.isEmpty()) {
@@ -149,7 +138,7 @@ final class EnsembleCommand implements Callable<Integer> {
           conclave.server.ExitCode.PORT,
           "Servers of an earlier test ensemble are still running in "
               + layout.directory()
-              + ". To stop them: kill "
+              + ". For another ensemble, use another --dir. To stop them: kill "
               + String.join(" ", pids));
     }
   }

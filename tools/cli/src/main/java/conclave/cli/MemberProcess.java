@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -188,12 +189,24 @@ final class MemberProcess {
     }
   }
 
+  /** After a reboot, another program or another ensemble's server may have the recorded id. */
   private boolean isServer(ProcessHandle found) {
-    return found
-        .info()
-        .commandLine()
-        .map(line -> line.contains(member.config().toString()))
-        .orElse(false);
+    Path proc = Path.of("/proc", Long.toString(found.pid()));
+    try {
+      // On Linux, the JDK truncates command lines at 4 KiB, which a class path can exceed.
+      List<String> words =
+          Files.isDirectory(proc)
+              ? List.of(Files.readString(proc.resolve("cmdline")).split("\0"))
+              : List.of(found.info().arguments().orElse(new String[0]));
+      int at = Collections.indexOfSubList(words, List.of(Main.class.getName(), "server")) + 2;
+      if (at < 2 || at >= words.size()) {
+        return false;
+      }
+      Path directory = Files.isDirectory(proc) ? proc.resolve("cwd") : Path.of("");
+      return Files.isSameFile(directory.resolve(words.get(at)), member.config());
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Returns the last lines of the log, which show why the server ended. */

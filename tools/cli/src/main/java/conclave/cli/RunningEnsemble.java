@@ -64,22 +64,6 @@ final class RunningEnsemble {
   }
 
   private void checkFree() throws CommandFailure {
-    StringBuilder left = new StringBuilder();
-    for (MemberProcess process : processes) {
-      long pid = process.leftBehind();
-      if (pid >= 0) {
-        left.append(' ').append(pid);
-      }
-    }
-    if (!left.isEmpty()) {
-      throw new CommandFailure(
-          conclave.server.ExitCode.DATA_DIRECTORY,
-          "Servers of "
-              + layout.directory()
-              + " are already running. Stop the command that started them, or: kill"
-              + left
-              + ". For another ensemble, use another --dir.");
-    }
     for (MemberProcess process : processes) {
       EnsembleLayout.Member member = process.member();
       for (int port : member.ports()) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,18 +22,35 @@ class RunningEnsembleTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final LinkedBlockingQueue<String> orders = new LinkedBlockingQueue<>();
 
-  /**
-   * Servers keep running if the command is killed. Here, the JVM of the test acts as such a server.
-   */
+  /** Starts a process with the last arguments of a server. It ends with its input. */
+  private static Process lookAlike(Path directory, String config) throws IOException {
+    String classPath = "a".repeat(10_000);
+    return new ProcessBuilder(
+            "sh", "-c", "read x", classPath, Main.class.getName(), "server", config)
+        .directory(directory.toFile())
+        .start();
+  }
+
+  /** Servers keep running if the command is killed. */
   @Test
-  void leftoverServersAreReportedWithAKillCommand(@TempDir Path directory) throws Exception {
+  void onlyLeftoverServersAreReportedWithAKillCommand(@TempDir Path directory) throws Exception {
     EnsembleLayout layout = EnsembleLayout.open(directory, new EnsembleLayout.Wish(3, null, null));
-    EnsembleCommand.refuseBesideOrphans(layout);
-    long pid = ProcessHandle.current().pid();
-    Files.writeString(layout.members().get(1).pidFile(), pid + "\n");
-    assertThatThrownBy(() -> EnsembleCommand.refuseBesideOrphans(layout))
-        .hasMessageContaining(directory.toString())
-        .hasMessageEndingWith("kill " + pid);
+    Files.writeString(directory.resolve("other.cfg"), "");
+    Process own = lookAlike(directory, "2/zoo.cfg");
+    Process foreign = lookAlike(directory, "other.cfg");
+    try {
+      Files.writeString(layout.members().get(0).pidFile(), ProcessHandle.current().pid() + "\n");
+      Files.writeString(layout.members().get(2).pidFile(), foreign.pid() + "\n");
+      EnsembleCommand.refuseBesideOrphans(layout);
+
+      Files.writeString(layout.members().get(1).pidFile(), own.pid() + "\n");
+      assertThatThrownBy(() -> EnsembleCommand.refuseBesideOrphans(layout))
+          .hasMessageContaining(directory.toString())
+          .hasMessageEndingWith("kill " + own.pid());
+    } finally {
+      own.destroy();
+      foreign.destroy();
+    }
   }
 
   @Test

@@ -54,6 +54,10 @@ final class Child {
 
   /** Forwards a signal to the command. */
   void signal(String name) {
+    if (!process.isAlive()) {
+      // Another process may have its id.
+      return;
+    }
     if (name.equals("TERM")) {
       process.destroy();
       return;
@@ -85,6 +89,7 @@ final class Child {
   }
 
   private Stream<ProcessHandle> descendants() {
-    return process.descendants();
+    // The JDK finds them by the id alone, which another process may have after the end.
+    return process.isAlive() ? process.descendants() : Stream.empty();
   }
 }

@@ -1,19 +1,19 @@
 package conclave.cli.common;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.security.URIParameter;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.client.SaslOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.URIParameter;
 import java.util.Map;
 import java.util.Properties;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag;
 import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ClientSaslTest {
   private static final String DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule";
@@ -64,8 +64,11 @@ class ClientSaslTest {
 
   @Test
   void refusesAFileWithAByteOrderMark(@TempDir Path dir) throws Exception {
-    Path file = Files.writeString(dir.resolve("jaas"), "\ufeffClient { " + KERBEROS + " required; };");
-    Configuration jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
-    assertThatThrownBy(() -> ClientSasl.read(jaas, properties)).hasMessageContaining("byte-order mark");
+    Path file =
+        Files.writeString(dir.resolve("jaas"), "\ufeffClient { " + KERBEROS + " required; };");
+    Configuration jaas =
+        Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+    assertThatThrownBy(() -> ClientSasl.read(jaas, properties))
+        .hasMessageContaining("byte-order mark");
   }
 }

@@ -1,0 +1,146 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests the scripts with pid files and locks whose ids belong to other processes. The JVM is a
+ * script that prints its arguments.
+ */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@EnabledOnOs(OS.LINUX)
+class RecordedProcessesTest {
+  private final List<Process> started = new ArrayList<>();
+  private final Map<String, String> environment = new HashMap<>();
+
+  @TempDir Path home;
+  private Path pidFile;
+
+  @BeforeEach
+  void install() throws IOException {
+    Files.createDirectories(home.resolve("bin"));
+    for (String name : List.of("conclave", "zkServer.sh", "zkEnv.sh", "zkCleanup.sh")) {
+      Files.copy(
+          Path.of("../../bin", name),
+          home.resolve("bin/" + name),
+          StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    write("jdk/release", "JAVA_VERSION=\"17.0.1\"\n");
+    Path java = write("jdk/bin/java", "#!/bin/sh\necho \"$@\"\n");
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    write("zoo.cfg", "dataDir=" + home.resolve("data") + "\n");
+    pidFile = write("data/zookeeper_server.pid", "");
+  }
+
+  @AfterEach
+  void endProcesses() {
+    started.forEach(Process::destroyForcibly);
+  }
+
+  private Path write(String name, String text) throws IOException {
+    Files.createDirectories(home.resolve(name).getParent());
+    return Files.writeString(home.resolve(name), text);
+  }
+
+  private Process start(List<String> command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("ZOO.*|ZK_.*|.*JVM.*|CONCLAVE.*"));
+    builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+    builder.environment().put("CONCLAVE_ARCHIVE", "off");
+    builder.environment().putAll(environment);
+    Process process = builder.redirectErrorStream(true).start();
+    started.add(process);
+    return process;
+  }
+
+  private String run(String command) throws Exception {
+    Process process = start(List.of((home + "/bin/" + command).split(" ")));
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
+  /** Starts an idle process with these last arguments, and writes its id to the pid file. */
+  private Process record(String arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", "read x"));
+    command.addAll(List.of(arguments.split(" ")));
+    Process process = start(command);
+    Files.writeString(pidFile, process.pid() + "\n");
+    return process;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"database", "editor zoo.cfg", "conclave.cli.Main server original.cfg"})
+  void otherProcessIsNeitherStoppedNorTakenForTheServer(String arguments) throws Exception {
+    write("original.cfg", "dataDir=" + home.resolve("original") + "\n");
+    Process other = record(arguments);
+    assertThat(run("zkServer.sh stop")).contains("is not the server", "no zookeeper to stop");
+    assertThat(other.isAlive()).isTrue();
+
+    record(arguments);
+    assertThat(run("zkServer.sh start")).doesNotContain("already running");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "conclave.cli.Main server zoo.cfg",
+        "conclave.cli.Main server moved.cfg",
+        "bin/conclave server zoo.cfg",
+        "org.apache.zookeeper.server.quorum.QuorumPeerMain zookeeper.cfg"
+      })
+  void serverOfTheDataDirectoryIsStopped(String arguments) throws Exception {
+    write("zookeeper.cfg", "dataDir=data\n");
+    record(arguments);
+    assertThat(run("zkServer.sh start")).contains("already running");
+    assertThat(run("zkServer.sh stop")).endsWith("... STOPPED\n");
+    assertThat(pidFile).doesNotExist();
+  }
+
+  @Test
+  void serverWithItsOwnPidFileIsStoppedWithoutItsConfiguration() throws Exception {
+    write("second.cfg", "dataDir=second\n");
+    pidFile = home.resolve("second.pid");
+    environment.put("ZOOPIDFILE", pidFile.toString());
+    record("conclave.cli.Main server second.cfg");
+    assertThat(run("zkServer.sh stop")).endsWith("... STOPPED\n");
+  }
+
+  @Test
+  void buildLockOfAnEndedProcessIsIgnoredAlthoughItsIdIsInUse() throws Exception {
+    Files.createDirectories(home.resolve("tools/cli/src"));
+    Path maven = write("path/mvn", "#!/bin/sh\n");
+    assertThat(maven.toFile().setExecutable(true)).isTrue();
+    Files.copy(maven, home.resolve("jdk/bin/javac"), StandardCopyOption.COPY_ATTRIBUTES);
+    environment.put("PATH", maven.getParent() + ":" + System.getenv("PATH"));
+    write("target/dist.lock/pid", record("database").pid() + "\n");
+    assertThat(run("conclave ls")).contains("Built.").endsWith("conclave.cli.Main ls\n");
+  }
+
+  @Test
+  void cleanupUsesTheDirectoriesThatTheServerUses() throws Exception {
+    write("zoo.cfg", "\ufeffdataLogDir = /a b\r\n#dataDir=/old\r\ndataDir: /c\r\n");
+    write("java.env", "\ufeffJVMFLAGS=-Da=1\r\nexport ZK_CLIENT_HEAP=64\r\n");
+    assertThat(run("zkCleanup.sh -n 3")).contains("-Xmx64m").endsWith(" purge /a b /c -n 3\n");
+    assertThat(run("conclave server zoo.cfg")).contains(" -Da=1 ");
+
+    write("zoo.cfg", "clientPort=2181\n");
+    assertThat(run("zkCleanup.sh -n 3")).contains("dataDir is missing").doesNotContain("purge");
+  }
+}
