@@ -18,7 +18,6 @@
       <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>conclave</groupId><artifactId>conclave-http</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
   <build>

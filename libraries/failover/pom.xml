@@ -19,7 +19,8 @@
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
-    <dependency><groupId>conclave</groupId><artifactId>conclave-http</artifactId></dependency>
+    <!-- Packed into the jar, see below. -->
+    <dependency><groupId>conclave</groupId><artifactId>conclave-http</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><scope>test</scope></dependency>
@@ -30,6 +31,49 @@
   </dependencies>
   <build>
     <plugins>
+      <!-- A project with ZooKeeper's client has Netty 4.1 without its HTTP codec, and 4.2's codec fails on it: the jar brings its own Netty, under another name. -->
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>${shade-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>http</id>
+            <phase>package</phase>
+            <goals><goal>shade</goal></goals>
+            <configuration>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <minimizeJar>true</minimizeJar>
+              <artifactSet>
+                <includes>
+                  <include>conclave:conclave-http</include>
+                  <include>io.netty:*</include>
+                </includes>
+              </artifactSet>
+              <relocations>
+                <relocation><pattern>conclave.http</pattern><shadedPattern>conclave.failover.shaded.http</shadedPattern></relocation>
+                <relocation><pattern>io.netty</pattern><shadedPattern>conclave.failover.shaded.netty</shadedPattern></relocation>
+              </relocations>
+              <transformers>
+                <!-- Keeps the manifest of this module. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+              </transformers>
+              <filters>
+                <filter>
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/maven/**</exclude>
+                    <exclude>META-INF/native-image/**</exclude>
+                    <exclude>META-INF/services/**</exclude>
+                    <exclude>META-INF/versions/**</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
     </plugins>
   </build>

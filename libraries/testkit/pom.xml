@@ -63,7 +63,7 @@
               <relocations>
                 <relocation><pattern>io.netty</pattern><shadedPattern>conclave.testkit.shaded.netty</shadedPattern></relocation>
                 <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>conclave.testkit.shaded.jackson</shadedPattern></relocation>
-                <!-- A project with conclave-failover has the original, which uses the project's Netty. -->
+                <!-- Its signatures have Netty's types, and conclave-etcd needs the original. -->
                 <relocation><pattern>conclave.http</pattern><shadedPattern>conclave.testkit.shaded.http</shadedPattern></relocation>
                 <relocation><pattern>org.jctools</pattern><shadedPattern>conclave.testkit.shaded.jctools</shadedPattern></relocation>
               </relocations>

@@ -11,20 +11,11 @@
   <name>Conclave HTTP</name>
   <description>HTTP ports and Prometheus's text format, for Conclave's other modules</description>
   <properties>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
-    <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.http</module.name>
   </properties>
   <dependencies>
-    <!-- Brings the rest of Netty; see the client's pom. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>

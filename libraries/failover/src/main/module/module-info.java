@@ -3,9 +3,10 @@ module conclave.failover {
   requires transitive conclave.client;
   requires transitive conclave.recipes;
   requires static org.jspecify;
-  requires conclave.http;
+  requires java.logging;
   requires java.net.http;
-  requires jdk.httpserver;
+  requires jdk.jfr;
+  requires jdk.unsupported;
   requires org.slf4j;
   requires org.snakeyaml.engine;
 

@@ -3,11 +3,17 @@ package conclave.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.failover.ConfigFile;
+import conclave.failover.FailoverConfig;
+import conclave.failover.FailoverController;
 import conclave.harness.Directories;
+import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
+import conclave.recipes.json.Json;
 import conclave.testkit.TestServer;
 import java.io.File;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.snakeyaml.engine.v2.api.Load;
 
 /**
  * Builds sample projects outside the checkout with the installed libraries, as {@code mvn install}
@@ -36,7 +43,7 @@ class SamplesTest {
   /** The permitted run-time dependencies of the libraries. */
   private static final Pattern OTHER_MODULES =
       Pattern.compile(
-          "(netty-(buffer|codec-base|codec-compression|codec-http|common|handler|resolver|transport)-4|netty-transport-native-unix|"
+          "(netty-(buffer|codec-base|common|handler|resolver|transport)-4|netty-transport-native-unix|"
               + "slf4j-api|snakeyaml-engine|snappy-java|jspecify).*");
 
   @TempDir static Path dir;
@@ -110,18 +117,12 @@ class SamplesTest {
     }
     String version = System.getProperty("conclave.version");
     for (String module :
-        List.of("", "bom", "protocol", "http", "client", "recipes", "failover", "testkit")) {
+        List.of("", "bom", "protocol", "client", "recipes", "failover", "testkit")) {
       String name = module.isEmpty() ? "conclave" : "conclave-" + module;
       Path folder = repository.resolve("conclave").resolve(name).resolve(version);
       Files.createDirectories(folder);
       String file = name + "-" + version;
-      String group =
-          switch (module) {
-            case "" -> "";
-            case "protocol" -> "core";
-            case "http" -> "server";
-            default -> "libraries";
-          };
+      String group = module.isEmpty() ? "" : module.equals("protocol") ? "core" : "libraries";
       Path home = Path.of("../..", group, module);
       Files.copy(home.resolve("pom.xml"), folder.resolve(file + ".pom"));
       Path jar = home.resolve("target").resolve(file + ".jar");
@@ -189,7 +190,6 @@ class SamplesTest {
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(jar -> OTHER_MODULES.matcher(new File(jar).getName()).matches())
             .collect(Collectors.joining(File.pathSeparator));
-    Path config = Path.of("../../docs/failover/redis/failover.yaml");
     assertThat(
             java(
                 "none",
@@ -198,11 +198,71 @@ class SamplesTest {
                 "--add-modules",
                 "conclave.testkit,conclave.failover",
                 "-cp",
-                Path.of(getClass().getProtectionDomain().getCodeSource().getLocation().toURI())
-                    .toString(),
+                locationOf(getClass()),
                 OnModulePath.class.getName(),
-                config.toString()))
-        .endsWith("module conclave.testkit serves, module conclave.failover reads\n");
+                failoverConfig()))
+        .endsWith("module conclave.testkit serves, module conclave.failover answers 200\n");
+  }
+
+  @Test
+  void failoverRunsBesideNetty41() throws Exception {
+    String path =
+        String.join(
+            File.pathSeparator,
+            classPath("zookeeper-first"),
+            locationOf(Json.class),
+            locationOf(ConfigFile.class),
+            locationOf(Load.class),
+            locationOf(getClass()));
+
+    assertThat(path).contains("netty-transport-4.1.").doesNotContain("netty-codec-http");
+    assertThat(java("none", "-cp", path, Controller.class.getName(), failoverConfig()))
+        .endsWith("answers 200\n");
+  }
+
+  private static String locationOf(Class<?> type) throws Exception {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI()).toString();
+  }
+
+  private static String failoverConfig() throws IOException {
+    String yaml =
+        """
+        ensemble: %s
+        parent: /failover/sample
+        nodes:
+          one: {address: "127.0.0.1:%d", controller: "127.0.0.1:%d"}
+          two: {address: "127.0.0.1:%d", controller: "127.0.0.1:%d"}
+        health: {command: exit 1}
+        hooks:
+          becomeActive: {command: exit 0}
+          becomeStandby: {command: exit 0}
+        fencing:
+          - graceful: {timeout: 3s}
+        """
+            .formatted(
+                server.connectString(),
+                FreePorts.next(),
+                FreePorts.next(),
+                FreePorts.next(),
+                FreePorts.next());
+    return Files.writeString(dir.resolve("failover.yaml"), yaml).toString();
+  }
+
+  /** A program that starts a failover controller and requests its status. */
+  static final class Controller {
+    private Controller() {}
+
+    public static void main(String[] arguments) throws Exception {
+      System.out.println("answers " + statusCode(arguments[0]));
+    }
+
+    static int statusCode(String file) throws Exception {
+      FailoverConfig config = ConfigFile.load(Path.of(file), "one");
+      try (FailoverController controller = FailoverController.start(config)) {
+        URI status = URI.create("http://" + config.self().controller() + "/status");
+        return ((HttpURLConnection) status.toURL().openConnection()).getResponseCode();
+      }
+    }
   }
 
   /** A program whose libraries are modules. */
@@ -211,9 +271,11 @@ class SamplesTest {
 
     public static void main(String[] arguments) throws Exception {
       try (TestServer started = TestServer.start()) {
-        ConfigFile.load(Path.of(arguments[0]), ConfigFile.ANY_NODE);
         System.out.printf(
-            "%s serves, %s reads%n", started.getClass().getModule(), ConfigFile.class.getModule());
+            "%s serves, %s answers %d%n",
+            started.getClass().getModule(),
+            ConfigFile.class.getModule(),
+            Controller.statusCode(arguments[0]));
       }
     }
   }

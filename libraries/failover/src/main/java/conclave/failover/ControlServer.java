@@ -1,23 +1,28 @@
 package conclave.failover;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.io.OutputStream;
+import conclave.http.HttpLimits;
+import conclave.http.HttpPort;
+import conclave.http.Page;
+import conclave.http.PrometheusText;
+import conclave.http.RequestHead;
+import conclave.http.Routes;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -53,7 +58,9 @@ final class ControlServer implements AutoCloseable {
    */
   static final String OTHER_MACHINE = "runs on another machine than the old active";
 
-  private static final int THREADS = 8;
+  /** The query of {@code /standdown} holds a whole breadcrumb. */
+  private static final HttpLimits LIMITS = HttpLimits.DEFAULT.withMaxLineBytes(64 * 1024);
+
   private static final long DEFAULT_WITHIN_MS = 10_000;
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
@@ -61,162 +68,161 @@ final class ControlServer implements AutoCloseable {
   private static final int WRONG_METHOD = 405;
   private static final int CONFLICT = 409;
   static final int TOO_LATE = 504;
+  private static final ControlClient.Answer PENDING =
+      new ControlClient.Answer(false, true, "the request is still in progress");
 
-  private final HttpServer server;
-  private final ExecutorService threads;
   private final String secret;
   private final RequestHandler requestHandler;
+  private final EventLoopGroup eventLoop;
+  private final HttpPort port;
 
-  private ControlServer(HttpServer server, String secret, RequestHandler requestHandler) {
-    this.server = server;
-    this.secret = secret;
-    this.requestHandler = requestHandler;
-    threads =
-        Executors.newFixedThreadPool(
-            THREADS,
-            task -> {
-              Thread thread = new Thread(task, "conclave-failover-http");
-              thread.setDaemon(true);
-              return thread;
-            });
-  }
-
-  static ControlServer start(
+  /**
+   * Starts listening.
+   *
+   * @param status must not block, like {@code metrics} and {@code requestHandler}
+   * @throws BindException if the address can't be bound
+   */
+  ControlServer(
       String listen,
       String secret,
       RequestHandler requestHandler,
-      Supplier<String> status,
-      Supplier<String> metrics)
-      throws IOException {
+      Supplier<CompletableFuture<NodeStatus>> status,
+      Function<NodeStatus, String> metrics)
+      throws BindException {
+    this.secret = secret;
+    this.requestHandler = requestHandler;
+    Routes routes =
+        new Routes(Page.NOT_FOUND, Page.plain(WRONG_METHOD, "use POST\n"))
+            .add(
+                Routes.ANY_METHOD,
+                prefix("/status"),
+                show(status, "application/json", NodeStatus::toJson))
+            .add(
+                Routes.ANY_METHOD,
+                prefix("/metrics"),
+                show(status, PrometheusText.CONTENT_TYPE, metrics))
+            .add(Routes.POST, prefix("/yield"), command(this::yieldLock))
+            .add(Routes.POST, prefix("/take"), command(this::take))
+            .add(Routes.POST, prefix("/standdown"), command(this::standDown));
     int colon = listen.lastIndexOf(':');
-    int port = Integer.parseInt(listen.substring(colon + 1));
-    InetSocketAddress address = new InetSocketAddress(listen.substring(0, colon), port);
-    HttpServer http;
+    InetSocketAddress address =
+        new InetSocketAddress(
+            listen.substring(0, colon), Integer.parseInt(listen.substring(colon + 1)));
+    this.eventLoop =
+        new MultiThreadIoEventLoopGroup(
+            1,
+            new DefaultThreadFactory("conclave-failover-http", Thread.currentThread().isDaemon()),
+            NioIoHandler.newFactory());
+    ServerBootstrap sockets =
+        new ServerBootstrap().group(eventLoop).channel(NioServerSocketChannel.class);
     try {
-      http = HttpServer.create(address, 0);
-    } catch (IOException e) {
-      BindException told = new BindException("can't listen on " + listen + ": " + e.getMessage());
-      told.initCause(e);
-      throw told;
+      this.port = new HttpPort(sockets, address, routes, new HttpPort.Options(LIMITS, null));
+    } catch (BindException e) {
+      endEventLoop();
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      String reason = address.isUnresolved() ? "Unresolved address" : cause.getMessage();
+      BindException failure = new BindException("can't listen on " + listen + ": " + reason);
+      failure.initCause(cause);
+      throw failure;
     }
-    ControlServer server = new ControlServer(http, secret, requestHandler);
-    http.setExecutor(server.threads);
-    http.createContext("/status", exchange -> show(exchange, "application/json", status));
-    http.createContext(
-        "/metrics", exchange -> show(exchange, "text/plain; version=0.0.4", metrics));
-    http.createContext("/yield", exchange -> server.forMs(exchange, requestHandler::yield));
-    http.createContext(
-        "/take", exchange -> server.forMs(exchange, (failover, ms) -> requestHandler.take(ms)));
-    http.createContext("/standdown", server::standDown);
-    http.start();
-    return server;
   }
 
   int port() {
-    return server.getAddress().getPort();
+    return port.address().getPort();
   }
 
-  private static void show(HttpExchange exchange, String type, Supplier<String> text)
-      throws IOException {
-    exchange.getResponseHeaders().set("Content-Type", type);
-    reply(exchange, OK, text.get());
+  /** Also matches {@code /status/} for {@code /status}, on which monitors may rely. */
+  private static Predicate<String> prefix(String prefix) {
+    return path -> path.startsWith(prefix);
   }
 
-  private void forMs(
-      HttpExchange exchange, BiFunction<String, Long, CompletableFuture<ControlClient.Answer>> ask)
-      throws IOException {
-    if (admits(exchange)) {
-      Map<String, String> query = query(exchange);
-      try {
-        long forMs = Long.parseLong(query.getOrDefault("ms", ""));
-        answer(exchange, query, ask.apply(query.getOrDefault("failover", ""), forMs));
-      } catch (NumberFormatException e) {
-        reply(exchange, BAD_REQUEST, "ms must be a number of milliseconds\n");
-      }
-    }
+  private static Routes.Handler show(
+      Supplier<CompletableFuture<NodeStatus>> status,
+      String type,
+      Function<NodeStatus, String> text) {
+    return exchange ->
+        exchange.respondLater(
+            status
+                .get()
+                .thenApplyAsync(
+                    found -> new Page(OK, type, text.apply(found)), exchange.eventLoop()));
   }
 
-  private void standDown(HttpExchange exchange) throws IOException {
-    if (admits(exchange)) {
-      Map<String, String> query = query(exchange);
-      try {
-        long token = Long.parseLong(query.getOrDefault("token", ""));
-        answer(
-            exchange,
-            query,
-            requestHandler.standDown(
-                token,
-                query.getOrDefault("node", "an unnamed node"),
-                query.getOrDefault("breadcrumb", "")));
-      } catch (NumberFormatException e) {
-        reply(exchange, BAD_REQUEST, "token must be a decimal zxid\n");
-      }
-    }
+  private CompletableFuture<ControlClient.Answer> yieldLock(Map<String, String> query) {
+    return requestHandler.yield(query.getOrDefault("failover", ""), milliseconds(query, "ms"));
   }
 
-  private boolean admits(HttpExchange exchange) throws IOException {
-    if (!exchange.getRequestMethod().equals("POST")) {
-      reply(exchange, WRONG_METHOD, "use POST\n");
-      return false;
-    }
-    String given = exchange.getRequestHeaders().getFirst("Authorization");
-    byte[] expected = ("Bearer " + secret).getBytes(StandardCharsets.UTF_8);
-    boolean known =
-        secret.isEmpty()
-            || (given != null
-                && MessageDigest.isEqual(expected, given.getBytes(StandardCharsets.UTF_8)));
-    if (!known) {
-      reply(exchange, UNAUTHORIZED, "the configured secret is missing or wrong\n");
-    }
-    return known;
+  private CompletableFuture<ControlClient.Answer> take(Map<String, String> query) {
+    return requestHandler.take(milliseconds(query, "ms"));
   }
 
-  private static void answer(
-      HttpExchange exchange,
-      Map<String, String> query,
-      CompletableFuture<ControlClient.Answer> asked)
-      throws IOException {
+  private CompletableFuture<ControlClient.Answer> standDown(Map<String, String> query) {
+    return requestHandler.standDown(
+        number(query, "token", "a decimal zxid"),
+        query.getOrDefault("node", "an unnamed node"),
+        query.getOrDefault("breadcrumb", ""));
+  }
+
+  private static long milliseconds(Map<String, String> query, String name) {
+    return number(query, name, "a number of milliseconds");
+  }
+
+  /**
+   * @throws NumberFormatException with the message for the client
+   */
+  private static long number(Map<String, String> query, String name, String expected) {
     try {
-      long withinMs =
-          Long.parseLong(query.getOrDefault("within", Long.toString(DEFAULT_WITHIN_MS)));
-      ControlClient.Answer answer = asked.get(withinMs, TimeUnit.MILLISECONDS);
-      reply(exchange, answer.granted() ? OK : CONFLICT, answer.text() + "\n");
-    } catch (TimeoutException e) {
-      asked.cancel(false);
-      reply(exchange, TOO_LATE, "the request is still in progress\n");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("the request failed", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      return Long.parseLong(query.getOrDefault(name, ""));
+    } catch (NumberFormatException e) {
+      throw new NumberFormatException(name + " must be " + expected);
     }
   }
 
-  private static Map<String, String> query(HttpExchange exchange) {
-    Map<String, String> all = new HashMap<>();
-    String raw = exchange.getRequestURI().getRawQuery();
-    for (String part : raw == null ? new String[0] : raw.split("&", -1)) {
-      int equals = part.indexOf('=');
-      if (equals > 0) {
-        all.put(
-            part.substring(0, equals),
-            URLDecoder.decode(part.substring(equals + 1), StandardCharsets.UTF_8));
+  /**
+   * Returns a handler that checks the secret, and waits for the answer as long as the query says.
+   */
+  private Routes.Handler command(
+      Function<Map<String, String>, CompletableFuture<ControlClient.Answer>> ask) {
+    return exchange -> {
+      if (!hasSecret(exchange.request())) {
+        exchange.respond(Page.plain(UNAUTHORIZED, "the configured secret is missing or wrong\n"));
+        return;
       }
-    }
-    return all;
+      Map<String, String> query = exchange.request().parameters();
+      try {
+        long withinMs =
+            query.containsKey("within") ? milliseconds(query, "within") : DEFAULT_WITHIN_MS;
+        exchange.respondLater(
+            ask.apply(query)
+                .completeOnTimeout(PENDING, withinMs, TimeUnit.MILLISECONDS)
+                .thenApply(ControlServer::page));
+      } catch (NumberFormatException e) {
+        exchange.respond(Page.plain(BAD_REQUEST, e.getMessage() + "\n"));
+      }
+    };
   }
 
-  private static void reply(HttpExchange exchange, int status, String text) throws IOException {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    exchange.sendResponseHeaders(status, bytes.length);
-    try (OutputStream out = exchange.getResponseBody()) {
-      out.write(bytes);
-    }
-    exchange.close();
+  private static Page page(ControlClient.Answer answer) {
+    int refusal = answer.pending() ? TOO_LATE : CONFLICT;
+    return Page.plain(answer.granted() ? OK : refusal, answer.text() + "\n");
   }
 
+  private boolean hasSecret(RequestHead request) {
+    List<String> given = request.authorizations();
+    byte[] expected = ("Bearer " + secret).getBytes(StandardCharsets.UTF_8);
+    return secret.isEmpty()
+        || !given.isEmpty()
+            && MessageDigest.isEqual(expected, given.get(0).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The port is free when this returns. */
   @Override
   public void close() {
-    server.stop(0);
-    threads.shutdownNow();
+    port.close();
+    endEventLoop();
+  }
+
+  private void endEventLoop() {
+    eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

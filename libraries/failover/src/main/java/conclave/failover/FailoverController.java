@@ -64,12 +64,12 @@ public final class FailoverController implements AutoCloseable {
     machine = new FailoverMachine(config.machineOptions(roster));
     status = describe();
     control =
-        ControlServer.start(
+        new ControlServer(
             config.self().controller(),
             config.secret(),
             new Requests(),
-            () -> statusOfNow().toJson(),
-            () -> metrics.text(statusOfNow()));
+            this::statusOfNow,
+            metrics::text);
     // The bound port proves that no other controller of this node runs on this host.
     znodes = new ClientZnodes(config, roster.self().data(), inbox::add);
     pauseWatch = new PauseWatch(config, inbox::add);
@@ -109,11 +109,11 @@ public final class FailoverController implements AutoCloseable {
    * The current status. After the process was suspended, {@link #status} may still report active
    * although the lease has expired.
    */
-  private NodeStatus statusOfNow() {
+  private CompletableFuture<NodeStatus> statusOfNow() {
     CompletableFuture<NodeStatus> look = new CompletableFuture<>();
     looks.add(look);
     inbox.add(new Input.Tick());
-    return look.completeOnTimeout(status, LOOK_MS, TimeUnit.MILLISECONDS).join();
+    return look.completeOnTimeout(status, LOOK_MS, TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -1,12 +1,13 @@
 package conclave.etcd;
 
+import conclave.http.HttpLimits;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A limited amount, which several owners share, and which may be a part of another. Thread-safe.
  */
-final class Budget {
+final class Budget implements HttpLimits.Memory {
   private final long max;
   private final @Nullable Budget whole;
   private final AtomicLong used = new AtomicLong();
@@ -24,8 +25,8 @@ final class Budget {
     return used.get();
   }
 
-  /** Takes a part of it; returns false if too little is left. */
-  boolean take(long amount) {
+  @Override
+  public boolean take(long amount) {
     if (used.addAndGet(amount) > max || whole != null && !whole.take(amount)) {
       used.addAndGet(-amount);
       return false;
@@ -33,7 +34,8 @@ final class Budget {
     return true;
   }
 
-  void release(long amount) {
+  @Override
+  public void release(long amount) {
     used.addAndGet(-amount);
     if (whole != null) {
       whole.release(amount);

@@ -15,6 +15,7 @@ import conclave.keyspace.Limits;
  * @param progressIntervalMs the time without events after which a watcher that asks for progress
  *     notifications gets one
  * @param leaderTimeoutMs the time without a leader after which calls end that insist on one
+ * @param idleTimeoutMs the time after which an HTTP/1.1 connection without a call is closed
  */
 public record EtcdOptions(
     Limits keyspace,
@@ -24,11 +25,38 @@ public record EtcdOptions(
     long maxBytes,
     long requestTimeoutMs,
     long progressIntervalMs,
-    long leaderTimeoutMs) {
+    long leaderTimeoutMs,
+    long idleTimeoutMs) {
+
+  /** Longer than common clients keep an idle connection, so that they close it first. */
+  private static final long IDLE_TIMEOUT_MS = 30 * 60_000;
+
   /** etcd's defaults; it has no limit for streams, watchers and memory. */
   public static final EtcdOptions DEFAULT =
       new EtcdOptions(
           Limits.DEFAULT, 1_572_864, 10_000, 100_000, 256 << 20, 30_000, 600_000, 3_000);
+
+  /** With the default idle timeout. */
+  public EtcdOptions(
+      Limits keyspace,
+      int maxRequestBytes,
+      int maxStreams,
+      int maxWatchers,
+      long maxBytes,
+      long requestTimeoutMs,
+      long progressIntervalMs,
+      long leaderTimeoutMs) {
+    this(
+        keyspace,
+        maxRequestBytes,
+        maxStreams,
+        maxWatchers,
+        maxBytes,
+        requestTimeoutMs,
+        progressIntervalMs,
+        leaderTimeoutMs,
+        IDLE_TIMEOUT_MS);
+  }
 
   /** The maximum size of a message: as in etcd, it is larger than that of a change. */
   int maxMessageBytes() {

@@ -1,19 +1,18 @@
 package conclave.etcd;
 
+import conclave.http.HttpLimits;
+import conclave.http.HttpPort;
 import conclave.keyspace.KeyspaceService;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.group.ChannelGroup;
-import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,10 +33,8 @@ public final class EtcdServer implements AutoCloseable {
     boolean admits(InetSocketAddress client, int connections);
   }
 
-  private final ChannelGroup channels =
-      new DefaultChannelGroup("etcd", GlobalEventExecutor.INSTANCE);
   private final RpcMethods methods;
-  private final Channel port;
+  private final HttpPort port;
 
   /**
    * Opens the port.
@@ -68,20 +65,32 @@ public final class EtcdServer implements AutoCloseable {
       Admission admission)
       throws IOException {
     this.methods = new RpcMethods(service, options);
-    Protocols protocols = new Protocols(methods, tls, channels, admission);
-    ChannelFuture bound =
+    ServerBootstrap sockets =
         new ServerBootstrap()
             .group(eventLoops)
             .channel(channelType)
-            .childHandler(protocols)
             // Finds clients that have disappeared while nothing is sent to them.
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .bind(address)
-            .awaitUninterruptibly();
-    if (!bound.isSuccess()) {
-      throw new IOException("can't listen on " + address, bound.cause());
-    }
-    port = bound.channel();
+            .childOption(ChannelOption.SO_KEEPALIVE, true);
+    HttpPort.Options http =
+        new HttpPort.Options(
+            limits(options), tls == null ? null : tls::newHandler, this::grpc, admission::admits);
+    this.port = new HttpPort(sockets, address, new Gateway(methods).routes(), http);
+  }
+
+  private HttpLimits limits(EtcdOptions options) {
+    return new HttpLimits(
+        // Admission limits the connections.
+        Integer.MAX_VALUE,
+        options.idleTimeoutMs(),
+        options.requestTimeoutMs(),
+        HttpLimits.DEFAULT.maxLineBytes(),
+        // Base64 makes values longer by a third.
+        2 * options.maxMessageBytes(),
+        methods.memory());
+  }
+
+  private ChannelHandler grpc(@Nullable SSLSession tls) {
+    return GrpcConnection.create(methods, tls == null ? "" : ClientIdentity.commonName(tls));
   }
 
   /** The number of watchers on all connections. */
@@ -90,13 +99,12 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   public InetSocketAddress address() {
-    return (InetSocketAddress) port.localAddress();
+    return port.address();
   }
 
   /** Closes the port and all connections. */
   @Override
   public void close() {
-    port.close().awaitUninterruptibly();
-    channels.close().awaitUninterruptibly();
+    port.close();
   }
 }

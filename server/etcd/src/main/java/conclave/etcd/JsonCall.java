@@ -1,21 +1,10 @@
 package conclave.etcd;
 
 import com.google.protobuf.Message;
-import conclave.etcd.JsonInput.MalformedJsonException;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
+import conclave.etcd.MessageReader.MalformedJsonException;
+import conclave.http.Exchange;
+import conclave.http.Page;
 import io.netty.util.concurrent.EventExecutor;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,55 +15,57 @@ final class JsonCall<Q extends Message> extends Call<Q> {
   /** As text and as bytes, both in base64. */
   private static final int COPIES = 4;
 
-  private final GatewayConnection connection;
-  private final ChannelHandlerContext context;
-  private final JsonInput input;
-  private final boolean isKeptAlive;
+  private final Exchange exchange;
+  private final MessageReader input;
+
+  /** A connection has one call at a time, so this is the connection's limit. */
+  private final Budget watchers;
+
   private @Nullable String reply;
   private long replyBytes;
   private boolean isFirst = true;
-  private boolean hasSentHeaders;
 
-  JsonCall(
-      GatewayConnection connection,
-      ChannelHandlerContext context,
-      RpcMethod<Q> method,
-      RpcMethods methods,
-      ClientIdentity identity,
-      String body,
-      boolean isKeptAlive) {
+  JsonCall(Exchange exchange, RpcMethod<Q> method, RpcMethods methods, ClientIdentity identity) {
     super(method, methods, identity, COPIES);
-    this.connection = connection;
-    this.context = context;
-    this.input = new JsonInput(body);
-    this.isKeptAlive = isKeptAlive;
+    this.exchange = exchange;
+    this.input = new MessageReader(exchange.takeBody());
+    this.watchers = methods.newWatchers();
+  }
+
+  void start() {
+    exchange.listen(
+        new Exchange.Listener() {
+          @Override
+          public void onWritabilityChanged() {
+            JsonCall.this.onWritabilityChanged();
+          }
+
+          @Override
+          public void onClosed() {
+            JsonCall.this.onClosed();
+          }
+        });
+    open();
   }
 
   // --- requests
 
   @Override
+  @SuppressWarnings("unchecked") // The builder of a message makes messages of its class.
   boolean deliverNext(CallHandler<Q> to) {
-    // As in etcd, a request without a body is an empty message, and a second one is ignored.
-    if (input.isAtEnd() && (method().isStreaming() || !isFirst)) {
-      passEnd(to);
-      return true;
-    }
+    Message.Builder message = method().empty().newBuilderForType();
     try {
-      pass(read(), to);
+      // As in etcd, a request without a body is an empty message, and a second one is ignored.
+      if (input.readNext(message) || isFirst && !method().isStreaming()) {
+        isFirst = false;
+        pass((Q) message.build(), to);
+      } else {
+        passEnd(to);
+      }
     } catch (MalformedJsonException e) {
       refuse(e);
     }
     return true;
-  }
-
-  @SuppressWarnings("unchecked") // The builder of a message makes messages of its class.
-  private Q read() {
-    Message.Builder message = method().empty().newBuilderForType();
-    if (!input.isAtEnd()) {
-      MessageJson.read(input, message);
-    }
-    isFirst = false;
-    return (Q) message.build();
   }
 
   /** As in etcd, a malformed message after others only ends the call. */
@@ -94,32 +85,20 @@ final class JsonCall<Q extends Message> extends Call<Q> {
     if (reserved < 0) {
       return;
     }
-    StringBuilder json = new StringBuilder();
     if (method().isStreaming()) {
-      json.append("{\"result\":");
-      MessageJson.write(message, json);
-      sendLine(json.append('}')).addListener(sent -> memory().release(reserved));
+      beginStream();
+      exchange
+          .sendChunk(MessageJson.replyLine(message))
+          .addListener(sent -> memory().release(reserved));
     } else {
-      MessageJson.write(message, json);
-      reply = json.toString();
+      reply = MessageJson.reply(message);
       replyBytes = reserved;
     }
   }
 
-  private ChannelFuture sendLine(StringBuilder json) {
-    sendHeaders();
-    ByteBuf line = Unpooled.copiedBuffer(json.append('\n'), StandardCharsets.UTF_8);
-    return context.writeAndFlush(new DefaultHttpContent(line));
-  }
-
-  private void sendHeaders() {
-    if (!hasSentHeaders) {
-      hasSentHeaders = true;
-      HttpResponse headers = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-      headers.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
-      HttpUtil.setTransferEncodingChunked(headers, true);
-      HttpUtil.setKeepAlive(headers, isKeptAlive);
-      context.write(headers);
+  private void beginStream() {
+    if (!exchange.isStreaming()) {
+      exchange.beginStream(Gateway.JSON);
     }
   }
 
@@ -129,59 +108,38 @@ final class JsonCall<Q extends Message> extends Call<Q> {
       return;
     }
     finish();
-    if (!method().isStreaming() || !status.isOk() && !hasSentHeaders) {
-      String json = status.isOk() && reply != null ? reply : error(status);
-      connection
-          .answer(context, isKeptAlive, status.httpStatus(), json)
+    if (!method().isStreaming() || !status.isOk() && !exchange.isStreaming()) {
+      String json = status.isOk() && reply != null ? reply : MessageJson.error(status);
+      exchange
+          .respond(new Page(status.httpStatus().code(), Gateway.JSON, json))
           .addListener(sent -> memory().release(replyBytes));
       return;
     }
+    beginStream();
     if (!status.isOk()) {
-      sendLine(streamError(status));
+      exchange.sendChunk(MessageJson.errorLine(status));
     }
-    sendHeaders();
-    ChannelFuture written = context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
-    if (!isKeptAlive) {
-      written.addListener(done -> context.close());
-    }
-  }
-
-  private static String error(GrpcStatus status) {
-    StringBuilder json = new StringBuilder("{\"error\":");
-    MessageJson.writeText(status.message(), json);
-    json.append(",\"message\":");
-    MessageJson.writeText(status.message(), json);
-    return json.append(",\"code\":").append(status.code()).append('}').toString();
-  }
-
-  private static StringBuilder streamError(GrpcStatus status) {
-    HttpResponseStatus http = status.httpStatus();
-    StringBuilder json = new StringBuilder("{\"error\":{\"grpc_code\":").append(status.code());
-    json.append(",\"http_code\":").append(http.code()).append(",\"message\":");
-    MessageJson.writeText(status.message(), json);
-    json.append(",\"http_status\":");
-    MessageJson.writeText(http.reasonPhrase(), json);
-    return json.append("}}");
+    exchange.endStream();
   }
 
   @Override
   void finish() {
-    connection.onCallEnd();
+    input.close();
     super.finish();
   }
 
   @Override
   public boolean isWritable() {
-    return context.channel().isWritable();
+    return exchange.isWritable();
   }
 
   @Override
   public EventExecutor eventLoop() {
-    return context.executor();
+    return exchange.eventLoop();
   }
 
   @Override
   public Budget watchers() {
-    return connection.watchers();
+    return watchers;
   }
 }

@@ -1,5 +1,8 @@
 package conclave.server;
 
+import conclave.http.HttpLimits;
+import conclave.http.HttpPort;
+import conclave.http.Routes;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
@@ -8,7 +11,6 @@ import conclave.server.http.AdminCommands;
 import conclave.server.http.AdminRestore;
 import conclave.server.http.AdminSite;
 import conclave.server.http.AdminSnapshot;
-import conclave.server.http.HttpPort;
 import conclave.server.http.PoolAllocations;
 import conclave.server.http.PrometheusSite;
 import conclave.server.transport.IoLoops;
@@ -44,16 +46,14 @@ final class HttpPorts implements AutoCloseable {
     if (allocations != null) {
       closers.push(allocations::close);
     }
-    HttpPort metrics =
-        new HttpPort(
-            "metrics",
+    PrometheusSite site = new PrometheusSite(view, allocations);
+    closers.push(site::close);
+    metricsPort =
+        open(
             loops,
             new InetSocketAddress(settings.httpHost(), settings.httpPort()),
-            new PrometheusSite(view, allocations),
-            30_000,
-            null);
-    closers.push(metrics::close);
-    metricsPort = metrics.port();
+            site.routes(),
+            new HttpPort.Options(HttpLimits.DEFAULT, null));
     LOG.info("Metrics for Prometheus: port {}, /metrics", metricsPort);
   }
 
@@ -75,18 +75,17 @@ final class HttpPorts implements AutoCloseable {
       return;
     }
     AdminCommands commands = new AdminCommands(view, words, textOf(config.file()));
-    HttpPort.Encryption encryption = encryption(config);
+    HttpLimits limits = HttpLimits.DEFAULT.withIdleTimeoutMs(settings.idleTimeoutMs());
+    HttpPort.Options options = new HttpPort.Options(limits, encryption(config));
+    AdminSite site = new AdminSite(settings.commandUrl(), commands, snapshot, restore);
+    closers.push(site::close);
     try {
-      HttpPort admin =
-          new HttpPort(
-              "admin",
+      adminPort =
+          open(
               loops,
               new InetSocketAddress(settings.address(), settings.port()),
-              new AdminSite(settings.commandUrl(), commands, snapshot, restore),
-              settings.idleTimeoutMs(),
-              encryption);
-      closers.push(admin::close);
-      adminPort = admin.port();
+              site.routes(),
+              options);
       LOG.info("AdminServer: port {}, {}", adminPort, settings.commandUrl());
     } catch (BindException e) {
       // As in ZooKeeper, a member of an ensemble starts without it, because the others need its
@@ -102,8 +101,21 @@ final class HttpPorts implements AutoCloseable {
     }
   }
 
+  /** Returns the port that was bound. */
+  private int open(
+      IoLoops loops, InetSocketAddress address, Routes routes, HttpPort.Options options)
+      throws BindException {
+    try {
+      HttpPort port = new HttpPort(loops.newBootstrap(), address, routes, options);
+      closers.push(port::close);
+      return port.address().getPort();
+    } catch (BindException e) {
+      throw IoLoops.bindFailure(address, e.getCause());
+    }
+  }
+
   /** The admin port uses the certificate for connections between servers, as in ZooKeeper. */
-  private HttpPort.@Nullable Encryption encryption(ServerConfig config) throws IOException {
+  private HttpPort.@Nullable Tls encryption(ServerConfig config) throws IOException {
     ServerConfig.AdminServer settings = config.adminServer();
     if (!settings.portUnification() && !settings.forceHttps()) {
       return null;
@@ -112,7 +124,9 @@ final class HttpPorts implements AutoCloseable {
         settings.needClientAuth() ? ServerConfig.ClientAuth.NEED : ServerConfig.ClientAuth.NONE;
     ClientTls tls = new ClientTls(config.ensemble().security().tls().forPeople(clientAuth));
     closers.push(tls::close);
-    return new HttpPort.Encryption(tls, !settings.forceHttps());
+    return settings.forceHttps()
+        ? tls::newHandler
+        : (allocator, client) -> tls.newDetector(client, handler -> {});
   }
 
   private static @Nullable String textOf(@Nullable Path file) throws IOException {

@@ -77,11 +77,12 @@ class ArchitectureTest {
     classes =
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            // The jar of the testkit contains relocated copies of the server and Netty.
+            // The jars of the testkit and of failover contain relocated copies of other modules.
             .withImportOption(
                 location ->
                     !location.contains("/testkit/target/")
-                        && !location.contains("/conclave-testkit-"))
+                        && !location.contains("/conclave-testkit-")
+                        && !location.contains("/failover/shaded/"))
             .importPackages("conclave");
   }
 

@@ -1,5 +1,6 @@
 package conclave.server.http;
 
+import conclave.http.Page;
 import conclave.protocol.Zxid;
 import conclave.replica.session.TenantUsage;
 import conclave.server.admin.ConnectionView;

@@ -1,5 +1,9 @@
 package conclave.server.http;
 
+import conclave.http.Page;
+import conclave.http.RequestHead;
+import conclave.http.Upload;
+import conclave.http.UploadDecision;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Request;
@@ -118,7 +122,7 @@ public final class AdminRestore {
       return tooLarge(mostBytes);
     }
     try {
-      Upload upload = new Upload(parts.storage().intake(), mostBytes);
+      Upload upload = new SnapshotUpload(parts.storage().intake(), mostBytes);
       busy = true;
       return upload;
     } catch (IOException e) {
@@ -148,20 +152,18 @@ public final class AdminRestore {
     return AdminSite.answer(status, COMMAND, why);
   }
 
-  /** The body of a request, stored piece by piece. {@link #abandon} must be called at the end. */
-  final class Upload implements UploadDecision {
+  /** The body of a request, stored piece by piece. */
+  private final class SnapshotUpload implements Upload {
     private final SnapshotIntake intake;
     private final long mostBytes;
 
-    private Upload(SnapshotIntake intake, long mostBytes) {
+    private SnapshotUpload(SnapshotIntake intake, long mostBytes) {
       this.intake = intake;
       this.mostBytes = mostBytes;
     }
 
-    /**
-     * Stores the next piece. Returns the answer after the last one or a failure, otherwise null.
-     */
-    @Nullable Page take(ByteBuf piece, boolean isLast) {
+    @Override
+    public @Nullable Page take(ByteBuf piece, boolean isLast) {
       if (intake.length() + piece.readableBytes() > mostBytes) {
         return tooLarge(mostBytes);
       }
@@ -193,8 +195,8 @@ public final class AdminRestore {
       }
     }
 
-    /** Deletes what was stored. */
-    void abandon() {
+    @Override
+    public void abandon() {
       busy = false;
       try {
         intake.close();

@@ -1,59 +1,71 @@
 package conclave.server.http;
 
+import conclave.http.Page;
+import conclave.http.PageThread;
+import conclave.http.RequestHead;
+import conclave.http.Routes;
+import conclave.server.admin.DaemonThreads;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * ZooKeeper's AdminServer: {@code /commands} lists the commands, {@code /commands/<name>} runs one
  * and answers in JSON.
  *
- * @param commandUrl {@code admin.commandURL}
+ * <p>Each kind of work has its own thread, so that a health check never waits behind a snapshot.
  */
-public record AdminSite(
-    String commandUrl, AdminCommands commands, AdminSnapshot snapshot, AdminRestore restore)
-    implements Site {
-  @Override
-  public Workload workload(RequestHead request) {
-    String name = nameOf(request.path());
-    if (name == null) {
-      return Workload.SMALL;
-    }
-    return AdminSnapshot.NAMES.contains(name)
-        ? Workload.SNAPSHOT
-        : commands.isListing(name) ? Workload.LISTING : Workload.SMALL;
+public final class AdminSite implements AutoCloseable {
+  private final PageThread small = new PageThread(DaemonThreads.named("conclave-admin"));
+  private final PageThread listings = new PageThread(DaemonThreads.named("conclave-admin-listing"));
+  private final PageThread snapshots =
+      new PageThread(DaemonThreads.named("conclave-admin-snapshot"));
+  private final String commandUrl;
+  private final AdminCommands commands;
+  private final AdminSnapshot snapshot;
+  private final AdminRestore restore;
+
+  /**
+   * @param commandUrl {@code admin.commandURL}
+   */
+  public AdminSite(
+      String commandUrl, AdminCommands commands, AdminSnapshot snapshot, AdminRestore restore) {
+    this.commandUrl = commandUrl;
+    this.commands = commands;
+    this.snapshot = snapshot;
+    this.restore = restore;
   }
 
-  @Override
-  public Page show(RequestHead request) {
-    if (request.method().equals("TRACE")) {
-      return Page.FORBIDDEN;
-    }
-    String name = nameOf(request.path());
-    if (name == null) {
-      return Page.NOT_FOUND;
-    }
-    if (!request.isRead()) {
-      return Page.WRONG_METHOD;
-    }
-    if (AdminSnapshot.NAMES.contains(name)) {
-      return request.method().equals("GET") ? snapshot.show(request) : Page.WRONG_METHOD;
-    }
-    if (AdminRestore.NAMES.contains(name)) {
-      return Page.WRONG_METHOD;
-    }
-    return name.isEmpty() ? listing() : commands.run(name, request.parameters());
+  public Routes routes() {
+    return new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
+        .forbid(request -> request.method().equals("TRACE"), Page.FORBIDDEN)
+        .upload(command(AdminRestore.NAMES::contains), snapshots, restore::receive)
+        .add(Routes.GET, command(AdminSnapshot.NAMES::contains), snapshots.running(snapshot::show))
+        .add(Routes.READ, command(String::isEmpty), small.running(request -> listing()))
+        .add(Routes.READ, command(commands::isListing), listings.running(this::run))
+        .add(Routes.READ, command(name -> true), small.running(this::run));
   }
 
-  @Override
-  public boolean takesBody(RequestHead request) {
-    String name = nameOf(request.path());
-    return request.method().equals("POST") && name != null && AdminRestore.NAMES.contains(name);
+  /** Matches the paths of the commands whose names match. */
+  private Predicate<String> command(Predicate<String> names) {
+    return path -> {
+      String name = nameOf(path);
+      return name != null && names.test(name);
+    };
   }
 
+  private Page run(RequestHead request) {
+    return commands.run(Objects.requireNonNull(nameOf(request.path())), request.parameters());
+  }
+
+  /** Ends the threads. Close the port first. */
   @Override
-  public UploadDecision receive(RequestHead request) {
-    return restore.receive(request);
+  public void close() {
+    small.close();
+    listings.close();
+    snapshots.close();
   }
 
   /** The command in a path, empty for the list of them; null for other pages. */

@@ -1,5 +1,7 @@
 package conclave.server.http;
 
+import conclave.http.Page;
+import conclave.http.RequestHead;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerView.SnapshotFile;

@@ -1,8 +1,12 @@
 package conclave.server.http;
 
 import conclave.http.Metric;
+import conclave.http.Page;
+import conclave.http.PageThread;
 import conclave.http.PrometheusText;
+import conclave.http.Routes;
 import conclave.server.admin.Counter;
+import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.Gauge;
 import conclave.server.admin.MetricSink;
 import conclave.server.admin.Monitor;
@@ -18,8 +22,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /metrics} in Prometheus's text format, with the names of ZooKeeper's provider. */
-public final class PrometheusSite implements Site {
-
+public final class PrometheusSite implements AutoCloseable {
+  private final PageThread thread = new PageThread(DaemonThreads.named("conclave-metrics"));
   private final ServerView view;
   private final RecentQuantiles quantiles;
   private final TenantSeries tenants = new TenantSeries();
@@ -34,14 +38,18 @@ public final class PrometheusSite implements Site {
     this.allocations = allocations;
   }
 
+  public Routes routes() {
+    return new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
+        .add(
+            Routes.READ,
+            "/metrics"::equals,
+            thread.running(request -> new Page(200, PrometheusText.CONTENT_TYPE, metrics())));
+  }
+
+  /** Ends the thread. Close the port first. */
   @Override
-  public Page show(RequestHead request) {
-    if (!request.isRead()) {
-      return Page.WRONG_METHOD;
-    }
-    return request.path().equals("/metrics")
-        ? new Page(200, PrometheusText.CONTENT_TYPE, metrics())
-        : Page.NOT_FOUND;
+  public void close() {
+    thread.close();
   }
 
   private String metrics() {

@@ -1,5 +1,7 @@
 package conclave.server.http;
 
+import conclave.http.Page;
+import conclave.http.RequestHead;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,13 +166,22 @@ public final class IoLoops implements Clients, AutoCloseable {
     return newBootstrap(group, accepted);
   }
 
-  /** For a port whose connections other event loops serve. Netty sets TCP_NODELAY on them. */
-  public static ServerBootstrap newBootstrap(EventLoopGroup group, Consumer<Channel> accepted) {
+  /** For a port on these event loops; the caller sets the handler for connections. */
+  public ServerBootstrap newBootstrap() {
+    return newBootstrap(group);
+  }
+
+  private static ServerBootstrap newBootstrap(EventLoopGroup group) {
     return new ServerBootstrap()
         .group(group)
         .channel(
             Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
-        .option(ChannelOption.SO_REUSEADDR, true)
+        .option(ChannelOption.SO_REUSEADDR, true);
+  }
+
+  /** For a port whose connections other event loops serve. Netty sets TCP_NODELAY on them. */
+  public static ServerBootstrap newBootstrap(EventLoopGroup group, Consumer<Channel> accepted) {
+    return newBootstrap(group)
         .childHandler(
             new ChannelInitializer<>() {
               @Override
@@ -190,15 +200,18 @@ public final class IoLoops implements Clients, AutoCloseable {
       throws BindException {
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      Throwable cause = bound.cause();
-      String reason = cause == null ? "no reason given" : SocketErrors.reason(cause);
-      // Not every transport throws a BindException or names the address.
-      HostPort where = new HostPort(address.getHostString(), address.getPort());
-      BindException failure = new BindException("Cannot listen on " + where + ": " + reason);
-      failure.initCause(cause);
-      throw failure;
+      throw bindFailure(address, bound.cause());
     }
     return bound.channel();
+  }
+
+  /** Returns the exception for the operator; not every transport's exception names the address. */
+  public static BindException bindFailure(InetSocketAddress address, @Nullable Throwable cause) {
+    String reason = cause == null ? "no reason given" : SocketErrors.reason(cause);
+    HostPort where = new HostPort(address.getHostString(), address.getPort());
+    BindException failure = new BindException("Cannot listen on " + where + ": " + reason);
+    failure.initCause(cause);
+    return failure;
   }
 
   Collection<IoLoop> all() {

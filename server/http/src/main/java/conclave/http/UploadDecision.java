@@ -1,7 +1,7 @@
-package conclave.server.http;
+package conclave.http;
 
 /**
  * The response to the head of a request with a body: a refusal, or an upload that receives the
  * body.
  */
-sealed interface UploadDecision permits Page, AdminRestore.Upload {}
+public sealed interface UploadDecision permits Page, Upload {}

@@ -1,58 +1,50 @@
-package conclave.server.http;
+package conclave.http;
 
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams large request bodies to an {@link AdminRestore.Upload}, before the handler that
- * aggregates small ones in memory. Reads the next piece from the socket only when the previous one
- * is stored. Such a request is the last one of its connection.
+ * Streams large request bodies to an {@link Upload}, before the handler that aggregates small ones
+ * in memory. Reads the next piece from the socket only when the previous one is stored. Such a
+ * request is the last one of its connection.
  */
 final class UploadHandler extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(UploadHandler.class);
 
-  /**
-   * The number of bytes of a refused body that are read and discarded, so that the client receives
-   * the answer.
-   */
-  private static final long MOST_UNWANTED_BYTES = 64L << 20;
-
   private enum Stage {
     /** The request is not an upload, and is passed on. */
     NONE,
-    /** The site decides whether to accept the body. */
+    /** The route decides whether to accept the body. */
     BEGINNING,
     TAKING,
     /** The rest of the body is discarded. */
     ANSWERED
   }
 
-  private final Site site;
-  private final Executor uploads;
+  private final Predicate<RequestHead> isUpload;
+  private final Function<RequestHead, UploadDecision> receiver;
+  private final PageThread uploads;
   private final InetAddress client;
   private final RequestTimer timer;
   private final ArrayDeque<HttpContent> pieces = new ArrayDeque<>();
   private Stage stage = Stage.NONE;
-  private AdminRestore.@Nullable Upload upload;
+  private @Nullable Upload upload;
 
   /** Whether the uploads' thread is working; nothing is read from the socket meanwhile. */
   private boolean busy;
@@ -62,12 +54,14 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
   private boolean late;
   private long unwantedBytes;
 
-  /**
-   * @param uploads the thread that stores bodies
-   */
-  UploadHandler(Site site, Executor uploads, InetAddress client, RequestTimer timer) {
-    this.site = site;
-    this.uploads = uploads;
+  UploadHandler(
+      Predicate<RequestHead> isUpload,
+      Routes.UploadRoute route,
+      InetAddress client,
+      RequestTimer timer) {
+    this.isUpload = isUpload;
+    this.receiver = route.receiver();
+    this.uploads = route.thread();
     this.client = client;
     this.timer = timer;
   }
@@ -112,7 +106,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     }
     try {
       RequestHead head = RequestHead.of(request, ctx.channel(), client);
-      return site.takesBody(head) ? head : null;
+      return isUpload.test(head) ? head : null;
     } catch (IllegalArgumentException badPercentSign) {
       return null;
     }
@@ -143,7 +137,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
 
   private UploadDecision receive(RequestHead head) {
     try {
-      return site.receive(head);
+      return receiver.apply(head);
     } catch (RuntimeException e) {
       LOG.error("Internal error in a request to {}", head.path(), e);
       return Page.FAILED;
@@ -156,7 +150,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
       answer(ctx, page);
       return;
     }
-    upload = (AdminRestore.Upload) decision;
+    upload = (Upload) decision;
     if (!ctx.channel().isActive() || stage == Stage.ANSWERED) {
       abandon();
       return;
@@ -164,16 +158,14 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     stage = Stage.TAKING;
     timer.accepted();
     if (continueExpected) {
-      ctx.writeAndFlush(
-          new DefaultFullHttpResponse(
-              HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE, Unpooled.EMPTY_BUFFER));
+      PageWriter.sendContinue(ctx);
     }
     work(ctx);
   }
 
   /** Stores the next piece, or reads more from the socket. */
   private void work(ChannelHandlerContext ctx) {
-    AdminRestore.Upload into = upload;
+    Upload into = upload;
     if (busy || into == null) {
       return;
     }
@@ -192,12 +184,12 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
   }
 
   /** Returns the answer, or null if there is none yet. */
-  private static @Nullable Page take(AdminRestore.Upload into, HttpContent piece) {
+  private static @Nullable Page take(Upload into, HttpContent piece) {
     Page page;
     try {
       page = into.take(piece.content(), piece instanceof LastHttpContent);
     } catch (RuntimeException e) {
-      LOG.error("Internal error while an uploaded snapshot was stored", e);
+      LOG.error("Internal error while an upload was stored", e);
       page = Page.FAILED;
     } finally {
       piece.release();
@@ -243,7 +235,7 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
     stage = Stage.ANSWERED;
     pieces.forEach(HttpContent::release);
     pieces.clear();
-    ChannelFuture sent = HttpConnection.send(ctx, page, false, timer);
+    ChannelFuture sent = PageWriter.send(ctx, page, false, timer);
     sent.addListener(
         nothingComes ? ChannelFutureListener.CLOSE : ChannelFutureListener.CLOSE_ON_FAILURE);
     readOn(ctx);
@@ -252,14 +244,14 @@ final class UploadHandler extends ChannelInboundHandlerAdapter {
   private void discard(ChannelHandlerContext ctx, HttpContent content) {
     unwantedBytes += content.content().readableBytes();
     content.release();
-    if (lastSeen || unwantedBytes > MOST_UNWANTED_BYTES) {
+    if (lastSeen || unwantedBytes > HttpConnection.MOST_UNWANTED_BYTES) {
       ctx.close();
     }
   }
 
   /** Deletes what was stored, after the uploads' thread has finished its current piece. */
   private void abandon() {
-    AdminRestore.Upload begun = upload;
+    Upload begun = upload;
     if (busy || begun == null) {
       return;
     }

@@ -1,4 +1,4 @@
-package conclave.server.http;
+package conclave.http;
 
 import java.nio.channels.FileChannel;
 import java.util.Map;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param file is sent and then closed; null for the text
  * @param headers in addition to those that every answer has
  */
-record Page(
+public record Page(
     int status,
     String contentType,
     String text,
@@ -21,28 +21,30 @@ record Page(
     Map<String, String> headers)
     implements UploadDecision {
 
-  static final Page NOT_FOUND = plain(404, "Not found.\n");
-  static final Page FORBIDDEN = plain(403, "");
-  static final Page WRONG_METHOD = plain(405, "");
+  public static final Page NOT_FOUND = plain(404, "Not found.\n");
+  public static final Page FORBIDDEN = plain(403, "");
+  public static final Page WRONG_METHOD = plain(405, "");
+  static final Page BAD_REQUEST = plain(400, "");
+  static final Page TOO_LARGE = plain(413, "Too large\n");
   static final Page TOO_SLOW =
       plain(408, "The body arrived too slowly: at least 64 KiB a second are needed.\n");
   static final Page BUSY = plain(503, "Too many requests are waiting. Try again later.\n");
   static final Page FAILED = plain(500, "Internal error; see the server's log.\n");
 
-  Page(int status, String contentType, String text) {
+  public Page(int status, String contentType, String text) {
     this(status, contentType, text, null, Map.of());
   }
 
   /** A page that is a file, from its beginning to its end. */
-  static Page file(FileChannel file, Map<String, String> headers) {
+  public static Page file(FileChannel file, Map<String, String> headers) {
     return new Page(200, "application/octet-stream", "", file, headers);
   }
 
-  Page withHeaders(Map<String, String> more) {
+  public Page withHeaders(Map<String, String> more) {
     return new Page(status, contentType, text, file, more);
   }
 
-  static Page plain(int status, String text) {
+  public static Page plain(int status, String text) {
     return new Page(status, "text/plain; charset=utf-8", text);
   }
 }

@@ -1,4 +1,4 @@
-package conclave.server.http;
+package conclave.http;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * with the number of bytes, to permit large snapshots. Time in which the server is busy doesn't
  * count.
  *
- * <p>Comes before the TLS handler, so the handshake counts as part of the request. On the event
- * loop only, except for {@link #waitingNanos}.
+ * <p>A TLS handshake behind this handler counts as part of the request. On the event loop only,
+ * except for {@link #waitingNanos}.
  */
 final class RequestTimer extends ChannelInboundHandlerAdapter {
 
@@ -54,7 +54,7 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
   /**
    * @param limitMs the time limit for receiving a small request, and for sending a small response
    */
-  RequestTimer(int limitMs) {
+  RequestTimer(long limitMs) {
     this.limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMs);
   }
 
@@ -128,6 +128,10 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
 
   /** Starts the time limit for the client to receive the answer. */
   void answering(ChannelHandlerContext ctx, ChannelFuture sent, long answerBytes) {
+    if (sent.isDone()) {
+      answered();
+      return;
+    }
     ScheduledFuture<?> end =
         ctx.executor()
             .schedule(
@@ -137,8 +141,18 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
     sent.addListener(
         done -> {
           end.cancel(false);
-          waitingSinceNanos = System.nanoTime();
-          serving = false;
+          answered();
         });
+  }
+
+  private void answered() {
+    waitingSinceNanos = System.nanoTime();
+    serving = false;
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext ctx) {
+    // The scheduled check would keep a closed connection in memory.
+    arrived();
   }
 }

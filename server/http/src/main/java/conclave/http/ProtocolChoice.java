@@ -1,65 +1,47 @@
-package conclave.etcd;
+package conclave.http;
 
-import conclave.etcd.EtcdServer.Admission;
-import conclave.etcd.EtcdServer.TlsHandlers;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares new connections for HTTP/2 or HTTP/1.1, which share the port. Failures of connections
- * aren't logged, because anything can connect.
+ * Finds out whether a new connection uses HTTP/2 or HTTP/1.1, on a port that serves both. Failures
+ * of connections aren't logged, because anything can connect.
  */
-final class Protocols extends ChannelInitializer<Channel> {
+final class ProtocolChoice {
   /** The time in which a client must begin. */
   private static final int TIMEOUT_S = 20;
 
-  private final RpcMethods methods;
-  private final @Nullable TlsHandlers tls;
-  private final ChannelGroup connections;
-  private final Admission admission;
+  private final Runnable serveHttp1;
+  private final HttpPort.Http2 http2;
 
-  Protocols(
-      RpcMethods methods,
-      @Nullable TlsHandlers tls,
-      ChannelGroup connections,
-      Admission admission) {
-    this.admission = admission;
-    this.methods = methods;
-    this.tls = tls;
-    this.connections = connections;
+  ProtocolChoice(Runnable serveHttp1, HttpPort.Http2 http2) {
+    this.serveHttp1 = serveHttp1;
+    this.http2 = http2;
   }
 
-  @Override
-  protected void initChannel(Channel channel) {
-    connections.add(channel);
-    InetSocketAddress client = (InetSocketAddress) channel.remoteAddress();
-    if (!admission.admits(client, connections.size())) {
-      channel.close();
-    } else if (tls == null) {
-      channel.pipeline().addLast(new Detector());
+  /**
+   * @param encryption an {@link SslHandler}, or null
+   */
+  void install(ChannelPipeline pipeline, @Nullable ChannelHandler encryption) {
+    if (encryption == null) {
+      pipeline.addLast(new Detector());
     } else {
-      SslHandler handler = tls.newHandler(channel.alloc(), client);
-      handler
-          .engine()
-          .setHandshakeApplicationProtocolSelector((engine, offered) -> choose(offered));
-      channel.pipeline().addLast(handler, new Negotiated());
+      SSLEngine engine = ((SslHandler) encryption).engine();
+      engine.setHandshakeApplicationProtocolSelector((same, offered) -> choose(offered));
+      pipeline.addLast(encryption, new Negotiated());
     }
   }
 
@@ -73,14 +55,11 @@ final class Protocols extends ChannelInitializer<Channel> {
         : offered.contains(ApplicationProtocolNames.HTTP_2) ? ApplicationProtocolNames.HTTP_2 : "";
   }
 
-  private void serve(ChannelPipeline pipeline, boolean isHttp2, String commonName) {
+  private void serve(ChannelPipeline pipeline, boolean isHttp2, @Nullable SSLSession tls) {
     if (isHttp2) {
-      pipeline.addLast(GrpcConnection.create(methods, commonName));
+      pipeline.addLast(http2.newHandler(tls));
     } else {
-      pipeline.addLast(
-          new HttpServerCodec(),
-          new HttpServerExpectContinueHandler(),
-          new GatewayConnection(methods, commonName));
+      serveHttp1.run();
     }
   }
 
@@ -97,7 +76,7 @@ final class Protocols extends ChannelInitializer<Channel> {
       serve(
           context.pipeline(),
           ApplicationProtocolNames.HTTP_2.equals(engine.getApplicationProtocol()),
-          ClientIdentity.commonName(engine.getSession()));
+          engine.getSession());
     }
 
     @Override
@@ -138,7 +117,7 @@ final class Protocols extends ChannelInitializer<Channel> {
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
       if (in.readableBytes() >= PREFACE.length()) {
         String first = in.toString(in.readerIndex(), PREFACE.length(), StandardCharsets.US_ASCII);
-        serve(context.pipeline(), first.equals(PREFACE), "");
+        serve(context.pipeline(), first.equals(PREFACE), null);
         context.pipeline().remove(this);
       }
     }

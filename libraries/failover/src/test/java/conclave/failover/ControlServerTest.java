@@ -1,0 +1,127 @@
+package conclave.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ControlServerTest implements ControlServer.RequestHandler {
+  private final HttpClient http = ControlClient.newHttpClient();
+  private final ControlClient client = new ControlClient(http, "secret");
+  private final CompletableFuture<ControlClient.Answer> taking = new CompletableFuture<>();
+  private ControlServer server;
+  private String address;
+
+  @Override
+  public CompletableFuture<ControlClient.Answer> yield(String failover, long forMs) {
+    return CompletableFuture.completedFuture(
+        new ControlClient.Answer(false, failover + " " + forMs));
+  }
+
+  @Override
+  public CompletableFuture<ControlClient.Answer> standDown(
+      long token, String holder, String breadcrumb) {
+    return CompletableFuture.completedFuture(
+        new ControlClient.Answer(true, token + " " + holder + " " + breadcrumb));
+  }
+
+  @Override
+  public CompletableFuture<ControlClient.Answer> take(long forMs) {
+    return taking;
+  }
+
+  private void start(int port) throws Exception {
+    server =
+        new ControlServer(
+            "127.0.0.1:" + port, "secret", this, CompletableFuture::new, status -> "");
+    address = "127.0.0.1:" + server.port();
+  }
+
+  @BeforeEach
+  void start() throws Exception {
+    start(0);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  private String answer(HttpRequest request) throws Exception {
+    HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+    return response.statusCode() + " " + response.body().strip();
+  }
+
+  private String answer(String method, String path, String secret) throws Exception {
+    return answer(
+        HttpRequest.newBuilder(URI.create("http://" + address + path))
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .header("Authorization", "Bearer " + secret)
+            .build());
+  }
+
+  @Test
+  void commandsNeedPostTheSecretAndNumbers() throws Exception {
+    assertThat(answer("POST", "/yield?ms=5&failover=f", "secret")).isEqualTo("409 f 5");
+    assertThat(answer("GET", "/yield?ms=5", "secret")).isEqualTo("405 use POST");
+    assertThat(answer("POST", "/yield?ms=5", "wrong")).startsWith("401 ");
+    assertThat(answer("POST", "/take", "secret"))
+        .isEqualTo("400 ms must be a number of milliseconds");
+    assertThat(answer("POST", "/take?ms=1&within=x", "secret")).startsWith("400 within must be");
+    assertThat(answer("POST", "/standdown", "secret"))
+        .isEqualTo("400 token must be a decimal zxid");
+  }
+
+  @Test
+  void requestThatTakesTooLongIsReportedAsPendingAndEnded() throws Exception {
+    assertThat(answer("POST", "/take?ms=1&within=1", "secret"))
+        .isEqualTo("504 the request is still in progress");
+    assertThat(taking).isDone();
+  }
+
+  @Test
+  void longBreadcrumbArrivesUnchanged() throws Exception {
+    String breadcrumb = "{\"é\":\"a+b c;d&e=%#\"}".repeat(300);
+
+    assertThat(answer(client.standDown(address, "node", breadcrumb, 7, 60_000)))
+        .isEqualTo("200 7 node " + breadcrumb);
+  }
+
+  @Test
+  void slowClientsDoNotBlockAFailover() throws Exception {
+    List<Socket> slow = new ArrayList<>();
+    try {
+      for (int i = 0; i < 20; i++) {
+        slow.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
+        slow.get(i).getOutputStream().write("GET /sta".getBytes(StandardCharsets.US_ASCII));
+      }
+
+      assertThat(client.yield(address, "f", 5, 20_000).text()).isEqualTo("f 5");
+    } finally {
+      for (Socket socket : slow) {
+        socket.close();
+      }
+    }
+  }
+
+  @Test
+  void portIsFreeAfterClose() throws Exception {
+    int port = server.port();
+    server.close();
+
+    start(port);
+
+    assertThat(client.yield(address, "f", 5, 20_000).text()).isEqualTo("f 5");
+  }
+}

@@ -1,0 +1,103 @@
+package conclave.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the handler for a request: that of the first route for its path. Complete the routes
+ * before a port serves them.
+ */
+public final class Routes {
+  public static final Predicate<String> READ = Set.of("GET", "HEAD")::contains;
+  public static final Predicate<String> GET = "GET"::equals;
+  public static final Predicate<String> POST = "POST"::equals;
+  public static final Predicate<String> ANY_METHOD = method -> true;
+
+  /** Answers requests, at once or later. Called on an event loop; must not block. */
+  public interface Handler {
+    void serve(Exchange exchange);
+  }
+
+  private record Route(Predicate<String> method, Predicate<String> path, Handler handler) {}
+
+  /** See {@link #upload}. */
+  record UploadRoute(
+      Predicate<String> path, PageThread thread, Function<RequestHead, UploadDecision> receiver) {}
+
+  private final List<Route> routes = new ArrayList<>();
+  private final Page notFound;
+  private final Page wrongMethod;
+  private Predicate<RequestHead> isForbidden = request -> false;
+  private Page forbidden = Page.FORBIDDEN;
+  private @Nullable UploadRoute uploads;
+
+  /**
+   * @param notFound the answer if no route has the path
+   * @param wrongMethod the answer if the path's route is for other methods
+   */
+  public Routes(Page notFound, Page wrongMethod) {
+    this.notFound = notFound;
+    this.wrongMethod = wrongMethod;
+  }
+
+  /** Adds a route for the requests whose method and decoded path match. */
+  public Routes add(Predicate<String> method, Predicate<String> path, Handler handler) {
+    routes.add(new Route(method, path, handler));
+    return this;
+  }
+
+  /** Sets the requests that get {@code answer}, whatever their path. */
+  public Routes forbid(Predicate<RequestHead> requests, Page answer) {
+    isForbidden = requests;
+    forbidden = answer;
+    return this;
+  }
+
+  /**
+   * Sets the route for POST requests whose body may exceed the memory. It takes precedence over the
+   * other routes.
+   *
+   * @param thread runs {@code receiver}, and the {@link Upload} that it returns
+   */
+  public Routes upload(
+      Predicate<String> path, PageThread thread, Function<RequestHead, UploadDecision> receiver) {
+    uploads = new UploadRoute(path, thread, receiver);
+    // Reached only by other methods, and by forbidden requests.
+    routes.add(0, new Route(method -> false, path, exchange -> {}));
+    return this;
+  }
+
+  @Nullable UploadRoute uploads() {
+    return uploads;
+  }
+
+  boolean isUpload(RequestHead request) {
+    return uploads != null
+        && POST.test(request.method())
+        && uploads.path().test(request.path())
+        && !isForbidden.test(request);
+  }
+
+  void serve(Exchange exchange) {
+    RequestHead request = exchange.request();
+    if (isForbidden.test(request)) {
+      exchange.respond(forbidden);
+      return;
+    }
+    for (Route route : routes) {
+      if (route.path().test(request.path())) {
+        if (route.method().test(request.method())) {
+          route.handler().serve(exchange);
+        } else {
+          exchange.respond(wrongMethod);
+        }
+        return;
+      }
+    }
+    exchange.respond(notFound);
+  }
+}
