@@ -36,6 +36,7 @@
     <module>tools/cli</module>
     <module>tools/bench</module>
     <module>deploy/packaging</module>
+    <module>testing/releases</module>
     <module>testing/compat</module>
   </modules>
 
@@ -197,6 +198,7 @@
       <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>conclave</groupId><artifactId>conclave-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-testkit</artifactId><version>${project.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

@@ -43,7 +43,12 @@ sealed interface Call {
    * @param send the request; empty for none
    * @param expect text that the response must contain; empty to close the connection immediately
    */
-  record Tcp(String host, int port, String send, String expect, long timeoutMs) implements Call {}
+  record Tcp(String host, int port, String send, String expect, long timeoutMs) implements Call {
+    /** A connection that is closed immediately. */
+    public Tcp(String host, int port, long timeoutMs) {
+      this(host, port, "", "", timeoutMs);
+    }
+  }
 
   /**
    * A command on another machine, run by the system's ssh client without a terminal or prompts.

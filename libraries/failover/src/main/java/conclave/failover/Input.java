@@ -73,7 +73,17 @@ sealed interface Input {
    *
    * @param failover identifies the failover; empty for requests from version 0.1.0
    */
-  record Yield(long requestId, String failover, long forMs) implements Input {}
+  record Yield(long requestId, String failover, long forMs) implements Input {
+    /**
+     * A request that names no failover.
+     *
+     * @deprecated use the constructor that takes the failover
+     */
+    @Deprecated(since = "0.3.0")
+    public Yield(long requestId, long forMs) {
+      this(requestId, "", forMs);
+    }
+  }
 
   /**
    * The holder of the lock asks this node to make its service standby, and to confirm that no hook
@@ -82,7 +92,17 @@ sealed interface Input {
    * @param token the czxid of the holder's lock
    * @param holder the name of the node that sends the request
    */
-  record StandDown(long requestId, long token, String holder) implements Input {}
+  record StandDown(long requestId, long token, String holder) implements Input {
+    /**
+     * Returns the name of the node that sends the request.
+     *
+     * @deprecated use {@link #holder}
+     */
+    @Deprecated(since = "0.3.0")
+    public String who() {
+      return holder;
+    }
+  }
 
   /** Whether automatic failover is paused, according to the ensemble. */
   record Paused(boolean paused, String detail) implements Input {}

@@ -1,0 +1,104 @@
+package conclave.releases;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.failover.ConfigException;
+import conclave.failover.ConfigFile;
+import conclave.failover.FailoverConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** This build still has the interfaces of all releases. It may have more. */
+final class PromisesTest {
+  private static final Path ROOT = Path.of("../..");
+
+  @Test
+  void javaApiIsKept() throws Exception {
+    assertKept(new JavaApi());
+  }
+
+  @Test
+  void commandsAndFlagsAreKept() throws Exception {
+    assertKept(new CommandLines());
+  }
+
+  @Test
+  void settingsAreKept() throws Exception {
+    assertKept(new Settings());
+  }
+
+  @Test
+  void metricsAreKept() throws Exception {
+    assertKept(new Metrics());
+  }
+
+  @Test
+  void httpPathsAreKept() throws Exception {
+    assertKept(new HttpPaths());
+  }
+
+  private static void assertKept(Surface surface) throws Exception {
+    Facts promised = Promises.of(Release.all()).about(surface);
+    assertThat(promised.subjects()).as("recorded in %s", surface.fileName()).isNotEmpty();
+
+    Facts broken = promised.without(surface.observe(promised.subjects()));
+
+    assertThat(broken.isEmpty())
+        .withFailMessage(
+            "A release has this (%s), and this build doesn't. Bring it back, deprecated if"
+                + " necessary:%n%s",
+            surface.fileName(), broken)
+        .isTrue();
+  }
+
+  /** The file has every key, and an unknown key is refused. */
+  @Test
+  void failoverSettingsAreKept() throws ConfigException {
+    FailoverConfig config = ConfigFile.load(Release.RESOURCES.resolve("failover.yaml"), null);
+
+    assertThat(config.fencing()).hasSize(4);
+  }
+
+  @Test
+  void everyReleaseInTheChangelogIsRecorded() throws IOException {
+    List<Release> released =
+        matches("(?m)^## (\\d+\\.\\d+\\.\\d+)$", ROOT.resolve("CHANGELOG.md"))
+            .map(Release::new)
+            .toList();
+
+    assertThat(Release.all()).containsExactlyInAnyOrderElementsOf(released);
+  }
+
+  @Test
+  void theChangelogBeginsWithTheVersionOfThisBuild() throws IOException {
+    String built =
+        matches("<version>(.*)</version>", ROOT.resolve("pom.xml")).findFirst().orElseThrow();
+
+    assertThat(matches("(?m)^## (.*)$", ROOT.resolve("CHANGELOG.md")).findFirst())
+        .contains(built.replace("-SNAPSHOT", " (unreleased)"));
+  }
+
+  @Test
+  void theManualNamesTheApiAndItsExamplesStayInIt() throws IOException {
+    assertThat(Files.readString(ROOT.resolve("docs/compatibility.md")))
+        .contains(JavaApi.PACKAGES)
+        .contains(JavaApi.SERVER);
+    var api = new JavaApi().candidates();
+    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+        assertThat(matches("import (?:static )?(conclave[.a-z]+[A-Z]\\w*)", page))
+            .as("imports in %s", page)
+            .isSubsetOf(api);
+      }
+    }
+  }
+
+  private static Stream<String> matches(String pattern, Path file) throws IOException {
+    return Pattern.compile(pattern).matcher(Files.readString(file)).results().map(m -> m.group(1));
+  }
+}

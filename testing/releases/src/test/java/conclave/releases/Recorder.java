@@ -1,0 +1,30 @@
+package conclave.releases;
+
+import java.nio.file.Files;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Records the build on the class path as a release; CONTRIBUTING.md has the command. Its name keeps
+ * it out of ordinary test runs.
+ */
+final class Recorder {
+  @Test
+  void record() throws Exception {
+    String version = System.getProperty("conclave.release", "");
+    if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
+      throw new IllegalArgumentException("name the release, such as -Dconclave.release=1.2.0");
+    }
+    Release release = new Release(version);
+    if (Files.exists(release.file(""))) {
+      throw new IllegalStateException("already recorded: " + release.file(""));
+    }
+    Promises earlier = Promises.of(Release.all());
+    Files.createDirectories(release.file(""));
+    for (Surface surface : Surface.all()) {
+      Facts added = surface.observe(surface.candidates()).without(earlier.about(surface));
+      String comment = "# What " + version + " adds to earlier releases. Recorded; don't edit.\n";
+      Files.writeString(release.file(surface.fileName()), comment + added);
+    }
+    StoredData.record(release);
+  }
+}

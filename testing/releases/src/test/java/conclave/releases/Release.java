@@ -1,0 +1,33 @@
+package conclave.releases;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The recorded files of a release. */
+record Release(String version) {
+  static final Path RESOURCES = Path.of("src", "test", "resources");
+
+  /** All recorded releases. */
+  static List<Release> all() throws IOException {
+    try (Stream<Path> files = Files.list(RESOURCES)) {
+      return files
+          .filter(Files::isDirectory)
+          .map(directory -> new Release(directory.getFileName().toString()))
+          .sorted(Comparator.comparing(Release::version))
+          .toList();
+    }
+  }
+
+  Path file(String name) {
+    return RESOURCES.resolve(version).resolve(name);
+  }
+
+  @Override
+  public String toString() {
+    return version;
+  }
+}

@@ -1,0 +1,23 @@
+package conclave.releases;
+
+import java.util.List;
+import java.util.Set;
+
+/** One kind of interface that programs rely on, as the build on the class path has it. */
+interface Surface {
+  static List<Surface> all() {
+    return List.of(
+        new JavaApi(), new CommandLines(), new Settings(), new Metrics(), new HttpPaths());
+  }
+
+  /** The name of its file in the directory of a release. */
+  String fileName();
+
+  /** The subjects to try when a release is recorded. Empty if {@link #observe} needs none. */
+  default Set<String> candidates() throws Exception {
+    return Set.of();
+  }
+
+  /** Returns what holds for these subjects. The result may describe further subjects. */
+  Facts observe(Set<String> subjects) throws Exception;
+}
