@@ -76,6 +76,9 @@ final class Discovery {
   /** Handles FOLLOWERINFO and OBSERVERINFO, also during the broadcast. */
   void introduce(LearnerLink learner, QuorumPacket packet, long nowMs) {
     LearnerInfo info = LearnerInfo.read(packet.requiredData());
+    if (!learners.admit(learner, packet, info)) {
+      return;
+    }
     if (isActive()
         && info.configVersion() > learners.memberships.current().version()
         && learners.memberships.mayChange()

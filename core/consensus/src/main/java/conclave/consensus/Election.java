@@ -1,5 +1,6 @@
 package conclave.consensus;
 
+import java.util.HashSet;
 import conclave.consensus.Ballots.Ballot;
 import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
@@ -83,6 +84,9 @@ public final class Election {
 
   /** Whether the connection to a server is up. Servers that were never connected are missing. */
   private final Map<Long, Boolean> links = new HashMap<>();
+
+  /** The candidates whose handshake has shown that this server can't follow them. */
+  private final Set<Long> refused = new HashSet<>();
 
   /** When the other one of two voters first reported in this round that it leads. */
   private long otherLeadsSinceMs = NEVER;
@@ -232,6 +236,29 @@ public final class Election {
     port.decided(state, result.leader(), result);
   }
 
+  // --- candidates that this server can't follow
+
+  /** Ignores the votes for that server until it connects anew, or {@link #forgetRefusals}. */
+  public void refuse(long candidate) {
+    refused.add(candidate);
+  }
+
+  public boolean hasRefused() {
+    return !refused.isEmpty();
+  }
+
+  /** Voters that haven't met a refused candidate keep voting for it, and may be needed. */
+  public void forgetRefusals() {
+    refused.clear();
+  }
+
+  /** Answers a server of another ensemble without counting its vote, so that it can report that. */
+  public void receivedForeign(long from, Notification notification, long nowMs) {
+    if (isStarted && notification.state() == ServerState.LOOKING) {
+      sender.answer(from, notification, notification(), nowMs);
+    }
+  }
+
   // --- configurations
 
   /** Changes the configuration. Votes are counted by it from the next round on. */
@@ -271,6 +298,7 @@ public final class Election {
   /** The election connection to a server is usable. */
   public void linkUp(long server, long nowMs) {
     links.put(server, true);
+    refused.remove(server);
     if (isLooking() && membership().isVoter(server) && server != self) {
       port.send(server, notification());
       sender.resendSoon(nowMs);
@@ -334,8 +362,9 @@ public final class Election {
         sender.answer(from, notification, notification(), nowMs);
       }
     }
-    if (!membership().canFollow(notification.leader())) {
-      if (senderIsLooking && membership().isChanging()) {
+    boolean isRefused = refused.contains(notification.leader());
+    if (isRefused || !membership().canFollow(notification.leader())) {
+      if (senderIsLooking && (isRefused || membership().isChanging())) {
         receivedUnusableVote(from, notification, nowMs);
       }
       return;
@@ -351,7 +380,7 @@ public final class Election {
 
   /**
    * A voter that may not lead yet proposes no server at first, and one with another configuration
-   * may propose an unknown one. This server must enter a later round all the same, or its own votes
+   * may propose an unknown or a refused one. This server must enter a later round all the same, or its own votes
    * would be ignored.
    */
   private void receivedUnusableVote(long from, Notification notification, long nowMs) {

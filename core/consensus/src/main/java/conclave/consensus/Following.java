@@ -137,7 +137,9 @@ public final class Following {
     send(
         settings.observer ? QuorumPacketType.OBSERVERINFO : QuorumPacketType.FOLLOWERINFO,
         Zxid.beginOf(epochs.accepted()),
-        info.toBytes());
+        (settings.features & QuorumFeatures.IDENTITY) == 0
+            ? info.toBytes()
+            : info.toBytes(port.introduction()));
   }
 
   public void received(QuorumPacket packet, long nowMs) {
@@ -281,7 +283,12 @@ public final class Following {
       return;
     }
     try {
-      handle(type, packet);
+      String refusal = port.refusal(packet);
+      if (refusal == null) {
+        handle(type, packet);
+      } else {
+        leave(refusal);
+      }
     } catch (MalformedRecordException e) {
       leave(packet + ": " + e.getMessage());
     }
@@ -337,7 +344,8 @@ public final class Following {
       case PING -> {
         // Leaders count the answers, and ZooKeeper's learners don't answer before UPTODATE.
         if (phase == Phase.BROADCAST) {
-          send(QuorumPacketType.PING, zxid, port.touchedSessions());
+          long answer = log.has(QuorumFeatures.IDENTITY) ? port.verifiedZxid() : zxid;
+          send(QuorumPacketType.PING, answer, port.touchedSessions());
         }
       }
       case ACK -> log.leaderAcked(zxid);
@@ -368,16 +376,20 @@ public final class Following {
     log.begin(epoch, info.features() & settings.features);
     send(
         QuorumPacketType.ACKEPOCH,
-        needsSnapshot ? 0 : history.lastZxid(),
+        asksForSnapshot() ? 0 : history.lastZxid(),
         new AckEpoch(answer).toBytes());
     phase(Phase.EPOCH_ACKED);
+  }
+
+  private boolean asksForSnapshot() {
+    return needsSnapshot || port.needsSnapshot();
   }
 
   // --- synchronisation
 
   private void diff(long zxid) {
     long last = history.lastZxid();
-    if (needsSnapshot && last != 0) {
+    if (asksForSnapshot() && last != 0) {
       throw new MalformedRecordException("a snapshot is needed");
     }
     // A leader that acknowledges may have the last transactions without knowing that they are
@@ -392,8 +404,8 @@ public final class Following {
 
   private void truncate(long zxid) {
     checkKeepsCommitted(zxid);
-    if (needsSnapshot || zxid > history.lastZxid()) {
-      throw new MalformedRecordException("needsSnapshot=" + needsSnapshot + " " + history);
+    if (asksForSnapshot() || zxid > history.lastZxid()) {
+      throw new MalformedRecordException("needsSnapshot=" + asksForSnapshot() + " " + history);
     }
     if (zxid == history.lastZxid()) {
       phase(Phase.SYNCHRONISATION);

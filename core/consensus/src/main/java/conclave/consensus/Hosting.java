@@ -53,7 +53,8 @@ public final class Hosting implements LearnerMaster {
     if (packet.is(QuorumPacketType.FOLLOWERINFO)) {
       observers.close(observer, "only observers are hosted here");
     } else if (packet.is(QuorumPacketType.OBSERVERINFO)) {
-      if (observers.introduce(observer, packet, LearnerInfo.read(packet.requiredData()))) {
+      LearnerInfo info = LearnerInfo.read(packet.requiredData());
+      if (observers.admit(observer, packet, info) && observers.introduce(observer, packet, info)) {
         observers.sendLeaderInfo(observer, epoch, nowMs);
       }
     } else if (packet.is(QuorumPacketType.ACKEPOCH)) {

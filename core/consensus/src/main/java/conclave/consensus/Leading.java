@@ -410,6 +410,11 @@ public final class Leading implements LearnerMaster {
     return learners.views();
   }
 
+  /** Whether a quorum has had this leader's digest after that transaction or a later one. */
+  public boolean isDigestShared(long zxid) {
+    return quorum.isQuorum(voter -> voter.verifiedZxid >= Math.max(1, zxid));
+  }
+
   /** See {@link Learners#allHave}. */
   public boolean allHave(int feature) {
     return learners.allHave(feature);

@@ -36,6 +36,12 @@ final class LearnerLink {
   long acceptedEpoch;
   long configVersion;
 
+  /** The extension of LEADERINFO for this learner. */
+  byte[] admittance = {};
+
+  /** The last transaction after which the learner has reported to have this server's digest. */
+  long verifiedZxid;
+
   /** Whether this is the connection of a voter. */
   boolean voter;
 

@@ -18,6 +18,19 @@ public interface LearnerMasterPort {
     return 0;
   }
 
+  /**
+   * The answer to a learner with {@link QuorumFeatures#IDENTITY}.
+   *
+   * @param extension of LEADERINFO
+   */
+  record Answer(boolean isAccepted, byte[] extension) {}
+
+  /** Decides whether a learner's history fits this server's, by the extension of FOLLOWERINFO. */
+  Answer admit(long sid, byte[] introduction);
+
+  /** The data of DIFF and TRUNC: the digests after the last committed transaction. */
+  byte[] digest();
+
   /** Sends to a learner. Does nothing if the connection is closed. */
   void send(long link, QuorumPacket packet);
 

@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import org.jspecify.annotations.Nullable;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 
 /**
@@ -10,6 +12,18 @@ public interface LearnerPort {
 
   /** Sends to the leader. */
   void send(QuorumPacket packet);
+
+  /** The extension of FOLLOWERINFO for {@link QuorumFeatures#IDENTITY}. */
+  byte[] introduction();
+
+  /** Returns why this server must leave before the leader's packet has any effect, or null. */
+  @Nullable String refusal(QuorumPacket packet);
+
+  /** Whether the leader's LEADERINFO has shown that only a snapshot can synchronise this server. */
+  boolean needsSnapshot();
+
+  /** The last transaction after which this server has had the leader's digest. */
+  long verifiedZxid();
 
   /** A transaction is committed and must be applied. Called in the order of zxids. */
   void committed(Proposal proposal);

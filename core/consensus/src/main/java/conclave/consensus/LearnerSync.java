@@ -1,5 +1,6 @@
 package conclave.consensus;
 
+import org.jspecify.annotations.Nullable;
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacketType;
@@ -72,7 +73,7 @@ record LearnerSync(
     if (isAhead
         && learner.has(QuorumFeatures.LEADER_ACKS)
         && learner.lastZxid <= history.lastZxid()) {
-      learners.send(learner, QuorumPacketType.DIFF, committed, null);
+      learners.send(learner, QuorumPacketType.DIFF, committed, digestFor(learner));
       learner.keptZxid = learner.lastZxid;
       sendUncommitted.accept(learner, learner.lastZxid);
       return true;
@@ -104,7 +105,7 @@ record LearnerSync(
     if (plan.type() == QuorumPacketType.SNAP) {
       return sendSnapshot(learner);
     }
-    learners.send(learner, plan.type(), plan.zxid(), null);
+    learners.send(learner, plan.type(), plan.zxid(), digestFor(learner));
     if (!sendOlder(learner, plan)) {
       history.foundGapInLog();
       learners.close(learner, "the log on disk ends before the history in memory begins");
@@ -118,6 +119,10 @@ record LearnerSync(
     }
     commit(learner, plan.afterZxid(), last);
     return true;
+  }
+
+  private byte @Nullable [] digestFor(LearnerLink learner) {
+    return learner.has(QuorumFeatures.IDENTITY) ? learners.port.digest() : null;
   }
 
   /** Followers count, but never wait. */

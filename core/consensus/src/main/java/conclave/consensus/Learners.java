@@ -1,5 +1,6 @@
 package conclave.consensus;
 
+import conclave.protocol.QuorumFeatures;
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.Activation;
 import conclave.protocol.LeaderInfo;
@@ -144,6 +145,7 @@ final class Learners {
   void forward(LearnerLink learner, QuorumPacket packet) {
     if (packet.is(QuorumPacketType.PING)) {
       learner.pingsAnswered++;
+      learner.verifiedZxid = learner.has(QuorumFeatures.IDENTITY) ? packet.zxid() : 0;
     } else if (all.get(0) != learner) {
       all.remove(learner);
       all.add(0, learner);
@@ -163,6 +165,25 @@ final class Learners {
       port.learnerDisconnected(learner.link, learner.sid, learner.stage() == Stage.READY);
     }
     onDisconnect.accept(learner);
+  }
+
+  /**
+   * Compares a learner's history with this server's, before anything else of it counts. A refused
+   * learner is sent a LEADERINFO without an epoch, and closes the connection itself.
+   *
+   * @return whether the learner's introduction may continue
+   */
+  boolean admit(LearnerLink learner, QuorumPacket packet, LearnerInfo info) {
+    if ((info.features() & settings.features() & QuorumFeatures.IDENTITY) == 0) {
+      return true;
+    }
+    LearnerMasterPort.Answer answer =
+        port.admit(info.serverId(), LearnerInfo.extension(packet.requiredData()));
+    learner.admittance = answer.extension();
+    if (!answer.isAccepted()) {
+      send(learner, QuorumPacketType.LEADERINFO, 0, leaderInfo(learner, settings.features()));
+    }
+    return answer.isAccepted();
   }
 
   /**
@@ -259,10 +280,13 @@ final class Learners {
   void sendLeaderInfo(LearnerLink learner, long epoch, long nowMs) {
     // ZooKeeper's learners get the packet without features, as from ZooKeeper's leaders.
     int features = learner.features == 0 ? 0 : settings.features();
-    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, features).toBytes();
-    send(learner, QuorumPacketType.LEADERINFO, Zxid.beginOf(epoch), info);
+    send(learner, QuorumPacketType.LEADERINFO, Zxid.beginOf(epoch), leaderInfo(learner, features));
     learner.heardMs = nowMs;
     learner.stage(Stage.EPOCH_SENT);
+  }
+
+  private static byte[] leaderInfo(LearnerLink learner, int features) {
+    return new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, features).toBytes(learner.admittance);
   }
 
   /** Sends INFORM to observers, and COMMIT to followers that get one for each transaction. */

@@ -7,11 +7,23 @@ package conclave.protocol;
  */
 public record LeaderInfo(int protocolVersion, int features) {
 
+  private static final int LENGTH = 12;
+
   public byte[] toBytes() {
-    JuteWriter out = new JuteWriter(12);
+    JuteWriter out = new JuteWriter(LENGTH);
     out.writeInt(protocolVersion);
     QuorumFeatures.write(out, features);
     return out.toByteArray();
+  }
+
+  /** Returns the message, followed by the data of {@link QuorumFeatures#IDENTITY}. */
+  public byte[] toBytes(byte[] extension) {
+    return QuorumFeatures.extend(toBytes(), extension);
+  }
+
+  /** Returns the data of {@link QuorumFeatures#IDENTITY} in a message with that feature. */
+  public static byte[] extension(byte[] data) {
+    return QuorumFeatures.extension(data, LENGTH);
   }
 
   public static LeaderInfo read(byte[] data) {

@@ -12,13 +12,25 @@ public record LearnerInfo(long serverId, int protocolVersion, long configVersion
   /** ZAB 1.0: the leader answers with LEADERINFO. */
   public static final int PROTOCOL_VERSION = 0x10000;
 
+  private static final int LENGTH = 28;
+
   public byte[] toBytes() {
-    JuteWriter out = new JuteWriter(28);
+    JuteWriter out = new JuteWriter(LENGTH);
     out.writeLong(serverId);
     out.writeInt(protocolVersion);
     out.writeLong(configVersion);
     QuorumFeatures.write(out, features);
     return out.toByteArray();
+  }
+
+  /** Returns the message, followed by the data of {@link QuorumFeatures#IDENTITY}. */
+  public byte[] toBytes(byte[] extension) {
+    return QuorumFeatures.extend(toBytes(), extension);
+  }
+
+  /** Returns the data of {@link QuorumFeatures#IDENTITY} in a message with that feature. */
+  public static byte[] extension(byte[] data) {
+    return QuorumFeatures.extension(data, LENGTH);
   }
 
   /**

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param version {@link #VERSION}; 1 from servers that send no configuration, 0 from older ones
  * @param config the sender's configuration as {@link MembershipText}; null below version 2. Not
  *     parsed, because a vote counts even if its configuration is malformed.
+ * @param ensembleId that binds the sender, or 0. It follows the configuration, where ZooKeeper and
+ *     older versions ignore it
  */
 public record Notification(
     ServerState state,
@@ -20,7 +22,8 @@ public record Notification(
     long electionEpoch,
     long peerEpoch,
     int version,
-    @Nullable String config) {
+    @Nullable String config,
+    long ensembleId) {
   public static final int VERSION = 2;
 
   /** The size limit of ZooKeeper's servers. */
@@ -32,9 +35,26 @@ public record Notification(
   /** The length of a message without config. */
   private static final int OLDER_LENGTH = 40;
 
+  private static final int ID_MAGIC = 0x434e4944;
+
+  public Notification(
+      ServerState state,
+      long leader,
+      long zxid,
+      long electionEpoch,
+      long peerEpoch,
+      int version,
+      @Nullable String config) {
+    this(state, leader, zxid, electionEpoch, peerEpoch, version, config, 0);
+  }
+
+  public Notification withEnsembleId(long id) {
+    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, config, id);
+  }
+
   /** A copy without the configuration, for senders whose configuration isn't trusted. */
   public Notification withoutConfig() {
-    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, null);
+    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, null, ensembleId);
   }
 
   /**
@@ -45,7 +65,7 @@ public record Notification(
    *     repeated notification
    */
   public Notification asQuestion(long number) {
-    return new Notification(ServerState.LOOKING, leader, zxid, -number, peerEpoch, version, config);
+    return new Notification(ServerState.LOOKING, leader, zxid, -number, peerEpoch, version, config, ensembleId);
   }
 
   /** Whether {@link #asQuestion} created this notification, so that its sender isn't LOOKING. */
@@ -64,6 +84,10 @@ public record Notification(
     if (version >= VERSION) {
       byte[] text = (config == null ? "" : config).getBytes(StandardCharsets.UTF_8);
       out.writeBuffer(text);
+      if (ensembleId != 0) {
+        out.writeInt(ID_MAGIC);
+        out.writeLong(ensembleId);
+      }
     }
   }
 
@@ -86,8 +110,9 @@ public record Notification(
       // ZooKeeper ignores the version field of messages with this length.
       return new Notification(state, leader, zxid, electionEpoch, peerEpoch, 0, null);
     }
-    return new Notification(
-        state, leader, zxid, electionEpoch, peerEpoch, version, readConfig(in, version));
+    String config = readConfig(in, version);
+    long id = config != null && in.remaining() >= 12 && in.readInt() == ID_MAGIC ? in.readLong() : 0;
+    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, config, id);
   }
 
   private static @Nullable String readConfig(JuteReader in, int version) {

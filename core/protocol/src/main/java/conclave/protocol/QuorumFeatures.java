@@ -1,5 +1,7 @@
 package conclave.protocol;
 
+import java.util.Arrays;
+
 /**
  * The protocol extensions that two Conclave servers negotiate. They follow the fields of {@link
  * LearnerInfo} and {@link LeaderInfo}: the four bytes "CNCL", and an int with a bit for each
@@ -21,8 +23,14 @@ public final class QuorumFeatures {
   /** Transactions and snapshots may contain keys of the etcd API. */
   public static final int KEYS = 4;
 
+  /**
+   * Leader and learner compare their histories and digests before they count on each other. Both
+   * messages continue after the features, and DIFF and TRUNC have data.
+   */
+  public static final int IDENTITY = 1 << 8;
+
   /** All extensions that this version supports. */
-  public static final int ALL = CUMULATIVE | LEADER_ACKS | KEYS;
+  public static final int ALL = CUMULATIVE | LEADER_ACKS | IDENTITY | KEYS;
 
   private static final int MAGIC = 0x434e434c;
 
@@ -34,6 +42,18 @@ public final class QuorumFeatures {
       out.writeInt(MAGIC);
       out.writeInt(features);
     }
+  }
+
+  /** Returns the message, followed by the bytes of {@link #IDENTITY}. */
+  static byte[] extend(byte[] message, byte[] extension) {
+    byte[] both = Arrays.copyOf(message, message.length + extension.length);
+    System.arraycopy(extension, 0, both, message.length, extension.length);
+    return both;
+  }
+
+  /** Returns the bytes after a message of that length. */
+  static byte[] extension(byte[] data, int messageLength) {
+    return Arrays.copyOfRange(data, Math.min(messageLength, data.length), data.length);
   }
 
   static int read(JuteReader in) {

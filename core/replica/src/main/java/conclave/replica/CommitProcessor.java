@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.keyspace.DivergedException;
 import conclave.consensus.Proposal;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.LoggedTxn;
@@ -105,7 +106,14 @@ final class CommitProcessor {
   private void apply(LoggedTxn txn, @Nullable Submission submission) {
     Keyspace before = context.keyCalls.isOwn(txn) ? context.state().keys().keyspace() : null;
     events.count = 0;
-    Outcome outcome = context.state().apply(txn, events);
+    Outcome outcome;
+    try {
+      outcome = context.state().apply(txn, events);
+    } catch (DivergedException e) {
+      // The role ends after this batch, and returns the request as lost.
+      context.keysDiverged();
+      return;
+    }
     if (before != null) {
       context.keyCalls.applied(txn, before);
     }

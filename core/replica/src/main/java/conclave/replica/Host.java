@@ -1,5 +1,7 @@
 package conclave.replica;
 
+import conclave.protocol.QuorumFeatures;
+import conclave.state.CommitMark;
 import conclave.consensus.DiskLog;
 import conclave.consensus.Epochs;
 import conclave.keyspace.Keyspace;
@@ -45,6 +47,21 @@ public interface Host extends Epochs.Store {
    */
   void install(StoredSnapshot snapshot);
 
+  /**
+   * Starts to keep the files that the next {@link #truncate} or {@link #install} would change, in a
+   * directory that only an operator deletes. Logs its path.
+   *
+   * @param afterZxid the files must have every transaction after this one; 0 for all files
+   * @param why a sentence about these transactions
+   */
+  void keepFiles(long afterZxid, String why);
+
+  /** The mark that was last written, as far as the disk has it. */
+  CommitMark commitMark();
+
+  /** Overwrites the mark, without a sync. */
+  void writeCommitMark(CommitMark mark);
+
   /** For transactions that are not in memory. */
   DiskLog diskLog();
 
@@ -67,6 +84,14 @@ public interface Host extends Epochs.Store {
 
   /** Runs a change while no other thread reads the tree. */
   void withTreeLocked(Runnable change);
+
+  /** Returns a number that no other server draws, for the token of a term. Not 0. */
+  long randomToken();
+
+  /** The protocol extensions of this server. The simulator runs members with fewer. */
+  default int features() {
+    return QuorumFeatures.ALL;
+  }
 
   /** The connections with the other members; not for a standalone server. */
   Peers peers();

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.state.Lineage;
 import conclave.consensus.Election;
 import conclave.consensus.LeaderPort;
 import conclave.consensus.Leading;
@@ -67,6 +68,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   /** Set with {@link #expiry}. */
   private @Nullable KeyOrder keys;
 
+  private boolean isTermDue;
+  private Lineage proposedLineage = Lineage.NONE;
   private long epoch = -1;
   private long confirmedRound;
   private boolean flushLinksAgain;
@@ -137,9 +140,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
           """
           Server %d can't follow: its data is of epoch %d, but the ensemble is in epoch %d. Its \
           dataDir belongs to another ensemble, or a majority of this one was wiped or restored \
-          from older files. To let server %d join with this ensemble's data, stop it, keep a copy \
-          of version-2 in its dataDir and dataLogDir, delete everything there except \
-          conclave.member, and start it. Transactions that only it has are lost then.\
+          from older files. To let server %d join with this ensemble's data, stop it and run \
+          `conclave reset-member zoo.cfg` there; that moves its files aside.\
           """
               .formatted(sid, vote.peerEpoch(), epoch, sid));
     }
@@ -252,7 +254,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   }
 
   private void order(LongFunction<LoggedTxn> prepare) {
-    stepDownAtEndOfEpoch();
+    beforeProposal();
     if (endReason() == null) {
       propose(prepare.apply(leading.nextZxid()), null);
     }
@@ -260,7 +262,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public int requiredFeatures() {
-    return context.state().keys().areUsed() ? QuorumFeatures.KEYS : 0;
+    return context.requiredFeatures();
   }
 
   // --- order
@@ -276,7 +278,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
    * @param source as for {@link SessionTable#admit}
    */
   private void propose(Request request, Caller caller, @Nullable Submission own, long source) {
-    stepDownAtEndOfEpoch();
+    beforeProposal();
     if (endReason() != null) {
       if (own != null) {
         context.sessions.lose(own);
@@ -297,10 +299,33 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     }
   }
 
-  /** The zxid's counter must not overflow into the epoch (ZOOKEEPER-1277). */
-  private void stepDownAtEndOfEpoch() {
+  /** Precedes every proposal, and may end this role. */
+  private void beforeProposal() {
+    beginTermIfDue();
+    // The zxid's counter must not overflow into the epoch (ZOOKEEPER-1277).
     if (leading.isEpochUsedUp()) {
       end("the zxids of this epoch are used up");
+    }
+  }
+
+  /** The first transaction of an epoch adds this leader's term to the {@link Lineage}. */
+  private void beginTermIfDue() {
+    if (!isTermDue || endReason() != null) {
+      return;
+    }
+    isTermDue = false;
+    LoggedTxn txn =
+        context.state().prepareTerm(context.host.randomToken(), leading.nextZxid(), context.wallMs());
+    if (txn != null && txn.txn() instanceof Txn.SetData set) {
+      proposedLineage = Lineage.parse(set.data());
+      propose(txn, null);
+    } else {
+      context.host.warn(
+          """
+          This ensemble has no ensemble id, because a client has stored data in /zookeeper. So it \
+          accepts servers of other ensembles. Set that znode's data to an empty value; the next \
+          leader writes an id there.\
+          """);
     }
   }
 
@@ -416,7 +441,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     Request request = read(op, forwarded);
     if (request == null) {
       ErrorCode error = op == null ? ErrorCode.UNIMPLEMENTED : ErrorCode.MARSHALLING_ERROR;
-      stepDownAtEndOfEpoch();
+      beforeProposal();
       if (endReason() == null) {
         propose(refusal(caller, leading.nextZxid(), error), null);
       }
@@ -461,6 +486,19 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   // --- called by Leading
 
   @Override
+  public Answer admit(long sid, byte[] introduction) {
+    Lineage lineage = proposedLineage.exists() ? proposedLineage : context.state().lineage();
+    return new LearnerCheck(
+            context, lineage, context.history.lastZxid(), isEstablished(), isEstablished())
+        .answer(sid, Introduction.read(introduction), leading::isDigestShared);
+  }
+
+  @Override
+  public byte[] digest() {
+    return context.digest();
+  }
+
+  @Override
   public void send(long link, QuorumPacket packet) {
     context.peers().send(link, packet);
     flushLinksAgain = true;
@@ -488,6 +526,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     // This member's history is that of the ensemble.
     context.needsSnapshot(false);
     context.mayOnlyObserve(false);
+    context.joinedQuorum();
+    isTermDue = context.checksIdentity();
     context.sessions.monitorAll(context.state().sessions());
     expiry =
         new ExpiryTimer(context, this::orderOwn, link -> reports.isLate(link, context.nowMs()));
@@ -588,15 +628,21 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   void finish() {
+    beginTermIfDue();
     // Without commits, all members stop sending writes, and this member's disk catches up.
     if (endReason() == null && !context.backlog.isFull()) {
       leading.flush(context.nowMs());
     }
     // Learners first: their acknowledgements take longest.
     context.peers().flushLinks();
-    context.host.flushLog();
+    context.flushLog();
     flushLinksAgain = false;
     context.commits.run();
+    if (context.haveKeysDiverged()) {
+      end("a transaction in this server's log doesn't fit its keys");
+    } else if (isEstablished()) {
+      context.commitRecord.update(epoch);
+    }
     runTasks();
     figures.pendingSyncs(tasks.size());
     if (flushLinksAgain) {

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.protocol.Paths;
 import conclave.consensus.Election;
 import conclave.consensus.Following;
 import conclave.consensus.LearnerMaster;
@@ -54,6 +55,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   private final Election election;
   private final Following following;
+  private final LeaderCheck check;
   private final LeaderConnection connection;
   private final ForwardedRequests requests = new ForwardedRequests(context, this::send);
   private final KeyForwarding keys = new KeyForwarding(context, requests);
@@ -95,6 +97,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     this.keepsPromise =
         !incomplete && context.mayOnlyObserve() && !election.hasElected(ensemble.sid());
     this.election = election;
+    this.check = new LeaderCheck(context, election, leader);
     boolean withoutVote = incomplete || keepsPromise;
     this.following =
         new Following(
@@ -105,7 +108,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
                 ensemble.initLimitTicks(),
                 ensemble.syncLimitTicks(),
                 context.memberships.current().version(),
-                QuorumFeatures.ALL),
+                context.host.features()),
             context.history,
             context.epochs,
             this);
@@ -115,7 +118,11 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     long pauseMs = context.pauseMs(ensemble, ensemble.pauses().connectingMs());
     // An observer master's history may be older than what this member has served.
     boolean mayBeHosted =
-        observer && ensemble.observerMasters() && !incomplete && !context.needsSnapshot();
+        observer
+            && ensemble.observerMasters()
+            && !incomplete
+            && !context.needsSnapshot()
+            && context.mismatch().equals(Introduction.Mismatch.NONE);
     long untilMs =
         context.nowMs() + pauseMs + TICKS_FOR_OBSERVER_MASTERS * context.config.tickTimeMs();
     ObserverMasters masters =
@@ -203,7 +210,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   }
 
   private void connect() {
-    following.hosted(connection.open());
+    boolean isHosted = connection.open();
+    following.hosted(isHosted);
+    check.hosted(isHosted);
   }
 
   @Override
@@ -238,12 +247,23 @@ final class LearnerRole extends ServingRole implements LearnerPort {
       answerInTurn(submission, submission.unloggedOutcome(), null);
       return;
     }
+    if (!check.isLeaderChecking() && setsLineage(request) && context.state().lineage().exists()) {
+      // ZooKeeper and older versions would let the client overwrite the ensemble's id.
+      refuseInTurn(submission, ErrorCode.NO_AUTH);
+      return;
+    }
     long source = submission.hasClient() ? SessionTable.HERE : SessionTable.NONE;
     switch (context.sessions.admit(submission.caller().sessionId(), request.op().code(), source)) {
       case MOVED -> refuseInTurn(submission, ErrorCode.SESSION_MOVED);
       case EXPIRED -> refuseInTurn(submission, ErrorCode.SESSION_EXPIRED);
       case OK -> requests.add(submission);
     }
+  }
+
+  private static boolean setsLineage(Request request) {
+    return request instanceof Request.SetData set && set.path().equals(Paths.ZOOKEEPER)
+        || request instanceof Request.Multi multi
+            && multi.ops().stream().anyMatch(LearnerRole::setsLineage);
   }
 
   @Override
@@ -316,6 +336,26 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   }
 
   @Override
+  public byte[] introduction() {
+    return check.introduction();
+  }
+
+  @Override
+  public @Nullable String refusal(QuorumPacket packet) {
+    return check.refusal(packet);
+  }
+
+  @Override
+  public boolean needsSnapshot() {
+    return check.needsSnapshot();
+  }
+
+  @Override
+  public long verifiedZxid() {
+    return check.verifiedZxid();
+  }
+
+  @Override
   public void committed(Proposal proposal) {
     context.commits.add(proposal);
     if (observers != null) {
@@ -330,6 +370,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
         "The leader's history ends before this server's: truncating the log to 0x"
             + Long.toHexString(zxid)
             + ".");
+    check.truncating(zxid);
     context.truncate(zxid);
     updateReading();
   }
@@ -338,6 +379,12 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   public void install(Object snapshot, long zxid) {
     context.commits.run();
     StoredSnapshot stored = (StoredSnapshot) snapshot;
+    String refusal = check.installing(stored.outline());
+    if (refusal != null) {
+      stored.close();
+      end(refusal);
+      return;
+    }
     configuration.installed(stored.outline());
     context.install(stored);
     updateReading();
@@ -380,6 +427,10 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     if (txn.zxid() != zxid) {
       throw new MalformedRecordException(
           "transaction 0x" + Long.toHexString(txn.zxid()) + " as 0x" + Long.toHexString(zxid));
+    }
+    String refusal = check.preview(txn);
+    if (refusal != null) {
+      throw new MalformedRecordException(refusal);
     }
     configuration.check(txn);
     return txn;
@@ -424,7 +475,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   @Override
   public void serve(long epoch) {
-    context.acceptedByLeader();
+    context.joinedQuorum();
     configuration.synchronised();
     if (hasOtherRole()) {
       endAsPlanned(ROLE_CHANGED);
@@ -560,7 +611,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   @Override
   void finish() {
-    context.host.flushLog();
+    context.flushLog();
     updateReading();
     boolean clientsFirst = canAnswerClientsFirst();
     if (endReason() == null) {
@@ -570,6 +621,12 @@ final class LearnerRole extends ServingRole implements LearnerPort {
       context.peers().flushLinks();
     }
     context.commits.run();
+    String divergence = check.divergence();
+    if (divergence != null) {
+      end(divergence);
+    } else if (following.isServing() && check.isConfirmed()) {
+      context.commitRecord.update(following.epoch());
+    }
     context.host.flushClients();
     if (clientsFirst) {
       context.peers().flushLinks();

@@ -1,5 +1,7 @@
 package conclave.replica;
 
+import java.util.stream.Collectors;
+import conclave.protocol.ServerState;
 import conclave.consensus.Election;
 import conclave.consensus.Memberships;
 import conclave.protocol.ErrorCode;
@@ -48,6 +50,7 @@ final class LookingRole extends Role {
   private final Map<Long, EarlyLearner> earlyLearners = new LinkedHashMap<>();
   private final long pauseMs;
   private long sinceMs;
+  private long votedMs;
   private long nextWarningMs;
   private boolean isPausing;
   private boolean isVoting;
@@ -62,7 +65,7 @@ final class LookingRole extends Role {
       ReplicaContext context, Election election, boolean incomplete, long successor, long pauseMs) {
     super(context);
     this.election = election;
-    this.incomplete = incomplete;
+    this.incomplete = incomplete || context.haveKeysDiverged();
     this.successor = successor;
     this.pauseMs = pauseMs;
     this.isPausing = pauseMs > 0;
@@ -96,11 +99,26 @@ final class LookingRole extends Role {
         election.designated(successor, context.history.lastZxid(), context.epochs.current());
         return;
       }
-      election.lookForLeader(
-          incomplete ? NO_DATABASE : context.history.lastZxid(),
-          context.epochs.current(),
-          context.nowMs());
+      vote();
     }
+  }
+
+  private void vote() {
+    votedMs = context.nowMs();
+    election.lookForLeader(
+        incomplete ? NO_DATABASE : context.history.lastZxid(), context.epochs.current(), votedMs);
+  }
+
+  /** When the candidates that this member has refused get another chance. */
+  private long retryMs() {
+    return isVoting && election.hasRefused() && election.state() == ServerState.LOOKING
+        ? votedMs + context.conflicts.retryDelayMs()
+        : Long.MAX_VALUE;
+  }
+
+  @Override
+  void peerConnected(long sid) {
+    context.conflicts.retrySoon();
   }
 
   /** Returns the learners that wait, and forgets them. */
@@ -200,6 +218,11 @@ final class LookingRole extends Role {
       isPausing = false;
       voteIfReady();
     }
+    if (nowMs >= retryMs()) {
+      context.conflicts.retried();
+      election.forgetRefusals();
+      vote();
+    }
     earlyLearners
         .entrySet()
         .removeIf(
@@ -210,6 +233,10 @@ final class LookingRole extends Role {
               }
               return late;
             });
+    if (isReadOnly && !mayServeReadOnly()) {
+      isReadOnly = false;
+      context.host.serve(Serving.NONE);
+    }
     if (!isReadOnly && mayServeReadOnly() && nowMs >= readOnlyFromMs()) {
       isReadOnly = true;
       context.host.serve(Serving.READ_ONLY);
@@ -230,6 +257,9 @@ final class LookingRole extends Role {
           .formatted(forMs / 1000);
     }
     return missingQuorum(forMs, context.memberships, election.disconnectedVoters())
+        + context.conflicts.all().stream()
+            .map(conflict -> " " + conflict.description())
+            .collect(Collectors.joining())
         + (election.needsOtherQuorums()
             ? " A quorum of the server.N lines of other voters, or of the last leader, is"
                 + " needed too, because they differ from this server's."
@@ -256,6 +286,7 @@ final class LookingRole extends Role {
     return ensemble != null
         && ensemble.readOnlyMode()
         && !incomplete
+        && context.conflicts.all().isEmpty()
         && !context.isReplacingState();
   }
 
@@ -265,7 +296,7 @@ final class LookingRole extends Role {
 
   @Override
   long nextWakeMs() {
-    long next = isPausing ? sinceMs + pauseMs : Long.MAX_VALUE;
+    long next = isPausing ? sinceMs + pauseMs : retryMs();
     // A running election wakes this member often enough for the warning.
     next = waitsForDisk() ? Math.min(next, nextWarningMs) : next;
     for (EarlyLearner learner : earlyLearners.values()) {
@@ -276,7 +307,7 @@ final class LookingRole extends Role {
 
   @Override
   void finish() {
-    context.host.flushLog();
+    context.flushLog();
     context.commits.run();
     context.host.flushClients();
   }

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.protocol.Zxid;
 import conclave.consensus.Hosting;
 import conclave.consensus.LearnerMasterPort;
 import conclave.consensus.LearnerView;
@@ -76,7 +77,20 @@ final class ObserverMaster implements LearnerMasterPort {
 
   @Override
   public int requiredFeatures() {
-    return context.state().keys().areUsed() ? QuorumFeatures.KEYS : 0;
+    return context.requiredFeatures();
+  }
+
+  @Override
+  public Answer admit(long sid, byte[] introduction) {
+    // An observer may have later transactions of this epoch, and waits for this member then.
+    long endOfEpoch = Zxid.beginOf(context.epochs.current()) + Zxid.LAST_COUNTER;
+    return new LearnerCheck(context, context.state().lineage(), endOfEpoch, true, false)
+        .answer(sid, Introduction.read(introduction), zxid -> false);
+  }
+
+  @Override
+  public byte[] digest() {
+    return context.digest();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import java.util.List;
 import conclave.consensus.Election;
 import conclave.consensus.ElectionPort;
 import conclave.consensus.Epochs;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Belongs to one thread. Inputs come in batches: {@link #begin}, any inputs, {@link #finish}.
  * Other threads may call {@link #newSessionId}, {@link #sessions}, {@link #sessionCount}, {@link
- * #role}, {@link #leaderFigures} and {@link #hostedObservers}.
+ * #role}, {@link #ensembleId}, {@link #conflicts}, {@link #leaderFigures} and {@link #hostedObservers}.
  */
 public final class Replica implements PeerListener {
   /** More sessions than a process creates. */
@@ -57,6 +58,7 @@ public final class Replica implements PeerListener {
   /** The voters, as the election knows them. */
   private Membership electorate;
 
+  private volatile long ensembleId;
   private volatile RoleView view;
   private volatile @Nullable LeaderFigures figures;
   private volatile @Nullable HostedObservers hostedObservers;
@@ -105,7 +107,7 @@ public final class Replica implements PeerListener {
   private final class ElectionResults implements ElectionPort {
     @Override
     public void send(long sid, Notification notification) {
-      context.peers().sendNotification(sid, notification);
+      context.peers().sendNotification(sid, notification.withEnsembleId(boundId()));
     }
 
     @Override
@@ -162,7 +164,11 @@ public final class Replica implements PeerListener {
       updateVoters();
       changeRole();
     } while (context.writes.proceed());
-    if (snapshotDue && !context.isReplacingState()) {
+    context.commitRecord.store();
+    if (!context.isReplacingState()) {
+      ensembleId = context.state().lineage().ensembleId();
+    }
+    if (snapshotDue && !context.isReplacingState() && !context.haveKeysDiverged()) {
       snapshotDue = false;
       context.host.beginSnapshot();
     }
@@ -417,6 +423,12 @@ public final class Replica implements PeerListener {
 
   @Override
   public void notified(long sid, Notification notification) {
+    long ownId = boundId();
+    if (ownId != 0 && notification.ensembleId() != 0 && notification.ensembleId() != ownId) {
+      context.conflicts.report(Conflict.ofIds(sid, notification.ensembleId(), ownId));
+      ofEnsemble(election).receivedForeign(sid, notification, context.nowMs());
+      return;
+    }
     if (context.memberships.mayChange()) {
       adopt(notification.config());
     }
@@ -427,6 +439,11 @@ public final class Replica implements PeerListener {
     ofEnsemble(election).received(sid, notification, context.nowMs());
     warnOfDifferentConfigurations();
     inputProcessed();
+  }
+
+  /** The ensemble id that this member knows to be committed, or 0. */
+  private long boundId() {
+    return context.checksIdentity() ? context.commitRecord.committed().ensembleId() : 0;
   }
 
   /** During a rolling change of the members, this is normal. Otherwise it is a mistake. */
@@ -454,6 +471,7 @@ public final class Replica implements PeerListener {
   @Override
   public void peerLinkDown(long sid) {
     ofEnsemble(election).linkDown(sid, context.nowMs());
+    context.conflicts.end(sid);
     role.peerDisconnected(sid);
     inputProcessed();
   }
@@ -546,6 +564,7 @@ public final class Replica implements PeerListener {
 
   /** To be called when {@link #nextWakeMs} has come, or more often. */
   public void tick() {
+    context.conflicts.expire();
     role.tick();
     inputProcessed();
     if (election != null) {
@@ -585,6 +604,16 @@ public final class Replica implements PeerListener {
   /** The member's role; any thread. */
   public RoleView role() {
     return view;
+  }
+
+  /** The id in this member's tree, or 0; any thread. */
+  public long ensembleId() {
+    return ensembleId;
+  }
+
+  /** The servers that this member can't work with; any thread. */
+  public List<Conflict> conflicts() {
+    return context.conflicts.all();
   }
 
   /** A leader's figures, or null; any thread. */

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.protocol.QuorumFeatures;
 import conclave.consensus.DiskLog;
 import conclave.consensus.Epochs;
 import conclave.consensus.History;
@@ -30,11 +31,16 @@ final class ReplicaContext {
   final SessionTable sessions;
   final CommitProcessor commits;
   final KeyCalls keyCalls;
+  final CommitRecord commitRecord = new CommitRecord(this);
+  final Conflicts conflicts = new Conflicts(this);
 
   /** Replaced after a truncation, and by a leader's or an operator's snapshot. */
   private StateMachine state;
 
   private boolean isReplacingState;
+  private boolean isInstalling;
+  private boolean haveKeysDiverged;
+  private Introduction.Mismatch mismatch = Introduction.Mismatch.NONE;
   private boolean needsSnapshot;
   private boolean mayOnlyObserve;
   private long observerMasterTurn;
@@ -109,9 +115,16 @@ final class ReplicaContext {
     host.append(zxid, body);
   }
 
+  /** Lets the log write the appended transactions. */
+  void flushLog() {
+    commitRecord.store();
+    host.flushLog();
+  }
+
   /** Starts a truncation of the log; {@link #stateReplaced} follows. */
   void truncate(long zxid) {
     isReplacingState = true;
+    isInstalling = false;
     host.truncate(zxid);
     releaseState();
   }
@@ -119,6 +132,7 @@ final class ReplicaContext {
   /** Starts the installation of a snapshot; {@link #stateReplaced} follows. */
   void install(StoredSnapshot snapshot) {
     isReplacingState = true;
+    isInstalling = true;
     host.install(snapshot);
     releaseState();
   }
@@ -153,12 +167,17 @@ final class ReplicaContext {
     keyCalls.changed(state.keys().keyspace());
     keyCalls.report(host);
     history.restart(replacement.lastAppliedZxid());
+    commitRecord.stateReplaced(succeeded && isInstalling);
+    haveKeysDiverged = false;
     recovered();
   }
 
   /** The replica receives its first input. */
   void started() {
     startedMs = nowMs;
+    if (config.ensemble() != null) {
+      commitRecord.start();
+    }
     recovered();
   }
 
@@ -191,6 +210,35 @@ final class ReplicaContext {
         && (memberships.mayChange()
             ? memberships.electorate().isObserver(ensemble.sid())
             : ensemble.observer());
+  }
+
+  /** Whether this member has {@link QuorumFeatures#IDENTITY}. */
+  boolean checksIdentity() {
+    return (host.features() & QuorumFeatures.IDENTITY) != 0;
+  }
+
+  /** The {@link QuorumFeatures} that a server needs for this member's data. */
+  int requiredFeatures() {
+    return state.keys().areUsed() ? QuorumFeatures.KEYS : 0;
+  }
+
+  /** Where this member's data has last differed from a leader's, until it follows again. */
+  Introduction.Mismatch mismatch() {
+    return mismatch;
+  }
+
+  void mismatch(Introduction.Mismatch found) {
+    mismatch = found;
+  }
+
+  /** A committed change doesn't fit this member's keys. */
+  void keysDiverged() {
+    haveKeysDiverged = true;
+  }
+
+  /** Whether the state lacks committed changes, so that it must not be used until it is replaced. */
+  boolean haveKeysDiverged() {
+    return haveKeysDiverged;
   }
 
   /** Whether a truncation was impossible, so that only a leader's snapshot can synchronise. */
@@ -259,8 +307,16 @@ final class ReplicaContext {
     }
   }
 
-  /** The next refusal is logged again. */
-  void acceptedByLeader() {
+  /** Implements {@link LearnerMasterPort#digest}. */
+  byte[] digest() {
+    commits.run();
+    return DataDigest.of(state).toBytes();
+  }
+
+  /** This member belongs to a quorum. The next refusal is logged again. */
+  void joinedQuorum() {
+    mismatch = Introduction.Mismatch.NONE;
+    conflicts.endAll();
     refusedBy = NO_SERVER;
   }
 

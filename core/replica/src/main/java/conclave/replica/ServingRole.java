@@ -34,7 +34,7 @@ abstract class ServingRole extends Role {
         context.config.tickTimeMs(),
         ensemble.initLimitTicks(),
         ensemble.syncLimitTicks(),
-        QuorumFeatures.ALL,
+        context.host.features(),
         ensemble.lastCounter(),
         ensemble.leading());
   }

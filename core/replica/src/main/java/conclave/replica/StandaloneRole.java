@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import java.util.Objects;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
@@ -20,11 +21,13 @@ final class StandaloneRole extends Role {
   private KeyOrder keys;
   private long preparedZxid;
   private long durableZxid;
+  private boolean isTermDue;
 
   StandaloneRole(ReplicaContext context) {
     super(context);
     this.preparedZxid = context.state().lastAppliedZxid();
     this.durableZxid = preparedZxid;
+    this.isTermDue = context.state().lineage().exists();
     this.expiry = new ExpiryTimer(context, this::order, link -> false);
     this.keys = newKeys();
   }
@@ -51,11 +54,13 @@ final class StandaloneRole extends Role {
       context.sessions.lose(submission);
       return;
     }
-    inFlight.addLast(submission);
     if (!submission.isLogged()) {
+      inFlight.addLast(submission);
       submission.orderedBehind(preparedZxid);
       return;
     }
+    beginTermIfDue();
+    inFlight.addLast(submission);
     LoggedTxn txn =
         context
             .state()
@@ -87,13 +92,30 @@ final class StandaloneRole extends Role {
     if (context.isReplacingState()) {
       return;
     }
-    LoggedTxn txn = prepare.apply(preparedZxid + 1);
+    beginTermIfDue();
+    logOwn(prepare.apply(preparedZxid + 1), Paths.KEYS);
+  }
+
+  /**
+   * Files with an ensemble id may return to an ensemble, which has used the same zxids for other
+   * transactions. Without an id, the log stays the same as ZooKeeper's.
+   */
+  private void beginTermIfDue() {
+    if (isTermDue) {
+      isTermDue = false;
+      long token = context.host.randomToken();
+      LoggedTxn txn = context.state().prepareTerm(token, preparedZxid + 1, context.wallMs());
+      logOwn(Objects.requireNonNull(txn), Paths.ZOOKEEPER);
+    }
+  }
+
+  private void logOwn(LoggedTxn txn, String path) {
     TxnHeader header = txn.header();
     Submission submission =
         new Submission(
             null,
             new Caller(header.clientId(), header.cxid(), List.of()),
-            new Request.SetData(Paths.KEYS, null, -1),
+            new Request.SetData(path, null, -1),
             0);
     preparedZxid = txn.zxid();
     submission.ordered(txn);
@@ -129,6 +151,8 @@ final class StandaloneRole extends Role {
     context.sessions.monitorAll(restored.sessions());
     preparedZxid = restored.lastAppliedZxid();
     durableZxid = preparedZxid;
+    // A restore begins a term of its own.
+    isTermDue &= !succeeded;
     keys = newKeys();
     context.host.serve(Serving.ALL);
   }

@@ -1,5 +1,8 @@
 package conclave.state;
 
+import conclave.protocol.EphemeralOwner;
+import conclave.protocol.TxnLength;
+import conclave.protocol.Txn;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,6 +87,50 @@ final class Overlay {
     addEphemeralBytes(changed.owner, changed.ephemeralBytes);
     undo.add(byPath.put(changed.path, changed));
     queue.addLast(changed);
+  }
+
+  void create(PendingZnode parent, Txn.CreateNode txn, long sessionId, long zxid, long timeMs) {
+    PendingZnode changed = change(parent);
+    changed.creates = txn.parentCVersion();
+    changed.children++;
+    changed.pzxid = zxid;
+    put(changed, zxid);
+    PendingZnode node = new PendingZnode(txn.path());
+    node.exists = true;
+    node.acl = txn.acl();
+    node.owner = Applier.ownerOf(txn, sessionId);
+    node.czxid = zxid;
+    node.mzxid = zxid;
+    node.pzxid = zxid;
+    node.ctimeMs = timeMs;
+    node.mtimeMs = timeMs;
+    node.setData(txn.data());
+    boolean isEphemeral = txn instanceof Txn.Create create && create.ephemeral();
+    node.ephemeralBytes = isEphemeral ? TxnLength.of(txn.path()) : 0;
+    put(node, zxid);
+  }
+
+  void remove(PendingZnode parent, PendingZnode node, long zxid) {
+    PendingZnode changed = change(parent);
+    changed.children--;
+    changed.pzxid = zxid;
+    put(changed, zxid);
+    PendingZnode gone = new PendingZnode(node.path);
+    gone.digest = node.digest;
+    if (tree.shownOwner(node.owner) != 0) {
+      gone.owner = node.owner;
+      gone.ephemeralBytes = -TxnLength.of(node.path);
+    }
+    put(gone, zxid);
+  }
+
+  void setData(PendingZnode node, byte @Nullable [] data, int version, long zxid, long timeMs) {
+    PendingZnode changed = change(node);
+    changed.version = version;
+    changed.mzxid = zxid;
+    changed.mtimeMs = timeMs;
+    changed.setData(data);
+    put(changed, zxid);
   }
 
   /** Undoes everything since {@link #begin}. */

@@ -1,5 +1,6 @@
 package conclave.state;
 
+import java.util.Arrays;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.EphemeralOwner;
@@ -229,23 +230,7 @@ final class Preparer {
           default ->
               new Txn.Create(request.op(), path, request.data(), acl, mode.isEphemeral(), creates);
         };
-    PendingZnode changed = overlay.change(parent);
-    changed.creates = creates;
-    changed.children++;
-    changed.pzxid = zxid;
-    overlay.put(changed, zxid);
-    PendingZnode node = new PendingZnode(path);
-    node.exists = true;
-    node.acl = acl;
-    node.owner = Applier.ownerOf(txn, caller.sessionId());
-    node.czxid = zxid;
-    node.mzxid = zxid;
-    node.pzxid = zxid;
-    node.ctimeMs = timeMs;
-    node.mtimeMs = timeMs;
-    node.setData(request.data());
-    node.ephemeralBytes = mode.isEphemeral() ? TxnLength.of(path) : 0;
-    overlay.put(node, zxid);
+    overlay.create(parent, txn, caller.sessionId(), zxid, timeMs);
     return txn;
   }
 
@@ -290,7 +275,7 @@ final class Preparer {
     if (AclRules.isReserved(node.acl)) {
       return refuse(ErrorCode.NO_AUTH);
     }
-    remove(parent, node, zxid);
+    overlay.remove(parent, node, zxid);
     return new Txn.Delete(OpCode.DELETE, path);
   }
 
@@ -313,7 +298,7 @@ final class Preparer {
         && !EphemeralOwner.isTtl(node.owner, config.extendedTypesEnabled())) {
       return refuse(ErrorCode.BAD_VERSION);
     }
-    remove(parent, node, zxid);
+    overlay.remove(parent, node, zxid);
     return new Txn.Delete(OpCode.DELETE_CONTAINER, path);
   }
 
@@ -324,20 +309,6 @@ final class Preparer {
         && !path.equals(Paths.ZOOKEEPER)
         && !path.equals(Paths.QUOTA)
         && !path.equals(Paths.CONFIG);
-  }
-
-  private void remove(PendingZnode parent, PendingZnode node, long zxid) {
-    PendingZnode changed = overlay.change(parent);
-    changed.children--;
-    changed.pzxid = zxid;
-    overlay.put(changed, zxid);
-    PendingZnode gone = new PendingZnode(node.path);
-    gone.digest = node.digest;
-    if (EphemeralOwner.isSession(node.owner, config.extendedTypesEnabled())) {
-      gone.owner = node.owner;
-      gone.ephemeralBytes = -TxnLength.of(node.path);
-    }
-    overlay.put(gone, zxid);
   }
 
   // --- change
@@ -355,7 +326,7 @@ final class Preparer {
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
-    if (!permits(node, Acl.WRITE, caller)) {
+    if (!permits(node, Acl.WRITE, caller) || changesLineage(request, node)) {
       return refuse(ErrorCode.NO_AUTH);
     }
     long moreBytes = (long) length(request.data()) - Math.max(0, node.dataLength);
@@ -373,13 +344,27 @@ final class Preparer {
 
   private Txn setData(
       PendingZnode node, byte @Nullable [] data, int version, long zxid, long timeMs) {
-    PendingZnode changed = overlay.change(node);
-    changed.version = version;
-    changed.mzxid = zxid;
-    changed.mtimeMs = timeMs;
-    changed.setData(data);
-    overlay.put(changed, zxid);
+    overlay.setData(node, data, version, zxid, timeMs);
     return new Txn.SetData(OpCode.SET_DATA, node.path, data, version);
+  }
+
+  /** No client may remove or forge the ensemble's id, whatever its permissions are. */
+  private static boolean changesLineage(Request.SetData request, PendingZnode node) {
+    if (!node.path.equals(Paths.ZOOKEEPER)) {
+      return false;
+    }
+    byte[] data =
+        Arrays.copyOfRange(node.data, node.dataAt, node.dataAt + Math.max(0, node.dataLength));
+    return Lineage.parse(data).exists() || Lineage.parse(request.data()).exists();
+  }
+
+  /** Stores a lineage, regardless of permissions and limits. */
+  Txn setLineage(Lineage lineage, long zxid, long timeMs) {
+    overlay.begin();
+    PendingZnode node = overlay.find(Paths.ZOOKEEPER);
+    return node == null
+        ? refuse(ErrorCode.NO_NODE)
+        : setData(node, lineage.toBytes(), next(node.version), zxid, timeMs);
   }
 
   /**
@@ -540,7 +525,7 @@ final class Preparer {
       PendingZnode parent = overlay.find(Paths.parent(path));
       PendingZnode node = overlay.find(path);
       if (parent != null && node != null) {
-        remove(parent, node, zxid);
+        overlay.remove(parent, node, zxid);
       }
     }
     overlay.putSession(caller.sessionId(), false, zxid);

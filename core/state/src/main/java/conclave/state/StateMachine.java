@@ -53,6 +53,11 @@ public final class StateMachine {
   /** The snapshot's digest if the tree didn't match it, until a transaction's digest decides. */
   private @Nullable ZxidDigest unmatchedSnapshot;
 
+  private Lineage lineage = Lineage.NONE;
+
+  /** The mzxid of the znode that {@link #lineage} was parsed from. */
+  private long lineageZxid = -1;
+
   private long digestMismatches;
   private boolean isReleased;
   private volatile long lastAppliedZxid;
@@ -132,6 +137,45 @@ public final class StateMachine {
             : null;
     TxnHeader header = new TxnHeader(caller.sessionId(), caller.cxid(), zxid, timeMs);
     return new LoggedTxn(header, txn, digest);
+  }
+
+  /**
+   * Prepares the transaction that begins a term, and gives the tree an ensemble id if it has none.
+   *
+   * @param token random, and not 0
+   * @return null if an application stores data of its own in {@code /zookeeper}
+   */
+  public @Nullable LoggedTxn prepareTerm(long token, long zxid, long timeMs) {
+    return prepareTerm(lineage(), token, zxid, timeMs);
+  }
+
+  /** Like {@link #prepareTerm}, with a new ensemble id and without earlier terms. */
+  public @Nullable LoggedTxn prepareNewEnsemble(long token, long zxid, long timeMs) {
+    return prepareTerm(Lineage.NONE, token, zxid, timeMs);
+  }
+
+  private @Nullable LoggedTxn prepareTerm(Lineage before, long token, long zxid, long timeMs) {
+    byte[] data = data(Paths.ZOOKEEPER);
+    if (data != null && data.length > 0 && !lineage().exists()) {
+      return null;
+    }
+    // Half of the limit, because other members may have a lower one.
+    long fitting = config.limits().maxTxnBytes() / 2 / Lineage.TERM_BYTES;
+    int maxTerms = (int) Math.max(1, Math.min(Lineage.MAX_TERMS, fitting));
+    Lineage next = before.with(new Lineage.Term(zxid, lastAppliedZxid, token), maxTerms);
+    Caller server = new Caller(0, 0, List.of());
+    return logged(preparer.setLineage(next, zxid, timeMs), server, zxid, timeMs);
+  }
+
+  /** The ensemble's id and terms, as of the last applied transaction. Writer only. */
+  public Lineage lineage() {
+    Znode node = tree.find(Paths.ZOOKEEPER);
+    long mzxid = node == null ? 0 : Content.mzxid(node.content, node.czxid);
+    if (mzxid != lineageZxid) {
+      lineage = Lineage.parse(data(Paths.ZOOKEEPER));
+      lineageZxid = mzxid;
+    }
+    return lineage;
   }
 
   /**
@@ -505,6 +549,24 @@ public final class StateMachine {
   /** The tree's digest. */
   public long digest() {
     return tree.digest();
+  }
+
+  /** Whether the tree has a digest ({@code digest.enabled}). */
+  public boolean hasDigest() {
+    return config.digestEnabled();
+  }
+
+  /**
+   * Whether the digest in the next transaction shows that it was prepared for another tree. Changes
+   * nothing. Writer only.
+   */
+  public boolean isContradictedBy(LoggedTxn next) {
+    TxnDigest expected = next.digest();
+    return config.digestEnabled()
+        && fuzzyUntil == null
+        && expected != null
+        && expected.version() == TxnDigest.VERSION
+        && expected.treeDigest() != DigestPreview.after(tree, next.header(), next.txn());
   }
 
   /** The digest after every 128th transaction, the newest last. */

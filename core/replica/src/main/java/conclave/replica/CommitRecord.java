@@ -1,0 +1,140 @@
+package conclave.replica;
+
+import conclave.consensus.Membership;
+import conclave.protocol.Zxid;
+import conclave.state.CommitMark;
+import conclave.state.Lineage;
+import conclave.state.Lineage.Position;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last transaction that this member knows to be committed in an established term. {@link
+ * conclave.consensus.History} can't tell after a restart, when the whole log counts as committed.
+ */
+final class CommitRecord {
+  private final ReplicaContext context;
+  private CommitMark stored = CommitMark.NONE;
+  private long committedZxid;
+  private long leaderHash;
+
+  /** What {@link #leaderHash} was computed from. */
+  private @Nullable Membership hashedMembers;
+
+  private long hashedEpoch;
+  private boolean knowsTail;
+
+  /** False for a standalone server, whose terms show what it has committed. */
+  private boolean isWritten;
+
+  CommitRecord(ReplicaContext context) {
+    this.context = context;
+  }
+
+  /** Reads the mark, and ignores it if it doesn't fit the files: an operator may replace those. */
+  void start() {
+    isWritten = context.checksIdentity();
+    stored = context.host.commitMark();
+    Lineage lineage = context.state().lineage();
+    long lastZxid = context.history.lastZxid();
+    Position marked = lineage.at(Math.min(stored.committedZxid(), lastZxid));
+    boolean isInLog =
+        marked.zxid() == stored.committedZxid()
+            || marked.ensembleId() != 0
+                && Zxid.epoch(lastZxid) == Zxid.epoch(stored.committedZxid());
+    boolean fits =
+        isInLog
+            && marked.term().token() == stored.token()
+            && !lineage.find(marked, lastZxid).isLacking();
+    if (fits) {
+      advanceTo(marked.zxid());
+      leaderHash = stored.leaderHash();
+    }
+    knowsTail = lastZxid == 0 || fits && lastZxid <= stored.loggedZxid();
+  }
+
+  /** A zxid with the counter 0 names a snapshot, which other members may not have. */
+  private void advanceTo(long zxid) {
+    if (zxid > committedZxid && Zxid.counter(zxid) != 0) {
+      committedZxid = zxid;
+    }
+  }
+
+  /** This member is synchronised with the established leader of an epoch, or is that leader. */
+  void update(long epoch) {
+    knowsTail = true;
+    advanceTo(Math.min(context.state().lastAppliedZxid(), context.history.durableZxid()));
+    Membership members = context.memberships.current();
+    if (members != hashedMembers || epoch != hashedEpoch) {
+      hashedMembers = members;
+      hashedEpoch = epoch;
+      leaderHash = hash(epoch);
+    }
+  }
+
+  /** A leader's snapshot has replaced the data, and may lack what this member had recorded. */
+  void forget() {
+    committedZxid = 0;
+    leaderHash = 0;
+    hashedMembers = null;
+  }
+
+  /** The log was truncated, or a snapshot installed. */
+  void stateReplaced(boolean bySnapshot) {
+    knowsTail |= bySnapshot;
+    long zxid = Math.min(committedZxid, context.history.lastZxid());
+    committedZxid = 0;
+    advanceTo(zxid);
+  }
+
+  /** Writes the mark if it has changed. Must precede the log's write of new transactions. */
+  void store() {
+    long loggedZxid = context.history.lastZxid();
+    boolean hasChanged =
+        committedZxid != stored.committedZxid()
+            || loggedZxid != stored.loggedZxid()
+            || leaderHash != stored.leaderHash();
+    if (hasChanged && knowsTail && isWritten && !context.isReplacingState()) {
+      long token = context.state().lineage().at(committedZxid).term().token();
+      stored = new CommitMark(committedZxid, token, loggedZxid, leaderHash);
+      context.host.writeCommitMark(stored);
+    }
+  }
+
+  /** The last transaction that this member or its tree's terms show to be committed. */
+  Position committed() {
+    Lineage lineage = context.state().lineage();
+    long provenZxid = lineage.provenCommittedZxid(context.state().lastAppliedZxid());
+    return lineage.at(Math.max(committedZxid, provenZxid));
+  }
+
+  /** Whether this member has seen a commit since it has its present data. */
+  boolean hasSeenCommit() {
+    return committedZxid != 0;
+  }
+
+  /**
+   * Whether this member has logged everything after {@link #committed} itself, without learning of
+   * a commit. False after another version or a standalone server has used the files.
+   */
+  boolean knowsTail() {
+    return knowsTail;
+  }
+
+  /** Whether this member has followed in this epoch before, with the same members' addresses. */
+  boolean hasFollowed(long epoch) {
+    return leaderHash == hash(epoch);
+  }
+
+  private long hash(long epoch) {
+    String members = context.memberships.current().config().members().toString();
+    return epoch << 32 | Integer.toUnsignedLong(members.hashCode());
+  }
+
+  HistorySummary summary(boolean isEstablished) {
+    return new HistorySummary(
+        committed(),
+        context.state().lineage().at(context.state().lastAppliedZxid()),
+        context.epochs.current(),
+        isEstablished);
+  }
+}
