@@ -1,5 +1,7 @@
 package conclave.simulator;
 
+import conclave.state.Lineage;
+import conclave.protocol.Paths;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.protocol.LoggedTxn;
@@ -29,6 +31,7 @@ final class CommittedLog extends ZxidTable {
   private final TreeModel model = new TreeModel();
   private final KeyModel keys = new KeyModel();
   final boolean withLocalSessions;
+  private long ensembleId;
 
   /** The newest committed request of each session. */
   private final Map<Long, Integer> lastCxid = new HashMap<>();
@@ -77,8 +80,18 @@ final class CommittedLog extends ZxidTable {
       }
       model.apply(txn);
     }
+    if (txn.txn() instanceof Txn.SetData set && set.path().equals(Paths.ZOOKEEPER)) {
+      checkEnsembleId(Lineage.parse(set.data()).ensembleId());
+    }
     add(zxid, hash);
     origins.add(new Origin(client, cxid, refused));
+  }
+
+  private void checkEnsembleId(long written) {
+    if (written == 0 || ensembleId != 0 && written != ensembleId) {
+      throw new Violation("an ensemble has one id", hex(ensembleId) + " and " + hex(written));
+    }
+    ensembleId = written;
   }
 
   private void checkSession(LoggedTxn txn, long client, int cxid) {

@@ -1,5 +1,6 @@
 package conclave.simulator;
 
+import conclave.protocol.Paths;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Stat;
 import conclave.state.StateMachine;
@@ -27,7 +28,7 @@ final class Comparison {
           "keys: revision=" + own.revision() + " model=" + keys.revision());
       check(state.sessions().equals(model.sessions()), member, "sessions=" + state.sessions());
       for (String path : model.paths()) {
-        if (!path.equals("/")) {
+        if (!path.equals(Paths.ROOT) && !path.equals(Paths.ZOOKEEPER)) {
           compare(member, state, path, Objects.requireNonNull(model.now(path)));
         }
       }

@@ -9,6 +9,7 @@ record Ensemble(
     Options options,
     Network network,
     Invariants invariants,
+    MixUpChecker mixUps,
     Mutation mutation,
     List<Member> members) {
   /** The calendar at the start of a simulation. */

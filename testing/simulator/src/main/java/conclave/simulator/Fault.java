@@ -104,6 +104,21 @@ public sealed interface Fault {
    */
   record RenameFile(int mask, long choice, long downMs) implements Fault {}
 
+  /** A process is killed, and the next one has these {@code QuorumFeatures}. */
+  record Upgrade(int member, int features, long downMs) implements Fault {}
+
+  /**
+   * The members in the mask get the disks of another ensemble's members for a while. Left out unless
+   * the other members are a quorum that knows its id, or a commit after the copy.
+   *
+   * @param twinSeed determines the other ensemble
+   * @param copiedMsBefore if not 0, the other ensemble has started from a copy of a member's files.
+   *     The copy is taken at the time of this fault, and the disks are changed that much later
+   * @param isColdStart whether all members are stopped for it
+   */
+  record MixUp(int mask, long twinSeed, long copiedMsBefore, boolean isColdStart, long forMs)
+      implements Fault {}
+
   /** The calendar of a machine changes. */
   record ClockJump(int member, long byMs) implements Fault {}
 

@@ -13,6 +13,7 @@ final class FaultInjector {
   private final Scheduler scheduler;
   private final Network network;
   private final List<Member> members;
+  private final MixUps mixUps;
   private final List<SimulatedClient> clients;
   private final List<ClientMachine> machines;
 
@@ -28,6 +29,7 @@ final class FaultInjector {
     this.scheduler = ensemble.scheduler();
     this.network = ensemble.network();
     this.members = ensemble.members();
+    this.mixUps = new MixUps(ensemble);
     this.clients = clients;
     this.machines = machines;
     this.operator = operator;
@@ -54,6 +56,11 @@ final class FaultInjector {
       if (host != null) {
         host.run(host::snapshotDue);
       }
+    } else if (fault instanceof Fault.Upgrade upgrade) {
+      member(upgrade.member()).crash(CrashKind.KILL, upgrade.downMs());
+      member(upgrade.member()).quorumFeatures(upgrade.features());
+    } else if (fault instanceof Fault.MixUp mixUp) {
+      mixUps.inject(mixUp);
     } else if (fault instanceof Fault.Reconfig reconfig) {
       reconfigure(reconfig);
     } else if (!injectIntoNetwork(fault) && !injectIntoDisk(fault)) {
@@ -98,7 +105,7 @@ final class FaultInjector {
       damage(damage);
     } else if (fault instanceof Fault.RenameFile rename) {
       for (Member member : members) {
-        if (isIn(rename.mask(), member.index()) && member.isUp()) {
+        if (isIn(rename.mask(), member.index()) && member.isUp() && !member.isStranger()) {
           member.crash(CrashKind.KILL, rename.downMs());
           member.renameFile(Randoms.mix(rename.choice() + member.index()) >>> 1);
         }
@@ -160,12 +167,17 @@ final class FaultInjector {
             .invariants()
             .quorums()
             .isQuorum(other -> other != member && other.state().isComplete);
-    if (member.isUp() && !isReconfiguring() && isDispensable) {
+    if (member.isUp() && !isReconfiguring() && isDispensable && !mixUps.isActive()) {
       member.crash(CrashKind.KILL, damage.downMs());
       if (member.damage(damage.choice(), damage.mask())) {
         member.state().isComplete = false;
       }
     }
+  }
+
+  /** Gives every member its own disk back, and begins no other mix-up. */
+  void endMixUps() {
+    mixUps.end();
   }
 
   /** Whether a reconfiguration is requested or pending. */

@@ -39,6 +39,14 @@ final class FaultPlan {
       LongSupplier gapMs = () -> 1_000 + random.nextLong(60_000);
       add(faults, options, 0, gapMs, () -> rename(random, options));
     }
+    if (options.upgrades) {
+      SplittableRandom random = new Randoms(seed).of(Purpose.UPGRADES, 0);
+      add(faults, options, 0, () -> Randoms.gap(random, 30_000), () -> upgrade(random, options));
+    }
+    if (options.mixUps && options.isOneVersion()) {
+      SplittableRandom random = new Randoms(seed).of(Purpose.MIX_UPS, 0);
+      add(faults, options, 0, () -> Randoms.gap(random, 60_000), () -> mixUp(random, options));
+    }
     if (options.overload) {
       faults.removeIf(timed -> timed.atMs() < options.durationMs() / 3 && !timed.fault().isLoad());
       SplittableRandom random = new Randoms(seed).of(Purpose.OVERLOAD, 0);
@@ -76,6 +84,20 @@ final class FaultPlan {
       faults.add(new Timed(atMs, new Fault.HangingDisk(random.nextInt(options.members()), forMs)));
       atMs += forMs + Randoms.gap(random, 60_000);
     }
+  }
+
+  private static Fault upgrade(SplittableRandom random, Options options) {
+    return new Fault.Upgrade(
+        random.nextInt(options.members()), options.anyVersion(random), 10 + random.nextLong(10_000));
+  }
+
+  private static Fault mixUp(SplittableRandom random, Options options) {
+    return new Fault.MixUp(
+        MixUps.drawMask(random, options),
+        random.nextLong(),
+        random.nextBoolean() ? 0 : 1 + random.nextLong(20_000),
+        random.nextBoolean(),
+        1_000 + random.nextLong(60_000));
   }
 
   private static Fault rename(SplittableRandom random, Options options) {

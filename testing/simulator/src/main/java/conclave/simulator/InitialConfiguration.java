@@ -41,7 +41,7 @@ final class InitialConfiguration {
     Map<Integer, StringJoiner> byGroup = new TreeMap<>();
     for (int i = 0; i < options.members(); i++) {
       boolean voter = i < options.voters;
-      text.add(server(i + 1, voter));
+      text.add(server(options.subnet, i + 1, voter));
       if (voter && options.weights) {
         byGroup.computeIfAbsent(i % groups + 1, group -> new StringJoiner(":")).add("" + (i + 1));
         text.add("weight." + (i + 1) + "=" + weights[i]);
@@ -52,8 +52,12 @@ final class InitialConfiguration {
   }
 
   static String server(long sid, boolean voter) {
-    return "server.%d=10.0.0.%d:2888:3888:%s"
-        .formatted(sid, sid, voter ? "participant" : "observer");
+    return server(0, sid, voter);
+  }
+
+  private static String server(int subnet, long sid, boolean voter) {
+    return "server.%d=10.0.%d.%d:2888:3888:%s"
+        .formatted(sid, subnet, sid, voter ? "participant" : "observer");
   }
 
   Quorums quorums(List<Member> members) {

@@ -1,5 +1,6 @@
 package conclave.simulator;
 
+import conclave.replica.Conflict;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.consensus.Leading;
@@ -22,7 +23,11 @@ import java.util.zip.CRC32;
 
 /** Checks what must be true of the members after every step. */
 final class Invariants {
+  /** The number of terms that a tree remembers. */
+  private static final int MAX_TERMS = 256;
+
   private final Scheduler scheduler;
+  private final Options options;
   private final CommittedLog log;
   private final List<Member> members;
   private final Quorums quorums;
@@ -35,8 +40,9 @@ final class Invariants {
 
   private final HeartbeatChecker heartbeats = new HeartbeatChecker();
 
-  Invariants(Scheduler scheduler, List<Member> members, Quorums quorums, CommittedLog log) {
+  Invariants(Scheduler scheduler, Options options, List<Member> members, Quorums quorums, CommittedLog log) {
     this.scheduler = scheduler;
+    this.options = options;
     this.members = members;
     this.quorums = quorums;
     this.log = log;
@@ -115,8 +121,15 @@ final class Invariants {
    * sends it again.
    */
   private boolean isOnOtherDisks(Member member, long zxid, long hash) {
-    return members.stream().anyMatch(other -> other.quorumFeatures() != QuorumFeatures.ALL)
+    return options.mixedVersions
         && quorums.canCommit(zxid, other -> other != member && hasOrHad(other, zxid, hash));
+  }
+
+  /** A member keeps its files, because it can't prove that a leader has its transactions. */
+  void keepsFiles(Member member, long afterZxid) {
+    boolean mayLackProof =
+        !options.isOneVersion() || member.state().mayLackMark || leaders.size() >= MAX_TERMS;
+    check(mayLackProof, "a routine synchronisation keeps no files", member, afterZxid);
   }
 
   void installing(Member member, long zxid) {
@@ -269,6 +282,13 @@ final class Invariants {
         "a commit is applied in the batch in which it arrives, however slow the disk is",
         member,
         replica.history().committedZxid());
+    for (Conflict conflict : replica.conflicts()) {
+      if (!host.ensemble.mixUps().wasStranger(conflict.server())) {
+        throw new Violation(
+            "no member of the ensemble is refused",
+            "server=" + member.sid() + " " + conflict.description());
+      }
+    }
     Leading leading = replica.leading();
     boolean leads = host.isLeading();
     if (leading != null && leads) {
@@ -276,6 +296,7 @@ final class Invariants {
     }
     if (leads || served || host.isServing()) {
       checkApplied(member, replica.state().lastAppliedZxid());
+      member.state().mayLackMark &= !leads && !host.isServing();
       long version = replica.memberships().current().version();
       check(
           Zxid.counter(version) == 0 || log.has(version),

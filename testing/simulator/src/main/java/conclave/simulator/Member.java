@@ -34,7 +34,13 @@ final class Member implements Network.Listener {
   private final MemberState state = new MemberState();
   private final long monotonicOffsetMs;
   private final double clockRate;
-  private final int quorumFeatures;
+  private int quorumFeatures;
+
+  /** The member's own disk while it has another one. */
+  private @Nullable SimulatedDisk ownDisk;
+
+  private boolean isChecked = true;
+  private boolean isOff;
 
   private SimulatedDisk disk = new SimulatedDisk(this::fault);
   private @Nullable SimulatedHost host;
@@ -76,11 +82,8 @@ final class Member implements Network.Listener {
     this.monotonicOffsetMs = clock.nextLong(1_000_000_000);
     this.clockRate = 1 + (clock.nextDouble() - 0.5) / 1000;
     this.wallOffsetMs = clock.nextLong(-2_000, 2_000);
-    int[] versions = {0, QuorumFeatures.CUMULATIVE, QuorumFeatures.ALL};
     this.quorumFeatures =
-        ensemble.options().mixedVersions
-            ? versions[ensemble.randoms().of(Purpose.VERSIONS, index).nextInt(versions.length)]
-            : QuorumFeatures.ALL;
+        ensemble.options().firstVersion(ensemble.randoms().of(Purpose.VERSIONS, index));
   }
 
   int index() {
@@ -110,6 +113,49 @@ final class Member implements Network.Listener {
   /** The {@link QuorumFeatures} of its version; ZooKeeper's servers have none. */
   int quorumFeatures() {
     return quorumFeatures;
+  }
+
+  /** Sets the version of the next process. */
+  void quorumFeatures(int features) {
+    quorumFeatures = features;
+  }
+
+  boolean checksIdentity() {
+    return (quorumFeatures & QuorumFeatures.IDENTITY) != 0;
+  }
+
+  /** Whether {@link Invariants} apply to its process. */
+  boolean isChecked() {
+    return isChecked && ownDisk == null;
+  }
+
+  /** From now on, other checks than {@link Invariants} apply. */
+  void uncheck() {
+    isChecked = false;
+  }
+
+  /** Whether it has another disk than its own. */
+  boolean isStranger() {
+    return ownDisk != null;
+  }
+
+  /** Kills the process, and starts the next one on that disk. */
+  void mount(SimulatedDisk other, long downMs) {
+    crash(CrashKind.KILL, downMs);
+    ownDisk = disk;
+    disk = other.afterKill(this::fault);
+  }
+
+  /** Kills the process, and starts the next one on the member's own disk. */
+  void unmount(long downMs) {
+    crash(CrashKind.KILL, downMs);
+    disk = Objects.requireNonNull(ownDisk).afterKill(this::fault);
+    ownDisk = null;
+  }
+
+  /** Replaces the files of a member that has never run. */
+  void copyFrom(Map<Path, byte[]> files) {
+    disk = SimulatedDisk.copyOf(files).afterKill(this::fault);
   }
 
   /** Whether it writes a log; observers with {@code syncEnabled=false} don't. */
@@ -176,7 +222,7 @@ final class Member implements Network.Listener {
 
   void start() {
     startPlanned = false;
-    if (host != null) {
+    if (host != null || isOff) {
       return;
     }
     powered = true;
@@ -209,6 +255,7 @@ final class Member implements Network.Listener {
     }
     if (kind == CrashKind.POWER_CUT) {
       powered = false;
+      state.mayLackMark = true;
       disk = disk.afterPowerCut(diskRandom, this::fault);
     } else {
       disk = disk.afterKill(this::fault);
@@ -216,6 +263,12 @@ final class Member implements Network.Listener {
     crashIn = -1;
     state.checkedZxid = Math.min(state.checkedZxid, log.last());
     startLater(downMs);
+  }
+
+  /** Ends the process for good. */
+  void switchOff() {
+    isOff = true;
+    crash(CrashKind.KILL, 0);
   }
 
   void startLater(long inMs) {
@@ -389,6 +442,7 @@ final class Member implements Network.Listener {
         () -> "server " + sid() + " has damage in " + file.getKey() + " offset=" + offset);
     disk.flip(file.getKey(), offset, mask);
     damaged.add(file.getKey());
+    state.mayLackMark = true;
     return true;
   }
 }

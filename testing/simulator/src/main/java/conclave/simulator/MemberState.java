@@ -16,6 +16,9 @@ final class MemberState {
   /** Whether it last introduced itself as an observer, whose promises aren't counted. */
   boolean isObserving;
 
+  /** Whether it may have lost a part of its commit mark since it last served. */
+  boolean mayLackMark;
+
   /** Everything that it has applied up to here was compared with the committed log. */
   long checkedZxid;
 

@@ -55,6 +55,16 @@ class Mutation {
     return true;
   }
 
+  /** Whether files are kept before a leader's data replaces them. */
+  boolean keepsFiles() {
+    return true;
+  }
+
+  /** Replaces the random token of a term. */
+  long token(long drawn) {
+    return drawn;
+  }
+
   /** Replaces a packet to a learner. */
   List<QuorumPacket> toLearner(QuorumPacket packet) {
     return List.of(packet);

@@ -1,5 +1,6 @@
 package conclave.simulator;
 
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Zxid;
 import conclave.simulator.Randoms.Purpose;
 import java.util.EnumSet;
@@ -15,6 +16,9 @@ public final class Options implements Cloneable {
 
   /** The number of etcd clients in an ensemble that has some. */
   public static final int KEY_CLIENTS = 3;
+
+  /** The features of version 0.2.0. */
+  static final int WITHOUT_IDENTITY = QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY;
 
   /** Kinds of faults. */
   public enum Kind {
@@ -91,6 +95,15 @@ public final class Options implements Cloneable {
 
   /** Whether some members lack Conclave's protocol extensions, as ZooKeeper's servers do. */
   boolean mixedVersions;
+
+  /** Whether members change their versions. Without {@link #mixedVersions}, all begin as 0.2.0. */
+  boolean upgrades;
+
+  /** Whether members are given the directories of other ensembles. */
+  boolean mixUps;
+
+  /** The third number in the members' addresses. */
+  int subnet;
 
   // --- the load
 
@@ -171,6 +184,8 @@ public final class Options implements Cloneable {
       options.keyClients = KEY_CLIENTS;
     }
     options.overload = new Randoms(seed).of(Purpose.OVERLOAD, -1).nextInt(4) == 0;
+    options.upgrades = new Randoms(seed).of(Purpose.UPGRADES, -1).nextInt(4) == 0;
+    options.mixUps = new Randoms(seed).of(Purpose.MIX_UPS, -1).nextInt(4) == 0;
     boolean reconfigs = new Randoms(seed).of(Purpose.RECONFIGS, 0).nextInt(4) == 0;
     return reconfigs ? options.withReconfigs() : options;
   }
@@ -190,6 +205,23 @@ public final class Options implements Cloneable {
 
   int members() {
     return voters + observers;
+  }
+
+  /** Whether every member has all protocol extensions at all times. */
+  boolean isOneVersion() {
+    return !mixedVersions && !upgrades;
+  }
+
+  /** Draws the {@link QuorumFeatures} of a member at the start. */
+  int firstVersion(SplittableRandom random) {
+    return mixedVersions ? anyVersion(random) : upgrades ? WITHOUT_IDENTITY : QuorumFeatures.ALL;
+  }
+
+  /** Draws the {@link QuorumFeatures} of a version that can store this ensemble's data. */
+  int anyVersion(SplittableRandom random) {
+    return mixedVersions
+        ? pick(random, 0, QuorumFeatures.CUMULATIVE, WITHOUT_IDENTITY, QuorumFeatures.ALL)
+        : pick(random, WITHOUT_IDENTITY, QuorumFeatures.ALL, QuorumFeatures.ALL);
   }
 
   Options with(Consumer<Options> change) {
@@ -250,6 +282,15 @@ public final class Options implements Cloneable {
     return with(copy -> copy.overload = true);
   }
 
+  /** Gives members the directories of other ensembles, and of copies of this one. */
+  public Options withMixUps() {
+    return with(
+        copy -> {
+          copy.mixUps = true;
+          copy.reconfigs = false;
+        });
+  }
+
   Options withHistory(int newSnapCount, int newCommitLogCount) {
     return with(
         copy -> {
@@ -263,6 +304,7 @@ public final class Options implements Cloneable {
     return with(
         copy -> {
           copy.reconfigs = true;
+          copy.mixUps = false;
           copy.weights = false;
           copy.observersLog = true;
         });

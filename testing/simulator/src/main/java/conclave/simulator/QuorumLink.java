@@ -72,8 +72,7 @@ final class QuorumLink implements Network.Handler {
 
   // --- outgoing
 
-  void send(QuorumPacket original) {
-    QuorumPacket packet = ofThisVersion(original);
+  void send(QuorumPacket packet) {
     host.scheduler.mix(packet.zxid() * 31 + packet.typeCode());
     host.log(() -> "-> link " + number + ": " + packet);
     if (out.length() == 0) {
@@ -83,27 +82,6 @@ final class QuorumLink implements Network.Handler {
     if (number < 0 && packet.is(QuorumPacketType.PING)) {
       activity = host.activity.takeUnreported();
     }
-  }
-
-  /** Removes protocol extensions that this member's version doesn't have from an announcement. */
-  private QuorumPacket ofThisVersion(QuorumPacket packet) {
-    byte[] data = packet.data();
-    int known = host.member.quorumFeatures();
-    if (data == null || known == QuorumFeatures.ALL) {
-      return packet;
-    }
-    if (packet.is(QuorumPacketType.LEADERINFO)) {
-      LeaderInfo info = LeaderInfo.read(data);
-      data = new LeaderInfo(info.protocolVersion(), info.features() & known).toBytes();
-    } else if (packet.is(QuorumPacketType.FOLLOWERINFO)
-        || packet.is(QuorumPacketType.OBSERVERINFO)) {
-      LearnerInfo info = LearnerInfo.read(data);
-      int features = info.features() & known;
-      data =
-          new LearnerInfo(info.serverId(), info.protocolVersion(), info.configVersion(), features)
-              .toBytes();
-    }
-    return new QuorumPacket(packet.typeCode(), packet.zxid(), data, packet.authInfo());
   }
 
   void flush() {
@@ -203,7 +181,7 @@ final class QuorumLink implements Network.Handler {
       }
       QuorumPacket packet = decoder.next();
       if (packet != null) {
-        decoded(ofThisVersion(packet));
+        decoded(packet);
       } else if (!decoder.isRaw()) {
         return;
       }
@@ -251,7 +229,7 @@ final class QuorumLink implements Network.Handler {
   /** Notes what the invariants need to know of a leader's packets. */
   private void observe(QuorumPacket packet) {
     if (packet.is(QuorumPacketType.LEADERINFO)) {
-      host.member.state().proposedEpoch = Zxid.epoch(packet.zxid());
+      host.memberState.proposedEpoch = Zxid.epoch(packet.zxid());
     } else if (packet.is(QuorumPacketType.DIFF)) {
       sentZxid = host.replica().history().lastZxid();
     } else if (packet.is(QuorumPacketType.TRUNC) || packet.is(QuorumPacketType.SNAP)) {
@@ -259,7 +237,7 @@ final class QuorumLink implements Network.Handler {
     } else if (packet.is(QuorumPacketType.PROPOSAL)) {
       sentZxid = Math.max(sentZxid, packet.zxid());
     } else if (packet.is(QuorumPacketType.NEWLEADER)) {
-      host.member.state().beforeNewLeader = sentZxid;
+      host.memberState.beforeNewLeader = sentZxid;
     }
   }
 

@@ -31,7 +31,9 @@ record Randoms(long seed) {
     RENAMES,
     VERSIONS,
     KEY_CLIENTS,
-    OVERLOAD
+    OVERLOAD,
+    UPGRADES,
+    MIX_UPS
   }
 
   /** Draws the time until the next of some independent events; at least 1. */

@@ -68,7 +68,8 @@ final class ReplicaBatches {
       replica.tick();
     }
     replica.finish();
-    host.ensemble.invariants().finished(host, served);
+    host.check(invariants -> invariants.finished(host, served));
+    host.ensemble.mixUps().finished(host);
     host.effect();
   }
 

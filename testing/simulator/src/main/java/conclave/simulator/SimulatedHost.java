@@ -1,5 +1,10 @@
 package conclave.simulator;
 
+import conclave.state.Caller;
+import conclave.replica.Submission;
+import conclave.protocol.Request;
+import conclave.state.CommitMark;
+import java.util.function.Consumer;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.consensus.DiskLog;
@@ -53,6 +58,11 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   final SimulatedSnapshots snapshots = new SimulatedSnapshots(this);
   final SimulatedLog log;
 
+  /** What the invariants know of the member's own disk; unused copies for another disk. */
+  final MemberLog memberLog;
+
+  final MemberState memberState;
+
   private @Nullable Storage storage;
   private @Nullable Replica replica;
   private final ReplicaBatches batches = new ReplicaBatches(this);
@@ -65,6 +75,8 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   SimulatedHost(Ensemble ensemble, Member member) {
     super(member, ensemble.scheduler());
     this.ensemble = ensemble;
+    this.memberLog = member.isChecked() ? member.log() : new MemberLog();
+    this.memberState = member.isChecked() ? member.state() : new MemberState();
     this.log =
         new SimulatedLog(
             this,
@@ -78,6 +90,13 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
 
   Replica replica() {
     return Objects.requireNonNull(replica, "not started");
+  }
+
+  /** Lets the invariants check an event, unless this member has another ensemble's data. */
+  void check(Consumer<Invariants> event) {
+    if (member.isChecked()) {
+      event.accept(ensemble.invariants());
+    }
   }
 
   /** Whether it leads, and has synchronised a quorum. */
@@ -116,10 +135,8 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
                     epochs.current(),
                     complete ? "" : " incomplete",
                     recovered.warnings()));
-    ensemble
-        .invariants()
-        .restarted(member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete);
-    member.state().isComplete = complete;
+    check(invariants -> invariants.restarted(member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete));
+    memberState.isComplete = complete;
     recovered.state().attach(watches);
     replica =
         new Replica(
@@ -140,6 +157,11 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   /** Adds an input to the replica's next batch. */
   void input(Runnable input) {
     batches.add(input);
+  }
+
+  /** Submits a request without a session. */
+  void submit(Request request) {
+    input(() -> replica().submit(new Submission(null, new Caller(0, 0, List.of()), request, 0)));
   }
 
   @Override
@@ -163,9 +185,9 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void append(long zxid, byte[] entry) {
     effect();
     if (leads) {
-      ensemble.invariants().ordered(this, zxid, entry);
+      check(invariants -> invariants.ordered(this, zxid, entry));
     }
-    ensemble.invariants().appended(member, zxid, entry);
+    check(invariants -> invariants.appended(member, zxid, entry));
     log.append(zxid, entry);
   }
 
@@ -180,6 +202,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     effect();
     snapshots.abandon();
     log(() -> "truncates to " + hex(zxid));
+    ensemble.mixUps().replaces(member);
     log.execute(() -> truncateNow(zxid));
   }
 
@@ -188,7 +211,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
       stateReplaced(storage().reload(stateConfig(), Notices.NONE).state(), true);
       return;
     }
-    ensemble.invariants().truncating(member, zxid);
+    check(invariants -> invariants.truncating(member, zxid));
     Recovered recovered;
     try {
       recovered = storage().truncate(zxid, stateConfig(), Notices.NONE);
@@ -196,7 +219,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
       reload("can't truncate", e);
       return;
     }
-    member.log().truncated(recovered.lastZxid());
+    memberLog.truncated(recovered.lastZxid());
     stateReplaced(recovered.state(), true);
   }
 
@@ -207,6 +230,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     long zxid = snapshot.outline().lastAppliedZxid();
     boolean waits = ensemble.mutation().waitsForInstallation();
     log(() -> "installs " + hex(zxid));
+    ensemble.mixUps().replaces(member);
     if (!waits) {
       stateReplaced(snapshot.load(), true);
     }
@@ -221,11 +245,11 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
             return;
           }
           snapshot.close();
-          ensemble.invariants().installing(member, zxid);
+          check(invariants -> invariants.installing(member, zxid));
           if (ensemble.mutation().installs()) {
             storage().install(state);
           }
-          ensemble.invariants().installed(member, zxid);
+          check(invariants -> invariants.installed(member, zxid));
           if (waits) {
             stateReplaced(state, true);
           }
@@ -235,7 +259,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   private void reload(String what, DamagedException why) {
     log(() -> what + ": " + why.getMessage());
     Recovered recovered = storage().reload(stateConfig(), Notices.NONE);
-    member.log().truncated(recovered.lastZxid());
+    memberLog.truncated(recovered.lastZxid());
     stateReplaced(recovered.state(), false);
   }
 
@@ -254,6 +278,37 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   }
 
   @Override
+  public void keepFiles(long afterZxid, String why) {
+    effect();
+    log(() -> "keeps its files after " + hex(afterZxid) + ": " + why);
+    check(invariants -> invariants.keepsFiles(member, afterZxid));
+    if (ensemble.mutation().keepsFiles()) {
+      log.execute(() -> storage().keepFiles(afterZxid));
+    }
+  }
+
+  @Override
+  public CommitMark commitMark() {
+    return storage().commitMark().read();
+  }
+
+  @Override
+  public void writeCommitMark(CommitMark mark) {
+    effect();
+    storage().commitMark().write(mark);
+  }
+
+  @Override
+  public long randomToken() {
+    return ensemble.mutation().token(random.nextLong() | 1);
+  }
+
+  @Override
+  public int features() {
+    return member.quorumFeatures();
+  }
+
+  @Override
   public DiskLog diskLog() {
     return new StoredTransactions(this);
   }
@@ -264,7 +319,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     if (ensemble.mutation().writesEpochs()) {
       storage().epochs().writeAccepted(epoch);
     }
-    member.state().acceptedOnDisk = epoch;
+    memberState.acceptedOnDisk = epoch;
     effect();
   }
 
@@ -273,12 +328,12 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     effect();
     if (!leads) {
       // Elections prefer a later current epoch to a longer log (ZK-4643).
-      ensemble.invariants().checkHasBeginning(member, epoch);
+      check(invariants -> invariants.checkHasBeginning(member, epoch));
     }
     if (ensemble.mutation().writesEpochs()) {
       storage().epochs().writeCurrent(epoch);
     }
-    member.state().currentOnDisk = epoch;
+    memberState.currentOnDisk = epoch;
     effect();
   }
 
@@ -296,7 +351,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     // A leader can step down in this batch because the configuration doesn't list it.
     batches.noteRole();
     log(() -> "is in " + brief(current));
-    ensemble.invariants().quorums().inForce(current);
+    check(invariants -> invariants.quorums().inForce(current));
     member.configuration(current);
     effect();
   }
@@ -309,7 +364,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void resynchronised() {
     effect();
     storage().complete();
-    member.state().isComplete = true;
+    memberState.isComplete = true;
   }
 
   // --- snapshots
@@ -381,7 +436,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
             ? ensemble.mutation().toLeader(this, packet)
             : ensemble.mutation().toLearner(packet);
     for (QuorumPacket each : sent) {
-      ensemble.invariants().sent(member, each, toLeader);
+      check(invariants -> invariants.sent(member, each, toLeader));
       quorumLinks.send(link, each);
     }
   }
@@ -424,7 +479,8 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
 
   Network.@Nullable Handler accepted(Network.End end, Object port) {
     if (port == CLIENT_PORT) {
-      return clients.accepted(end);
+      // A member that meets no other one serves read-only clients with whatever data it has.
+      return member.isChecked() ? clients.accepted(end) : null;
     }
     return port instanceof ElectionLinks.Port election
         ? electionLinks.accepted(end, election)

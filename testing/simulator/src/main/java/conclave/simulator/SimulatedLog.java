@@ -41,7 +41,7 @@ final class SimulatedLog {
   void flush() {
     if (unlogged > reported) {
       reported = unlogged;
-      host.member.log().durable(reported);
+      host.memberLog.durable(reported);
       report(reported);
     }
     if (!busy && !queue.isEmpty()) {
@@ -86,7 +86,7 @@ final class SimulatedLog {
   private void sync(boolean snapshot) {
     TxnLog log = host.storage().log();
     long zxid = log.sync();
-    host.member.log().durable(zxid);
+    host.memberLog.durable(zxid);
     if (!host.ensemble.mutation().durableAtOnce()) {
       report(zxid);
     }

@@ -83,10 +83,11 @@ public final class Simulation {
     this.network = new Network(scheduler, randoms, addresses, options.delayUs);
     InitialConfiguration configuration = new InitialConfiguration(options);
     CommittedLog log = new CommittedLog(options.sessions != Options.Sessions.GLOBAL);
-    this.invariants = new Invariants(scheduler, members, configuration.quorums(members), log);
+    this.invariants = new Invariants(scheduler, options, members, configuration.quorums(members), log);
     this.checker = new HistoryChecker(log, invariants::isCommitted);
     this.ensemble =
-        new Ensemble(scheduler, randoms, options, network, invariants, mutation, members);
+        new Ensemble(
+            scheduler, randoms, options, network, invariants, new MixUpChecker(), mutation, members);
     for (int i = 0; i < options.members(); i++) {
       Member member = new Member(ensemble, i, configuration.of(i));
       members.add(member);
@@ -216,10 +217,14 @@ public final class Simulation {
     endSessions();
     settle();
     Comparison.run(members, invariants.log());
+    if (options.mixUps) {
+      new LastMixUp(this, ensemble).run();
+    }
   }
 
   private void heal() {
     scheduler.log(() -> "all faults end");
+    faults.endMixUps();
     network.healAll();
     machines.forEach(ClientMachine::heal);
     for (Member member : members) {
@@ -371,7 +376,36 @@ public final class Simulation {
         () -> invariants.log().model().sessions().toString());
   }
 
-  private void await(
+  /** Creates a znode through any member that serves, and waits until all members have it. */
+  void create(String path) {
+    Request request =
+        new Request.Create(OpCode.CREATE, path, new byte[0], Acl.OPEN, CreateMode.PERSISTENT.flag(), 0);
+    await(
+        "a write reaches all members",
+        RECOVERY_MS,
+        () -> {
+          if (isAvailable(members) && members.stream().allMatch(member -> has(member, path))) {
+            return true;
+          }
+          if (members.stream().noneMatch(member -> has(member, path))) {
+            members.stream()
+                .filter(Simulation::isServing)
+                .findFirst()
+                .map(Member::host)
+                .ifPresent(host -> host.run(() -> host.submit(request)));
+          }
+          return false;
+        },
+        this::roles);
+  }
+
+  /** Whether the member runs, and has the znode in its tree. */
+  static boolean has(Member member, String path) {
+    SimulatedHost host = member.host();
+    return host != null && host.replica().state().stat(path) != null;
+  }
+
+  void await(
       String guarantee, long withinMs, BooleanSupplier isKept, Supplier<String> details) {
     long deadlineUs = scheduler.nowUs() + withinMs * Scheduler.MS;
     while (!isKept.getAsBoolean()) {
@@ -414,7 +448,7 @@ public final class Simulation {
     return role == RoleView.Kind.FOLLOWING || role == RoleView.Kind.OBSERVING;
   }
 
-  private String roles() {
+  String roles() {
     return members.stream().map(Simulation::role).collect(Collectors.joining(", "));
   }
 

@@ -95,6 +95,7 @@ final class TreeModel {
 
   TreeModel() {
     history("/").nodes.put(-1L, new Node());
+    history(Paths.ZOOKEEPER).nodes.put(-1L, new Node());
   }
 
   private History history(String path) {
