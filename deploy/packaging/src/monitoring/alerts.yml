@@ -20,6 +20,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has other data than the leader."
+      - alert: MembersInConflict
+        expr: ensemble_conflicts > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} and another server refuse each other's data."
       - alert: SlowDisk
         expr: sync_processor_queue_flush_time_ms{quantile="0.99"} > 100
         for: 5m

@@ -65,7 +65,7 @@ public record Conflict(long server, Kind kind, String description) {
   }
 
   /** What an operator can do. */
-  String advice() {
+  public String advice() {
     String reset =
         """
         To give up the data of one of them, stop it and run `conclave reset-member zoo.cfg` \

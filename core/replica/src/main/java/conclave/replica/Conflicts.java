@@ -61,6 +61,11 @@ final class Conflicts {
     view = byServer.values().stream().map(Seen::conflict).toList();
   }
 
+  /** Whether this member may be the one with the wrong data. */
+  boolean concernData() {
+    return !view.isEmpty() && view.stream().anyMatch(each -> each.kind() != Conflict.Kind.VERSION);
+  }
+
   /** Any thread. */
   List<Conflict> all() {
     return view;

@@ -286,7 +286,7 @@ final class LookingRole extends Role {
     return ensemble != null
         && ensemble.readOnlyMode()
         && !incomplete
-        && context.conflicts.all().isEmpty()
+        && !context.conflicts.concernData()
         && !context.isReplacingState();
   }
 

@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.replica.Conflict;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
@@ -138,6 +139,16 @@ final class ServerStatus implements ServerView {
   @Override
   public String version() {
     return Version.LINE;
+  }
+
+  @Override
+  public long ensembleId() {
+    return replica.ensembleId();
+  }
+
+  @Override
+  public List<Conflict> conflicts() {
+    return replica.conflicts();
   }
 
   @Override

@@ -11,7 +11,7 @@ enum CommandGroups {
   SERVERS("Run servers", "server", "ensemble", "status", "failover"),
   ZNODES("Read and write znodes", "get", "set", "create", "delete", "ls", "stat", "shell"),
   COORDINATION("Coordinate processes", "lock", "elect", "barrier", "nameservice"),
-  FILES("Work with a server's files", "log", "snapshot", "purge"),
+  FILES("Work with a server's files", "log", "snapshot", "purge", "reset-member"),
   TOOLS("Other", "completion", "simulate", "bench");
 
   private static final int WIDTH = 13;

@@ -1,5 +1,6 @@
 package conclave.cli;
 
+import java.util.LinkedHashMap;
 import conclave.recipes.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,11 @@ record EnsembleReport(
       }
       out.append(line.toString().stripTrailing()).append('\n');
     }
-    return out.append('\n').append(sentence()).append('\n').append(keys()).toString();
+    return out.append('\n').append(sentence()).append('\n').append(keys()).append(identities().text()).toString();
+  }
+
+  private IdentityReport identities() {
+    return new IdentityReport(servers, leader);
   }
 
   private List<String> row(MemberStatus server) {
@@ -233,10 +238,23 @@ record EnsembleReport(
             "servers",
             servers.stream().map(this::json).toList(),
             "etcd",
-            keysAsJson()));
+            keysAsJson(),
+            "ensemble_id",
+            identities().ensembleId()));
   }
 
   private Map<String, @Nullable Object> json(MemberStatus server) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>(state(server));
+    if (server.identity().ensembleId() != null) {
+      fields.put("ensemble_id", server.identity().ensembleId());
+    }
+    if (!server.identity().conflicts().isEmpty()) {
+      fields.put("conflicts", server.identity().conflicts());
+    }
+    return fields;
+  }
+
+  private Map<String, @Nullable Object> state(MemberStatus server) {
     String problem = server.problem();
     if (problem != null) {
       return Json.object("server", server.address(), "error", problem);

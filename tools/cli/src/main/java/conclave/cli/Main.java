@@ -1,5 +1,6 @@
 package conclave.cli;
 
+import conclave.cli.files.ResetMemberCommand;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HelpLayout;
@@ -256,6 +257,7 @@ public final class Main {
     commands.put("log", LogCommand::new);
     commands.put("snapshot", SnapshotCommand::new);
     commands.put("purge", PurgeCommand::new);
+    commands.put("reset-member", ResetMemberCommand::new);
     commands.put("completion", CompletionCommand::new);
     commands.put("generate-pages", GeneratePagesCommand::new);
     return Collections.unmodifiableMap(commands);

@@ -33,7 +33,8 @@ record MemberStatus(
     long clients,
     long outstanding,
     String version,
-    Map<String, String> monitored) {
+    Map<String, String> monitored,
+    MemberIdentity identity) {
   private static final String NOT_SERVING = "not serving: it has no quorum, or is catching up";
   private static final String CLOSED =
       "closed the connection without a response: maxClientCnxns or maxCnxns is reached, it expects"
@@ -42,15 +43,20 @@ record MemberStatus(
   private static final String NO_TLS = "no TLS connection: ";
 
   static MemberStatus unknown(String address, String problem) {
-    return new MemberStatus(address, problem, "", 0, 0, 0, "", Map.of());
+    return new MemberStatus(address, problem, "", 0, 0, 0, "", Map.of(), MemberIdentity.UNKNOWN);
   }
 
-  /** Sends {@code srvr}, which every server answers, and also {@code mntr}. */
+  /** Sends {@code srvr}, which every server answers, and also {@code mntr} and {@code ensm}. */
   static MemberStatus ask(String host, int port, @Nullable TlsOptions tls, int timeoutMs) {
     String address = host.indexOf(':') >= 0 ? "[" + host + "]:" + port : host + ":" + port;
     try {
       MemberStatus status = parse(address, FourLetterWord.ask(host, port, tls, "srvr", timeoutMs));
-      return status.problem != null ? status : status.with(metrics(host, port, tls, timeoutMs));
+      // ZooKeeper logs a warning about a word that it doesn't know.
+      boolean mayBeConclave =
+          NOT_SERVING.equals(status.problem) || status.version.contains("conclave");
+      return status.with(
+          pairs(status.problem == null ? askAlso(host, port, tls, "mntr", timeoutMs) : ""),
+          MemberIdentity.parse(mayBeConclave ? askAlso(host, port, tls, "ensm", timeoutMs) : ""));
     } catch (UnknownHostException e) {
       return unknown(address, "unreachable: no such host");
     } catch (SocketTimeoutException e) {
@@ -65,12 +71,12 @@ record MemberStatus(
   }
 
   /** A server that has answered {@code srvr} is up, even if it refuses a second connection. */
-  private static Map<String, String> metrics(
-      String host, int port, @Nullable TlsOptions tls, int timeoutMs) {
+  private static String askAlso(
+      String host, int port, @Nullable TlsOptions tls, String word, int timeoutMs) {
     try {
-      return pairs(FourLetterWord.ask(host, port, tls, "mntr", timeoutMs));
+      return FourLetterWord.ask(host, port, tls, word, timeoutMs);
     } catch (IOException e) {
-      return Map.of();
+      return "";
     }
   }
 
@@ -95,7 +101,8 @@ record MemberStatus(
         Math.max(0, number(lines.get("Connections")) - 1),
         number(lines.get("Outstanding")),
         version(lines.getOrDefault("Zookeeper version", "")),
-        Map.of());
+        Map.of(),
+        MemberIdentity.UNKNOWN);
   }
 
   private static String problem(String answer) {
@@ -144,8 +151,8 @@ record MemberStatus(
     return (end < 0 ? text : text.substring(0, end)).replaceFirst("-+[0-9a-f]{40}$", "");
   }
 
-  private MemberStatus with(Map<String, String> pairs) {
-    return new MemberStatus(address, problem, role, zxid, clients, outstanding, version, pairs);
+  private MemberStatus with(Map<String, String> pairs, MemberIdentity found) {
+    return new MemberStatus(address, problem, role, zxid, clients, outstanding, version, pairs, found);
   }
 
   /** Whether the server has reported that it accepts no writes. */

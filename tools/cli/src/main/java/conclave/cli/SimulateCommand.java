@@ -103,6 +103,11 @@ final class SimulateCommand implements Callable<Integer> {
   @Option(names = "--overload", description = "Let clients flood the servers in every simulation.")
   boolean overload;
 
+  @Option(
+      names = "--mix-ups",
+      description = "Give members the directories of other ensembles in every simulation.")
+  boolean mixUps;
+
   @Option(names = "--etcd", description = "Add clients of the etcd API to every simulation.")
   boolean etcd;
 
@@ -178,6 +183,7 @@ final class SimulateCommand implements Callable<Integer> {
   private Options options(long s) {
     Options drawn = plain ? Options.plain(s, minutes * 60_000L) : Options.of(s, minutes * 60_000L);
     drawn = overload ? drawn.withOverload() : drawn;
+    drawn = mixUps ? drawn.withMixUps() : drawn;
     return etcd ? drawn.withKeyClients(Options.KEY_CLIENTS) : drawn;
   }
 
@@ -277,6 +283,7 @@ final class SimulateCommand implements Callable<Integer> {
         + minutes
         + (plain ? " --plain" : "")
         + (overload ? " --overload" : "")
+        + (mixUps ? " --mix-ups" : "")
         + (etcd ? " --etcd" : "");
   }
 

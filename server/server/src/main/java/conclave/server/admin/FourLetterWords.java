@@ -1,5 +1,7 @@
 package conclave.server.admin;
 
+import conclave.state.Lineage;
+import conclave.replica.Conflict;
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
 import java.nio.ByteBuffer;
@@ -28,6 +30,9 @@ public final class FourLetterWords {
   public static final String NOT_SERVING =
       "This ZooKeeper instance is not currently serving requests";
 
+  /** Conclave's own word, which {@code srvr} enables. It is also answered without a leader. */
+  private static final String ENSEMBLE = "ensm";
+
   private static final long DEFAULT_TRACE_MASK = 0x132;
 
   private final Set<String> enabled;
@@ -52,7 +57,7 @@ public final class FourLetterWords {
     }
     byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(firstBytes).array();
     String word = new String(bytes, StandardCharsets.ISO_8859_1);
-    return FourLetterWordNames.ALL.contains(word) ? word : null;
+    return FourLetterWordNames.ALL.contains(word) || word.equals(ENSEMBLE) ? word : null;
   }
 
   /**
@@ -77,6 +82,9 @@ public final class FourLetterWords {
 
   /** The answer to a word. Calls only those methods of {@code view} that the word needs. */
   public String answer(String word, ServerView view) {
+    if (word.equals(ENSEMBLE) && enabled.contains("srvr")) {
+      return ensemble(view);
+    }
     if (!enabled.contains(word)) {
       return word + " is not executed because it is not in the whitelist.\n";
     }
@@ -128,6 +136,18 @@ public final class FourLetterWords {
           throw new IllegalArgumentException(
               "word=" + word + " is not one of " + FourLetterWordNames.ALL);
     };
+  }
+
+  private static String ensemble(ServerView view) {
+    StringBuilder out = new StringBuilder("Ensemble id: ");
+    out.append(Lineage.format(view.ensembleId())).append('\n');
+    List<Conflict> conflicts = view.conflicts();
+    conflicts.forEach(each -> out.append("Conflict: ").append(each.description()).append('\n'));
+    conflicts.stream()
+        .map(Conflict::advice)
+        .distinct()
+        .forEach(advice -> out.append("Advice: ").append(advice).append('\n'));
+    return out.toString();
   }
 
   private static String environment(ServerView view) {

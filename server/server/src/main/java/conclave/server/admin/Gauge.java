@@ -43,6 +43,7 @@ public enum Gauge implements Metric {
   SUBTREE_ZNODES("znodes in each of the 20 largest children of the root"),
   SUBTREE_BYTES("bytes in each of the 20 largest children of the root"),
   QUORUM_SIZE("voters"),
+  ENSEMBLE_CONFLICTS("servers with another ensemble id, history or digest; must stay 0"),
   LEADER_UPTIME("leader: time since it began to serve clients"),
   LEARNERS("leader: connected followers and observers"),
   SYNCED_FOLLOWERS("leader: synchronised followers"),

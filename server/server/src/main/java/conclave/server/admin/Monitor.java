@@ -40,6 +40,7 @@ public final class Monitor {
     }
     sink.word(TextMetric.PEER_STATE, member.state());
     sink.gauge(Gauge.QUORUM_SIZE, member.voters());
+    sink.gauge(Gauge.ENSEMBLE_CONFLICTS, view.conflicts().size());
     if (member.self().observer()) {
       sink.word(TextMetric.OBSERVER_MASTER_ID, member.leaderId());
     }

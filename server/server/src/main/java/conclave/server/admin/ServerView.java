@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.replica.Conflict;
 import conclave.replica.session.TenantUsage;
 import conclave.server.config.ServerConfig;
 import conclave.server.pipeline.Admission;
@@ -58,6 +59,12 @@ public interface ServerView {
       long usedBytes,
       long quotaBytes,
       boolean hasSpaceAlarm) {}
+
+  /** The id in the tree; 0 if it has none. */
+  long ensembleId();
+
+  /** The servers that this one can't work with. */
+  List<Conflict> conflicts();
 
   /** The server as a member of an ensemble; null for a standalone server. */
   @Nullable MemberView member();

@@ -1,5 +1,7 @@
 package conclave.server.loop;
 
+import java.util.List;
+import conclave.replica.Conflict;
 import conclave.replica.Client;
 import conclave.replica.HostedObservers;
 import conclave.replica.LeaderFigures;
@@ -288,6 +290,16 @@ public final class ReplicaLoop {
   /** This member's current role. */
   public RoleView role() {
     return replica.role();
+  }
+
+  /** The id in this server's tree, or 0. */
+  public long ensembleId() {
+    return replica.ensembleId();
+  }
+
+  /** The servers that this member can't work with. */
+  public List<Conflict> conflicts() {
+    return replica.conflicts();
   }
 
   /** This leader's statistics; null if it doesn't lead. */

@@ -1,5 +1,10 @@
 package conclave.server.loop;
 
+import conclave.protocol.Zxid;
+import java.util.stream.Collectors;
+import java.nio.file.Path;
+import java.util.List;
+import conclave.state.CommitMark;
 import conclave.consensus.DiskLog;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.ErrorCode;
@@ -142,6 +147,38 @@ final class ServerHost implements Host {
     appendedZxid = 0;
     parts.snapshots().stateReplaced(storage.snapshots());
     parts.tree().replace(replacement);
+  }
+
+  @Override
+  public void keepFiles(long afterZxid, String why) {
+    log.flush();
+    log.execute(
+        () -> {
+          List<Path> places = storage.keepFiles(afterZxid);
+          if (!places.isEmpty()) {
+            LOG.warn(
+                "The leader's data replaces this server's transactions{}. {} Their files are kept"
+                    + " in {}; delete that when you don't need it.",
+                afterZxid == 0 ? "" : " after " + Zxid.hex(afterZxid),
+                why,
+                places.stream().map(Path::toString).collect(Collectors.joining(" and ")));
+          }
+        });
+  }
+
+  @Override
+  public CommitMark commitMark() {
+    return storage.commitMark().read();
+  }
+
+  @Override
+  public void writeCommitMark(CommitMark mark) {
+    storage.commitMark().write(mark);
+  }
+
+  @Override
+  public long randomToken() {
+    return Tokens.next();
   }
 
   @Override

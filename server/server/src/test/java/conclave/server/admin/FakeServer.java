@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.replica.Conflict;
 import conclave.replica.session.TenantUsage;
 import conclave.server.config.ServerConfig;
 import conclave.server.pipeline.Admission;
@@ -63,6 +64,16 @@ class FakeServer implements ServerView {
   @Override
   public String version() {
     return "3.9.5-test, built on 2026-01-01 00:00 UTC";
+  }
+
+  @Override
+  public long ensembleId() {
+    return 0;
+  }
+
+  @Override
+  public List<Conflict> conflicts() {
+    return List.of();
   }
 
   @Override

@@ -1,0 +1,23 @@
+package conclave.server;
+
+import conclave.server.config.ServerConfig;
+import conclave.storage.RealDisk;
+import conclave.storage.Storage;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Gives up the data of a member that isn't running. */
+public final class MemberReset {
+  private MemberReset() {}
+
+  /**
+   * See {@link Storage#reset}.
+   *
+   * @throws conclave.storage.StorageException if the member runs, or its files can't be moved
+   */
+  public static List<Path> run(ServerConfig config, boolean mayVote) {
+    try (Storage storage = Storage.open(PartFactory.storageOptions(config), new RealDisk())) {
+      return storage.reset(mayVote);
+    }
+  }
+}
