@@ -1,10 +1,10 @@
 package conclave.consensus;
 
-import java.util.HashSet;
 import conclave.consensus.Ballots.Ballot;
 import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -380,8 +380,8 @@ public final class Election {
 
   /**
    * A voter that may not lead yet proposes no server at first, and one with another configuration
-   * may propose an unknown or a refused one. This server must enter a later round all the same, or its own votes
-   * would be ignored.
+   * may propose an unknown or a refused one. This server must enter a later round all the same, or
+   * its own votes would be ignored.
    */
   private void receivedUnusableVote(long from, Notification notification, long nowMs) {
     if (notification.electionEpoch() > round) {

@@ -26,10 +26,14 @@ public interface LearnerMasterPort {
   record Answer(boolean isAccepted, byte[] extension) {}
 
   /** Decides whether a learner's history fits this server's, by the extension of FOLLOWERINFO. */
-  Answer admit(long sid, byte[] introduction);
+  default Answer admit(long sid, byte[] introduction) {
+    return new Answer(true, new byte[0]);
+  }
 
   /** The data of DIFF and TRUNC: the digests after the last committed transaction. */
-  byte[] digest();
+  default byte[] digest() {
+    return new byte[0];
+  }
 
   /** Sends to a learner. Does nothing if the connection is closed. */
   void send(long link, QuorumPacket packet);

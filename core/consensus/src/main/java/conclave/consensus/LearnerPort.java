@@ -1,8 +1,8 @@
 package conclave.consensus;
 
-import org.jspecify.annotations.Nullable;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actions of a learner. Called on the thread that calls {@link Following}, and must not call
@@ -14,16 +14,24 @@ public interface LearnerPort {
   void send(QuorumPacket packet);
 
   /** The extension of FOLLOWERINFO for {@link QuorumFeatures#IDENTITY}. */
-  byte[] introduction();
+  default byte[] introduction() {
+    return new byte[0];
+  }
 
   /** Returns why this server must leave before the leader's packet has any effect, or null. */
-  @Nullable String refusal(QuorumPacket packet);
+  default @Nullable String refusal(QuorumPacket packet) {
+    return null;
+  }
 
   /** Whether the leader's LEADERINFO has shown that only a snapshot can synchronise this server. */
-  boolean needsSnapshot();
+  default boolean needsSnapshot() {
+    return false;
+  }
 
   /** The last transaction after which this server has had the leader's digest. */
-  long verifiedZxid();
+  default long verifiedZxid() {
+    return 0;
+  }
 
   /** A transaction is committed and must be applied. Called in the order of zxids. */
   void committed(Proposal proposal);

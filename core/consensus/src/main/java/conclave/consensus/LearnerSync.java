@@ -1,12 +1,12 @@
 package conclave.consensus;
 
-import org.jspecify.annotations.Nullable;
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Synchronises a learner: makes its history equal to the committed history of this server. The

@@ -1,11 +1,11 @@
 package conclave.consensus;
 
-import conclave.protocol.QuorumFeatures;
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.Activation;
 import conclave.protocol.LeaderInfo;
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.MalformedRecordException;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;

@@ -54,7 +54,8 @@ public record Notification(
 
   /** A copy without the configuration, for senders whose configuration isn't trusted. */
   public Notification withoutConfig() {
-    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, null, ensembleId);
+    return new Notification(
+        state, leader, zxid, electionEpoch, peerEpoch, version, null, ensembleId);
   }
 
   /**
@@ -65,7 +66,8 @@ public record Notification(
    *     repeated notification
    */
   public Notification asQuestion(long number) {
-    return new Notification(ServerState.LOOKING, leader, zxid, -number, peerEpoch, version, config, ensembleId);
+    return new Notification(
+        ServerState.LOOKING, leader, zxid, -number, peerEpoch, version, config, ensembleId);
   }
 
   /** Whether {@link #asQuestion} created this notification, so that its sender isn't LOOKING. */
@@ -111,7 +113,8 @@ public record Notification(
       return new Notification(state, leader, zxid, electionEpoch, peerEpoch, 0, null);
     }
     String config = readConfig(in, version);
-    long id = config != null && in.remaining() >= 12 && in.readInt() == ID_MAGIC ? in.readLong() : 0;
+    long id =
+        config != null && in.remaining() >= 12 && in.readInt() == ID_MAGIC ? in.readLong() : 0;
     return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, config, id);
   }
 

@@ -1,7 +1,7 @@
 package conclave.replica;
 
-import conclave.keyspace.DivergedException;
 import conclave.consensus.Proposal;
+import conclave.keyspace.DivergedException;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Request;

@@ -30,7 +30,9 @@ public record Conflict(long server, Kind kind, String description) {
   }
 
   static Conflict ofHistories(long server, HistorySummary other, HistorySummary own) {
-    if (other.ensembleId() != own.ensembleId() && other.ensembleId() != 0 && own.ensembleId() != 0) {
+    if (other.ensembleId() != own.ensembleId()
+        && other.ensembleId() != 0
+        && own.ensembleId() != 0) {
       return ofIds(server, other.ensembleId(), own.ensembleId());
     }
     return new Conflict(
@@ -72,7 +74,8 @@ public record Conflict(long server, Kind kind, String description) {
         there; that moves its files aside.\
         """;
     return switch (kind) {
-      case ENSEMBLE -> "No data was changed. Check dataDir and the server.N lines of both. " + reset;
+      case ENSEMBLE ->
+          "No data was changed. Check dataDir and the server.N lines of both. " + reset;
       case HISTORY ->
           """
           No data was changed. One of them has files that were used by another ensemble or \

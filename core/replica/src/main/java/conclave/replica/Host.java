@@ -1,14 +1,14 @@
 package conclave.replica;
 
-import conclave.protocol.QuorumFeatures;
-import conclave.state.CommitMark;
 import conclave.consensus.DiskLog;
 import conclave.consensus.Epochs;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Request;
 import conclave.protocol.Txn;
+import conclave.state.CommitMark;
 import conclave.state.StoredSnapshot;
 import conclave.state.WatchEvent;
 import org.jspecify.annotations.Nullable;

@@ -240,7 +240,9 @@ final class LeaderCheck {
   long verifiedZxid() {
     StateMachine state = context.state();
     boolean isVerified =
-        state.hasDigest() && state.digestMismatches() == knownMismatches && !context.haveKeysDiverged();
+        state.hasDigest()
+            && state.digestMismatches() == knownMismatches
+            && !context.haveKeysDiverged();
     return isVerified ? state.lastAppliedZxid() : 0;
   }
 

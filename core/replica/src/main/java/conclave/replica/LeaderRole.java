@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import conclave.state.Lineage;
 import conclave.consensus.Election;
 import conclave.consensus.LeaderPort;
 import conclave.consensus.Leading;
@@ -24,6 +23,7 @@ import conclave.protocol.SessionTouches;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.state.Caller;
+import conclave.state.Lineage;
 import conclave.state.Outcome;
 import conclave.state.SessionExpiry;
 import java.util.ArrayDeque;
@@ -315,7 +315,9 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     }
     isTermDue = false;
     LoggedTxn txn =
-        context.state().prepareTerm(context.host.randomToken(), leading.nextZxid(), context.wallMs());
+        context
+            .state()
+            .prepareTerm(context.host.randomToken(), leading.nextZxid(), context.wallMs());
     if (txn != null && txn.txn() instanceof Txn.SetData set) {
       proposedLineage = Lineage.parse(set.data());
       propose(txn, null);

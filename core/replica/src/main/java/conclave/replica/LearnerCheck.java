@@ -1,10 +1,10 @@
 package conclave.replica;
 
-import java.util.Objects;
 import conclave.consensus.LearnerMasterPort.Answer;
 import conclave.replica.Admittance.Decision;
 import conclave.state.Lineage;
 import conclave.state.Lineage.Relation;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 
 /**
@@ -16,7 +16,11 @@ import java.util.function.LongPredicate;
  * @param leadsQuorum false for a follower, which may be behind its observers
  */
 record LearnerCheck(
-    ReplicaContext context, Lineage lineage, long lastZxid, boolean isInQuorum, boolean leadsQuorum) {
+    ReplicaContext context,
+    Lineage lineage,
+    long lastZxid,
+    boolean isInQuorum,
+    boolean leadsQuorum) {
 
   /**
    * @param isShared whether a quorum has had this leader's digest after a transaction

@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import conclave.protocol.Paths;
 import conclave.consensus.Election;
 import conclave.consensus.Following;
 import conclave.consensus.LearnerMaster;
@@ -13,7 +12,7 @@ import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Notification;
-import conclave.protocol.QuorumFeatures;
+import conclave.protocol.Paths;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;

@@ -1,18 +1,18 @@
 package conclave.replica;
 
-import java.util.stream.Collectors;
-import conclave.protocol.ServerState;
 import conclave.consensus.Election;
 import conclave.consensus.Memberships;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
+import conclave.protocol.ServerState;
 import conclave.state.Outcome;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Looks for a leader. Learners may connect before this member notices that it was elected. They

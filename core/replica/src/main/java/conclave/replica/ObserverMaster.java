@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import conclave.protocol.Zxid;
 import conclave.consensus.Hosting;
 import conclave.consensus.LearnerMasterPort;
 import conclave.consensus.LearnerView;
@@ -9,12 +8,12 @@ import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
-import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;
 import conclave.protocol.SessionTouches;
 import conclave.protocol.Txn;
+import conclave.protocol.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**

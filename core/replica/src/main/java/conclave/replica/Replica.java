@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import java.util.List;
 import conclave.consensus.Election;
 import conclave.consensus.ElectionPort;
 import conclave.consensus.Epochs;
@@ -21,6 +20,7 @@ import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Belongs to one thread. Inputs come in batches: {@link #begin}, any inputs, {@link #finish}.
  * Other threads may call {@link #newSessionId}, {@link #sessions}, {@link #sessionCount}, {@link
- * #role}, {@link #ensembleId}, {@link #conflicts}, {@link #leaderFigures} and {@link #hostedObservers}.
+ * #role}, {@link #ensembleId}, {@link #conflicts}, {@link #leaderFigures} and {@link
+ * #hostedObservers}.
  */
 public final class Replica implements PeerListener {
   /** More sessions than a process creates. */

@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import conclave.protocol.QuorumFeatures;
 import conclave.consensus.DiskLog;
 import conclave.consensus.Epochs;
 import conclave.consensus.History;
@@ -8,6 +7,7 @@ import conclave.consensus.LearnerMasterPort;
 import conclave.consensus.Membership;
 import conclave.consensus.Memberships;
 import conclave.protocol.MembershipText;
+import conclave.protocol.QuorumFeatures;
 import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import java.util.TreeMap;
@@ -236,7 +236,9 @@ final class ReplicaContext {
     haveKeysDiverged = true;
   }
 
-  /** Whether the state lacks committed changes, so that it must not be used until it is replaced. */
+  /**
+   * Whether the state lacks committed changes, so that it must not be used until it is replaced.
+   */
   boolean haveKeysDiverged() {
     return haveKeysDiverged;
   }

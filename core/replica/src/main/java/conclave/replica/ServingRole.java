@@ -3,7 +3,6 @@ package conclave.replica;
 import conclave.consensus.LeaderSettings;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
-import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.state.Caller;

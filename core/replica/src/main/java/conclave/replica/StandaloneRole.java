@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import java.util.Objects;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
@@ -11,6 +10,7 @@ import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 

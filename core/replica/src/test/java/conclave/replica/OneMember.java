@@ -12,6 +12,7 @@ import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
+import conclave.state.CommitMark;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
 import java.lang.reflect.Proxy;
@@ -65,6 +66,12 @@ abstract class OneMember {
   /** Whether the link to the leader is read. */
   boolean isReading = true;
 
+  /** Without IDENTITY, the zxids of a leader begin with its first request. */
+  int features = QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY;
+
+  CommitMark mark = CommitMark.NONE;
+  private long tokens = 1000;
+
   /** Null without reconfiguration. */
   ReplicaConfig.@Nullable Changes changes;
 
@@ -88,6 +95,16 @@ abstract class OneMember {
                   case "serve" -> served.add(arguments[0]);
                   case "setReading" -> isReading = (Boolean) arguments[1];
                   case "withTreeLocked" -> ((Runnable) arguments[0]).run();
+                  case "features" -> {
+                    return features;
+                  }
+                  case "commitMark" -> {
+                    return mark;
+                  }
+                  case "writeCommitMark" -> mark = (CommitMark) arguments[0];
+                  case "randomToken" -> {
+                    return ++tokens;
+                  }
                   default -> {}
                 }
                 return null;

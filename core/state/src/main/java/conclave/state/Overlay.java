@@ -1,8 +1,7 @@
 package conclave.state;
 
-import conclave.protocol.EphemeralOwner;
-import conclave.protocol.TxnLength;
 import conclave.protocol.Txn;
+import conclave.protocol.TxnLength;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,5 @@
 package conclave.state;
 
-import java.util.Arrays;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.EphemeralOwner;
@@ -12,6 +11,7 @@ import conclave.protocol.Request;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnLength;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;

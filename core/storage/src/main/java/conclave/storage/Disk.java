@@ -56,6 +56,11 @@ public interface Disk {
   /** Renames a file and replaces the target if it exists, within the same file system. */
   void rename(Path from, Path to) throws IOException;
 
+  /** Gives a file that never changes again a second name, which isn't durable yet. */
+  default void link(Path from, Path to) throws IOException {
+    copy(from, to);
+  }
+
   /** Copies a file to a new one and syncs the copy. Its name isn't durable yet. */
   default void copy(Path from, Path to) throws IOException {
     try (DiskFile source = openForRead(from);

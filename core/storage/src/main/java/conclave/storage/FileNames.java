@@ -22,6 +22,7 @@ final class FileNames {
   static final String LOCK = "conclave.lock";
 
   static final String SYNCED_MARK = "conclave.synced";
+  static final String COMMITTED = "conclave.committed";
 
   /** These show whether this directory is a copy of a running server's: {@link CopyDetector}. */
   static final String INODE = "conclave.inode";

@@ -26,14 +26,20 @@ final class Quarantine {
   Quarantine(Disk disk, List<Path> directories, List<String> warnings) throws IOException {
     this.disk = disk;
     this.warnings = warnings;
-    int number = 1;
-    while (isTaken(directories, PREFIX + number)) {
-      number++;
-    }
-    this.name = PREFIX + number;
+    this.name = unusedName(disk, directories, PREFIX);
   }
 
-  private boolean isTaken(List<Path> directories, String candidate) throws IOException {
+  /** Returns the prefix with the first number that no sibling of these directories has. */
+  static String unusedName(Disk disk, List<Path> directories, String prefix) throws IOException {
+    int number = 1;
+    while (isTaken(disk, directories, prefix + number)) {
+      number++;
+    }
+    return prefix + number;
+  }
+
+  private static boolean isTaken(Disk disk, List<Path> directories, String candidate)
+      throws IOException {
     for (Path directory : directories) {
       if (disk.exists(directory.resolveSibling(candidate))) {
         return true;

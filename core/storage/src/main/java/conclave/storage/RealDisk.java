@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -91,6 +92,15 @@ public final class RealDisk implements Disk {
   @Override
   public DiskFile openForRead(Path path) throws IOException {
     return new RealFile(FileChannel.open(path, StandardOpenOption.READ));
+  }
+
+  @Override
+  public void link(Path from, Path to) throws IOException {
+    try {
+      Files.createLink(to, from);
+    } catch (UnsupportedOperationException | FileSystemException noHardLinks) {
+      copy(from, to);
+    }
   }
 
   @Override

@@ -37,6 +37,7 @@ public final class Storage implements AutoCloseable {
   private final List<Disk.Lock> locks;
 
   private final IncompleteMarker incomplete;
+  private final CommitMarkFile commitMark;
 
   private @Nullable TxnLog log;
   private @Nullable Snapshots snapshots;
@@ -47,6 +48,7 @@ public final class Storage implements AutoCloseable {
     this.snapshotDirectory = options.snapshotDirectory();
     this.logDirectory = options.logDirectory();
     this.incomplete = new IncompleteMarker(disk, snapshotDirectory);
+    this.commitMark = new CommitMarkFile(disk, logDirectory);
     this.locks = locks;
   }
 
@@ -136,6 +138,53 @@ public final class Storage implements AutoCloseable {
       incomplete.delete();
     } catch (IOException e) {
       throw new StorageFailedException("cannot delete a file in", snapshotDirectory, e);
+    }
+  }
+
+  /**
+   * Keeps the files that {@link #truncate} or {@link #install} would change; durable when this
+   * returns.
+   *
+   * @param afterZxid that of the truncation, or 0 for all files
+   * @return the directories with these files
+   */
+  public List<Path> keepFiles(long afterZxid) {
+    try {
+      ReplacedFiles replaced = new ReplacedFiles(disk, options);
+      if (afterZxid == 0) {
+        replaced.keepAll();
+      } else {
+        replaced.keepAfter(afterZxid);
+      }
+      return replaced.places();
+    } catch (IOException e) {
+      throw new StorageFailedException("cannot keep the files of", logDirectory, e);
+    }
+  }
+
+  /**
+   * Moves all files of a member aside, so that it starts empty. Call instead of {@link
+   * #recoverMember}. An interrupted call leaves a member without a vote, and can be repeated.
+   *
+   * @param mayVote whether it votes before a leader has resynchronised it
+   * @return the directories with its files
+   */
+  public List<Path> reset(boolean mayVote) {
+    checkNotRecovered();
+    try {
+      incomplete.add(IncompleteMarker.Lost.HISTORY);
+      incomplete.add(IncompleteMarker.Lost.PROMISE);
+      ReplacedFiles replaced = new ReplacedFiles(disk, options);
+      replaced.moveAll();
+      if (mayVote) {
+        if (!options.createDatabase()) {
+          WholeFile.replace(disk, options.dataLogDir().resolve(FileNames.INITIALIZE), new byte[0]);
+        }
+        incomplete.delete();
+      }
+      return replaced.places();
+    } catch (IOException e) {
+      throw new StorageFailedException("cannot move the files of", snapshotDirectory, e);
     }
   }
 
@@ -283,6 +332,11 @@ public final class Storage implements AutoCloseable {
         SnapshotIntake.beginAt(disk, path), zxid, config, notices, options.maxEntryBytes());
   }
 
+  /** What a member of an ensemble knows to be committed. */
+  public CommitMarkFile commitMark() {
+    return commitMark;
+  }
+
   /** The epoch files of a member of an ensemble. */
   public EpochFiles epochs() {
     return new EpochFiles(disk, snapshotDirectory);
@@ -299,6 +353,7 @@ public final class Storage implements AutoCloseable {
   @Override
   public void close() {
     try {
+      commitMark.close();
       if (log != null) {
         log.close();
         recordStop(log.syncedZxid());

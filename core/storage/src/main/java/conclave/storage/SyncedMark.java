@@ -2,7 +2,6 @@ package conclave.storage;
 
 import conclave.protocol.BigEndian;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.Adler32;
@@ -80,13 +79,14 @@ record SyncedMark(long logZxid, long offset, long zxid) {
             + " complete, delete the file and restart");
   }
 
-  private void writeTo(byte[] bytes, int at) {
-    BigEndian.putInt(bytes, at, MAGIC);
-    BigEndian.putInt(bytes, at + 4, VERSION);
-    BigEndian.putLong(bytes, at + 8, logZxid);
-    BigEndian.putLong(bytes, at + 16, offset);
-    BigEndian.putLong(bytes, at + 24, zxid);
-    BigEndian.putLong(bytes, at + CHECKED_LENGTH, checksum(bytes, at));
+  private byte[] writeTo(byte[] bytes) {
+    BigEndian.putInt(bytes, 0, MAGIC);
+    BigEndian.putInt(bytes, 4, VERSION);
+    BigEndian.putLong(bytes, 8, logZxid);
+    BigEndian.putLong(bytes, 16, offset);
+    BigEndian.putLong(bytes, 24, zxid);
+    BigEndian.putLong(bytes, CHECKED_LENGTH, checksum(bytes, 0));
+    return bytes;
   }
 
   private static long checksum(byte[] bytes, int at) {
@@ -115,61 +115,25 @@ record SyncedMark(long logZxid, long offset, long zxid) {
 
   /** Replaces the file atomically and durably. */
   void replace(Disk disk, Path path) throws IOException {
-    byte[] bytes = new byte[FILE_LENGTH];
-    writeTo(bytes, 0);
-    writeTo(bytes, LENGTH);
-    WholeFile.replace(disk, path, bytes);
+    MarkSlots.replace(disk, path, writeTo(new byte[LENGTH]));
   }
 
-  /**
-   * Overwrites the mark after each sync, through a memory mapping. A system call would take
-   * slightly longer. It would also update the timestamp in the file's inode, which shares a disk
-   * block with the log's, and file systems without a journal write that block in the log's next
-   * sync.
-   */
+  /** Overwrites the mark after each sync. */
   static final class Writer implements AutoCloseable {
-    private final DiskFile file;
+    private final MarkSlots file;
     private final byte[] bytes = new byte[LENGTH];
-    private final ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    private int next;
 
-    private Writer(DiskFile file) {
+    private Writer(MarkSlots file) {
       this.file = file;
     }
 
     /** Creates the file with {@code first} in it, durably, and opens it. */
     static Writer open(Disk disk, Path path, SyncedMark first) throws IOException {
-      first.replace(disk, path);
-      return new Writer(openForMarks(disk, path, first));
+      return new Writer(MarkSlots.create(disk, path, first.writeTo(new byte[LENGTH])));
     }
 
-    /**
-     * Maps the file into memory, or uses positioned writes if the file system doesn't support
-     * shared mappings. Some file systems fail only at the first access, so this method makes it.
-     */
-    private static DiskFile openForMarks(Disk disk, Path path, SyncedMark first)
-        throws IOException {
-      try {
-        DiskFile mapped = disk.openMapped(path);
-        try {
-          byte[] same = new byte[LENGTH];
-          first.writeTo(same, 0);
-          mapped.write(ByteBuffer.wrap(same), 0);
-          return mapped;
-        } catch (IOException e) {
-          mapped.close();
-          throw e;
-        }
-      } catch (IOException noSharedMappings) {
-        return disk.openForWrite(path);
-      }
-    }
-
-    /** Overwrites the older mark. Both are in one sector, so a power cut leaves a valid one. */
     void write(SyncedMark mark) throws IOException {
-      mark.writeTo(bytes, 0);
-      file.write(buffer.clear(), next);
-      next = LENGTH - next;
+      file.write(mark.writeTo(bytes));
     }
 
     @Override

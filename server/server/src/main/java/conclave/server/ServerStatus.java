@@ -1,9 +1,9 @@
 package conclave.server;
 
-import conclave.replica.Conflict;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
+import conclave.replica.Conflict;
 import conclave.replica.HostedObservers;
 import conclave.replica.LeaderFigures;
 import conclave.replica.RoleView;

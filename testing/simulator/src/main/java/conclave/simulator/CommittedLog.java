@@ -1,12 +1,12 @@
 package conclave.simulator;
 
-import conclave.state.Lineage;
-import conclave.protocol.Paths;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.Paths;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
+import conclave.state.Lineage;
 import conclave.state.ReplicatedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package conclave.simulator;
 
-import conclave.protocol.Paths;
 import conclave.keyspace.Keyspace;
+import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.state.StateMachine;
 import java.util.Arrays;

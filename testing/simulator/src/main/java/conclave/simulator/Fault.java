@@ -108,8 +108,8 @@ public sealed interface Fault {
   record Upgrade(int member, int features, long downMs) implements Fault {}
 
   /**
-   * The members in the mask get the disks of another ensemble's members for a while. Left out unless
-   * the other members are a quorum that knows its id, or a commit after the copy.
+   * The members in the mask get the disks of another ensemble's members for a while. Left out
+   * unless the other members are a quorum that knows its id, or a commit after the copy.
    *
    * @param twinSeed determines the other ensemble
    * @param copiedMsBefore if not 0, the other ensemble has started from a copy of a member's files.

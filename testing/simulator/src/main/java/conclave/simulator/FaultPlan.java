@@ -88,7 +88,9 @@ final class FaultPlan {
 
   private static Fault upgrade(SplittableRandom random, Options options) {
     return new Fault.Upgrade(
-        random.nextInt(options.members()), options.anyVersion(random), 10 + random.nextLong(10_000));
+        random.nextInt(options.members()),
+        options.anyVersion(random),
+        10 + random.nextLong(10_000));
   }
 
   private static Fault mixUp(SplittableRandom random, Options options) {

@@ -1,6 +1,5 @@
 package conclave.simulator;
 
-import conclave.replica.Conflict;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.consensus.Leading;
@@ -13,6 +12,7 @@ import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
+import conclave.replica.Conflict;
 import conclave.replica.Replica;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -40,7 +40,12 @@ final class Invariants {
 
   private final HeartbeatChecker heartbeats = new HeartbeatChecker();
 
-  Invariants(Scheduler scheduler, Options options, List<Member> members, Quorums quorums, CommittedLog log) {
+  Invariants(
+      Scheduler scheduler,
+      Options options,
+      List<Member> members,
+      Quorums quorums,
+      CommittedLog log) {
     this.scheduler = scheduler;
     this.options = options;
     this.members = members;
@@ -222,7 +227,12 @@ final class Invariants {
         state.isObserving = false;
         accepts(member, Zxid.epoch(zxid));
       }
-      case LEADERINFO -> accepts(member, Zxid.epoch(zxid));
+      case LEADERINFO -> {
+        // A refusal has no epoch.
+        if (zxid != 0) {
+          accepts(member, Zxid.epoch(zxid));
+        }
+      }
       default -> {}
     }
   }

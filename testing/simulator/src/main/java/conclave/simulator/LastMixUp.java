@@ -1,9 +1,9 @@
 package conclave.simulator;
 
-import conclave.storage.simulated.Faults;
 import conclave.protocol.QuorumFeatures;
 import conclave.simulator.Fault.CrashKind;
 import conclave.simulator.Randoms.Purpose;
+import conclave.storage.simulated.Faults;
 import conclave.storage.simulated.SimulatedDisk;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

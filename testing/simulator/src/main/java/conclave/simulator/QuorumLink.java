@@ -1,9 +1,6 @@
 package conclave.simulator;
 
 import conclave.protocol.JuteWriter;
-import conclave.protocol.LeaderInfo;
-import conclave.protocol.LearnerInfo;
-import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketDecoder;
 import conclave.protocol.QuorumPacketType;

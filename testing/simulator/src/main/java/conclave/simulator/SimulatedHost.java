@@ -1,10 +1,5 @@
 package conclave.simulator;
 
-import conclave.state.Caller;
-import conclave.replica.Submission;
-import conclave.protocol.Request;
-import conclave.state.CommitMark;
-import java.util.function.Consumer;
 import static conclave.protocol.Zxid.hex;
 
 import conclave.consensus.DiskLog;
@@ -14,11 +9,15 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Notification;
 import conclave.protocol.QuorumPacket;
+import conclave.protocol.Request;
 import conclave.replica.Host;
 import conclave.replica.Peers;
 import conclave.replica.Replica;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
+import conclave.replica.Submission;
+import conclave.state.Caller;
+import conclave.state.CommitMark;
 import conclave.state.Notices;
 import conclave.state.SnapshotImage;
 import conclave.state.StateConfig;
@@ -32,6 +31,7 @@ import conclave.storage.SnapshotCadence;
 import conclave.storage.Storage;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +135,10 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
                     epochs.current(),
                     complete ? "" : " incomplete",
                     recovered.warnings()));
-    check(invariants -> invariants.restarted(member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete));
+    check(
+        invariants ->
+            invariants.restarted(
+                member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete));
     memberState.isComplete = complete;
     recovered.state().attach(watches);
     replica =

@@ -83,11 +83,19 @@ public final class Simulation {
     this.network = new Network(scheduler, randoms, addresses, options.delayUs);
     InitialConfiguration configuration = new InitialConfiguration(options);
     CommittedLog log = new CommittedLog(options.sessions != Options.Sessions.GLOBAL);
-    this.invariants = new Invariants(scheduler, options, members, configuration.quorums(members), log);
+    this.invariants =
+        new Invariants(scheduler, options, members, configuration.quorums(members), log);
     this.checker = new HistoryChecker(log, invariants::isCommitted);
     this.ensemble =
         new Ensemble(
-            scheduler, randoms, options, network, invariants, new MixUpChecker(), mutation, members);
+            scheduler,
+            randoms,
+            options,
+            network,
+            invariants,
+            new MixUpChecker(),
+            mutation,
+            members);
     for (int i = 0; i < options.members(); i++) {
       Member member = new Member(ensemble, i, configuration.of(i));
       members.add(member);
@@ -379,7 +387,8 @@ public final class Simulation {
   /** Creates a znode through any member that serves, and waits until all members have it. */
   void create(String path) {
     Request request =
-        new Request.Create(OpCode.CREATE, path, new byte[0], Acl.OPEN, CreateMode.PERSISTENT.flag(), 0);
+        new Request.Create(
+            OpCode.CREATE, path, new byte[0], Acl.OPEN, CreateMode.PERSISTENT.flag(), 0);
     await(
         "a write reaches all members",
         RECOVERY_MS,
@@ -405,8 +414,7 @@ public final class Simulation {
     return host != null && host.replica().state().stat(path) != null;
   }
 
-  void await(
-      String guarantee, long withinMs, BooleanSupplier isKept, Supplier<String> details) {
+  void await(String guarantee, long withinMs, BooleanSupplier isKept, Supplier<String> details) {
     long deadlineUs = scheduler.nowUs() + withinMs * Scheduler.MS;
     while (!isKept.getAsBoolean()) {
       if (scheduler.nowUs() >= deadlineUs) {

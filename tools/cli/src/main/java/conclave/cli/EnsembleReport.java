@@ -1,8 +1,8 @@
 package conclave.cli;
 
-import java.util.LinkedHashMap;
 import conclave.recipes.json.Json;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,12 @@ record EnsembleReport(
       }
       out.append(line.toString().stripTrailing()).append('\n');
     }
-    return out.append('\n').append(sentence()).append('\n').append(keys()).append(identities().text()).toString();
+    return out.append('\n')
+        .append(sentence())
+        .append('\n')
+        .append(keys())
+        .append(identities().text())
+        .toString();
   }
 
   private IdentityReport identities() {

@@ -1,6 +1,5 @@
 package conclave.cli;
 
-import conclave.cli.files.ResetMemberCommand;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HelpLayout;
@@ -12,6 +11,7 @@ import conclave.cli.coordination.NameServiceCommand;
 import conclave.cli.failover.FailoverCommand;
 import conclave.cli.files.LogCommand;
 import conclave.cli.files.PurgeCommand;
+import conclave.cli.files.ResetMemberCommand;
 import conclave.cli.files.SnapshotCommand;
 import conclave.cli.shell.OneCommand;
 import conclave.cli.shell.ShellEntry;

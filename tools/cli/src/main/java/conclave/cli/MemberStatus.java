@@ -152,7 +152,8 @@ record MemberStatus(
   }
 
   private MemberStatus with(Map<String, String> pairs, MemberIdentity found) {
-    return new MemberStatus(address, problem, role, zxid, clients, outstanding, version, pairs, found);
+    return new MemberStatus(
+        address, problem, role, zxid, clients, outstanding, version, pairs, found);
   }
 
   /** Whether the server has reported that it accepts no writes. */

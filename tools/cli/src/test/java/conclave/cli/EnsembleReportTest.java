@@ -27,7 +27,8 @@ class EnsembleReportTest {
         leader.clients(),
         leader.outstanding(),
         leader.version(),
-        monitored);
+        monitored,
+        leader.identity());
   }
 
   @Test

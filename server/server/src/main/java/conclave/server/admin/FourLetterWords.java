@@ -1,9 +1,9 @@
 package conclave.server.admin;
 
-import conclave.state.Lineage;
 import conclave.replica.Conflict;
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
+import conclave.state.Lineage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,8 +1,7 @@
 package conclave.server.loop;
 
-import java.util.List;
-import conclave.replica.Conflict;
 import conclave.replica.Client;
+import conclave.replica.Conflict;
 import conclave.replica.HostedObservers;
 import conclave.replica.LeaderFigures;
 import conclave.replica.Peers;
@@ -30,6 +29,7 @@ import io.netty.util.concurrent.FastThreadLocalThread;
 import io.netty.util.concurrent.Future;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
