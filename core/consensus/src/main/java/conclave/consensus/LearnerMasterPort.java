@@ -1,5 +1,6 @@
 package conclave.consensus;
 
+import org.jspecify.annotations.Nullable;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
@@ -31,8 +32,8 @@ public interface LearnerMasterPort {
   }
 
   /** The data of DIFF and TRUNC: the digests after the last committed transaction. */
-  default byte[] digest() {
-    return new byte[0];
+  default byte @Nullable [] digest() {
+    return null;
   }
 
   /** Sends to a learner. Does nothing if the connection is closed. */

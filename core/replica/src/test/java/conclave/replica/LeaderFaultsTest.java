@@ -140,7 +140,7 @@ class LeaderFaultsTest extends OneMember {
     assertThat(warned)
         .singleElement(STRING)
         .startsWith("Server 2 can't follow")
-        .contains("belongs to another ensemble", "except conclave.member");
+        .contains("belongs to another ensemble", "conclave reset-member");
     leader.peerLinkDown(2);
     leader.notified(2, later);
     assertThat(warned).as("after a restart").hasSize(2);
