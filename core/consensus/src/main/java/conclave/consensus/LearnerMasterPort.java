@@ -1,9 +1,9 @@
 package conclave.consensus;
 
-import org.jspecify.annotations.Nullable;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actions of a server that learners are connected to: a leader, or a follower that hosts

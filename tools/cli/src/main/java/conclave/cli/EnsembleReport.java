@@ -99,12 +99,7 @@ record EnsembleReport(
       }
       out.append(line.toString().stripTrailing()).append('\n');
     }
-    return out.append('\n')
-        .append(sentence())
-        .append('\n')
-        .append(keys())
-        .append(identities().text())
-        .toString();
+    return out + "\n" + identities().text() + sentence() + "\n" + keys();
   }
 
   private IdentityReport identities() {
@@ -242,10 +237,10 @@ record EnsembleReport(
             votersUp,
             "servers",
             servers.stream().map(this::json).toList(),
-            "etcd",
-            keysAsJson(),
             "ensemble_id",
-            identities().ensembleId()));
+            identities().ensembleId(),
+            "etcd",
+            keysAsJson()));
   }
 
   private Map<String, @Nullable Object> json(MemberStatus server) {

@@ -61,6 +61,6 @@ record IdentityReport(List<MemberStatus> servers, @Nullable MemberStatus leader)
         .flatMap(server -> server.identity().advice().stream())
         .distinct()
         .forEach(lines::add);
-    return lines.stream().collect(Collectors.joining("\n", "\n", "\n"));
+    return lines.stream().collect(Collectors.joining("\n", "", "\n\n"));
   }
 }

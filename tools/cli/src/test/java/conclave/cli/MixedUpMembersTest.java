@@ -1,0 +1,257 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.cli.common.Captured;
+import conclave.harness.Await;
+import conclave.harness.Directories;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
+import conclave.replica.Serving;
+import conclave.state.EventSink;
+import conclave.state.Notices;
+import conclave.state.StateConfig;
+import conclave.state.StateMachine;
+import conclave.storage.RealDisk;
+import conclave.storage.Storage;
+import conclave.storage.StorageOptions;
+import conclave.testkit.TestEnsemble;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members with another ensemble's files, with a copy's, or with modified ones. */
+@Timeout(300)
+class MixedUpMembersTest {
+  private static final String[] SETTINGS = {"tickTime=100", "initLimit=30", "syncLimit=100"};
+
+  @RegisterExtension final Captured captured = new Captured();
+  @TempDir Path dir;
+  private TestEnsemble ensemble;
+
+  @BeforeEach
+  void start() {
+    ensemble = TestEnsemble.start(3, SETTINGS);
+    create(ensemble, "/shared");
+  }
+
+  @AfterEach
+  void stop() {
+    ensemble.close();
+  }
+
+  private String run(String... words) {
+    captured.reset();
+    Main.execute(words);
+    return captured.out() + captured.err();
+  }
+
+  private void create(TestEnsemble in, String path) {
+    assertThat(run("create", "--server", in.connectString(in.leader()), path, "intact"))
+        .contains(path);
+  }
+
+  private String status() {
+    return run("status", "--timeout", "20000", ensemble.connectString());
+  }
+
+  private String awaitStatus(String... parts) throws Exception {
+    String[] last = {""};
+    Await.until(
+        "status says " + List.of(parts),
+        120_000,
+        () -> {
+          last[0] = status();
+          return Stream.of(parts).allMatch(last[0]::contains);
+        });
+    return last[0];
+  }
+
+  private String read(long member, String command, String path) {
+    return run(command, "--server", ensemble.connectString(member), path);
+  }
+
+  private static Path files(TestEnsemble of, long member) {
+    return of.dataDir(member).resolve("version-2");
+  }
+
+  private static void stopAll(TestEnsemble some) {
+    some.running().forEach(some::stopMember);
+  }
+
+  private static void startAll(TestEnsemble some) {
+    // The last member wins among equal histories.
+    List.of(3L, 1L, 2L).forEach(some::startMember);
+  }
+
+  private static void replace(Path directory, Path by) throws IOException {
+    Directories.delete(directory);
+    Directories.copy(by, directory);
+  }
+
+  /** Runs another ensemble into a later epoch, and returns the files of its leader. */
+  private Path otherEnsemble(Path startFiles) throws IOException {
+    try (TestEnsemble other = TestEnsemble.start(3, SETTINGS)) {
+      stopAll(other);
+      for (long member : other.members()) {
+        if (startFiles != null) {
+          replace(files(other, member), startFiles);
+        }
+      }
+      startAll(other);
+      create(other, "/foreign");
+      stopAll(other);
+      startAll(other);
+      create(other, "/later");
+      long leader = other.leader();
+      stopAll(other);
+      Directories.copy(files(other, leader), dir.resolve("other"));
+      return dir.resolve("other");
+    }
+  }
+
+  private String reset(long member, String... options) {
+    String file = ensemble.dataDir(member).resolveSibling("zoo.cfg").toString();
+    return run(
+        Stream.concat(Stream.of("reset-member", file), Stream.of(options)).toArray(String[]::new));
+  }
+
+  private List<String> keptBy(long member) throws IOException {
+    try (Stream<Path> files = Files.list(ensemble.dataDir(member))) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.startsWith("replaced-"))
+          .toList();
+    }
+  }
+
+  @Test
+  void aWrongVolumeDestroysNothingAndCanBeGivenUp() throws Exception {
+    String id = status().replaceAll("(?s).*Ensemble id (\\p{XDigit}{16})\\..*", "$1");
+    assertThat(run("status", "--json", ensemble.connectString()))
+        .contains("\"ensemble_id\":\"" + id + "\"");
+    stopAll(ensemble);
+    replace(files(ensemble, 3), otherEnsemble(null));
+    startAll(ensemble);
+
+    assertThat(awaitStatus("2 of 3 voters are up", "Server 3 belongs to another ensemble"))
+        .contains("different ensemble ids", "its ensemble id is " + id, "conclave reset-member");
+    assertThat(read(1, "ls", "/")).contains("shared").doesNotContain("foreign");
+    assertThat(reset(3)).contains("used by another running server");
+    ensemble.stopMember(3);
+    assertThat(run("log", "dump", ensemble.dataDir(3).toString())).contains("/foreign", "/later");
+
+    assertThat(reset(3)).contains("replaced-1");
+    ensemble.startMember(3);
+    assertThat(awaitStatus("3 of 3 voters are up", "Ensemble id " + id)).doesNotContain("belongs");
+    assertThat(read(3, "ls", "/")).contains("shared").doesNotContain("foreign");
+    assertThat(run("log", "dump", ensemble.dataDir(3).resolve("replaced-1").toString()))
+        .contains("/foreign", "/later");
+  }
+
+  @Test
+  void aCopyThatWentItsOwnWayNeitherLeadsNorFollows() throws Exception {
+    long source = ensemble.leader();
+    stopAll(ensemble);
+    Directories.copy(files(ensemble, source), dir.resolve("copy"));
+    startAll(ensemble);
+    ensemble.awaitServing();
+    create(ensemble, "/production");
+    Path staging = otherEnsemble(dir.resolve("copy"));
+    stopAll(ensemble);
+    replace(files(ensemble, 3), staging);
+    startAll(ensemble);
+
+    awaitStatus("2 of 3 voters are up", "have different histories");
+    assertThat(read(1, "ls", "/")).contains("production").doesNotContain("foreign");
+    assertThat(ensemble.server(3).role().serving()).isEqualTo(Serving.NONE);
+    assertThat(run("log", "dump", ensemble.dataDir(3).toString())).contains("/foreign", "/later");
+  }
+
+  /** Changes a znode in the files of a stopped member, without a transaction. */
+  private void modify(long member) {
+    try (Storage storage =
+        Storage.open(StorageOptions.in(ensemble.dataDir(member)), new RealDisk())) {
+      StateMachine state =
+          storage.recoverMember(StateConfig.DEFAULT, Notices.NONE).recovered().state();
+      byte[] data = "modified".getBytes(StandardCharsets.UTF_8);
+      state.apply(
+          new LoggedTxn(
+              new TxnHeader(0, 0, state.lastAppliedZxid(), 1),
+              new Txn.SetData(OpCode.SET_DATA, "/shared", data, 0),
+              null),
+          EventSink.NONE);
+      storage.install(state);
+    }
+  }
+
+  private long zxidOf(long member) {
+    return MemberStatus.ask("127.0.0.1", ensemble.server(member).clientPort(), null, 20_000).zxid();
+  }
+
+  /** Stops all members after the same transaction. */
+  private void stopLevel() throws Exception {
+    Await.until("no member lags", () -> zxidOf(1) == zxidOf(2) && zxidOf(2) == zxidOf(3));
+    stopAll(ensemble);
+  }
+
+  @Test
+  void aCandidateThatAQuorumContradictsIsResynchronised() throws Exception {
+    stopLevel();
+    modify(3);
+    startAll(ensemble);
+
+    ensemble.awaitServing();
+    for (long member : ensemble.members()) {
+      assertThat(read(member, "get", "/shared")).contains("intact");
+      assertThat(keptBy(member)).hasSize(member == 3 ? 1 : 0);
+    }
+  }
+
+  @Test
+  void withoutAQuorumForEitherDigestTheOperatorDecides() throws Exception {
+    stopLevel();
+    modify(2);
+    ensemble.startMember(2);
+    ensemble.startMember(1);
+
+    assertThat(awaitStatus("have different data at zxid", "No leader"))
+        .contains("its digest is", "conclave reset-member");
+    assertThat(keptBy(1)).isEmpty();
+    assertThat(keptBy(2)).isEmpty();
+
+    ensemble.stopMember(2);
+    reset(2, "--vote");
+    ensemble.startMember(2);
+    ensemble.awaitServing();
+    assertThat(read(2, "get", "/shared")).contains("intact");
+  }
+
+  @Test
+  void routineSnapshotsKeepNoFiles() throws Exception {
+    ensemble.close();
+    ensemble = TestEnsemble.start(3, "tickTime=100", "syncLimit=100", "forceSnapshotSync=true");
+    for (int round = 0; round < 3; round++) {
+      long stopped = ensemble.leader();
+      ensemble.stopMember(stopped);
+      ensemble.awaitServing();
+      create(ensemble, "/round-" + round);
+      ensemble.startMember(stopped);
+      ensemble.awaitServing();
+    }
+    for (long member : ensemble.members()) {
+      assertThat(keptBy(member)).isEmpty();
+    }
+  }
+}
