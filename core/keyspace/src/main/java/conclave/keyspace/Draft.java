@@ -48,7 +48,7 @@ final class Draft {
     RevisionHistory next =
         events.isEmpty()
             ? history
-            : history.with(revision(), timeMs, base.keys(), List.copyOf(events));
+            : history.with(revision(), timeMs, base.keys(), List.copyOf(events), writes.size());
     return new Keyspace(revision(), keys, leases, next, cluster, auth);
   }
 

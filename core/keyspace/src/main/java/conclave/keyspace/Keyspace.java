@@ -331,6 +331,14 @@ public final class Keyspace {
     return history.sizeBytes();
   }
 
+  /**
+   * The estimated memory when the history is as small as the leader makes it: an eighth of the
+   * rest, or the last revision, which can't be compacted.
+   */
+  public long compactedBytes() {
+    return sizeBytes() + Math.max(sizeBytes() / 8, history.lastRevisionBytes());
+  }
+
   /** Whether puts and new leases are refused until a client clears the alarm. */
   public boolean hasSpaceAlarm() {
     return cluster.hasSpaceAlarm();

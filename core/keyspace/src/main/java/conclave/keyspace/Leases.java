@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
 record Leases(SortedTree<Lease> tree, SortedTree<Attachment> attachments, long digest) {
   static final Leases EMPTY = new Leases(SortedTree.empty(), SortedTree.empty(), 0);
 
-  /** The estimated memory of a lease. */
-  private static final int LEASE_BYTES = 40;
+  /** The estimated memory of a lease, with its timer in the leader's {@link LeaseExpiry}. */
+  private static final int LEASE_BYTES = 176;
+
+  private static final int ATTACHMENT_BYTES = 32;
 
   /** A key of a lease. */
   record Attachment(long lease, byte[] key) implements Comparable<Attachment> {
@@ -30,7 +32,7 @@ record Leases(SortedTree<Lease> tree, SortedTree<Attachment> attachments, long d
   }
 
   long sizeBytes() {
-    return (long) LEASE_BYTES * (tree.size() + attachments.size());
+    return (long) LEASE_BYTES * tree.size() + (long) ATTACHMENT_BYTES * attachments.size();
   }
 
   Leases with(Lease lease) {

@@ -16,6 +16,12 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
   /** The memory of an entry beyond its events: nodes of the tree of keys that it alone keeps. */
   private static final int ENTRY_BYTES = 700;
 
+  /** The nodes that each further write of a revision copies. */
+  private static final int WRITE_BYTES = 200;
+
+  /** A key's share of all nodes, which is the most that a revision can copy. */
+  private static final int SLOT_BYTES = 8;
+
   /** The memory of an event beyond the value that it has replaced. */
   private static final int EVENT_BYTES = 90;
 
@@ -35,8 +41,10 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
     }
   }
 
-  RevisionHistory with(long revision, long timeMs, Keys before, List<Event> events) {
-    long bytes = totalBytes + ENTRY_BYTES;
+  RevisionHistory with(long revision, long timeMs, Keys before, List<Event> events, int writes) {
+    long nodeBytes =
+        Math.min((writes - 1L) * WRITE_BYTES, (long) SLOT_BYTES * before.tree().size());
+    long bytes = totalBytes + ENTRY_BYTES + nodeBytes;
     for (Event event : events) {
       // The new value is still one of the keys, or was replaced by a later event.
       KeyValue replaced = event.previous();
@@ -56,6 +64,10 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
   /** The estimated memory that would be free without this history. */
   long sizeBytes() {
     return entries.size() == 0 ? 0 : totalBytes - entries.get(0).bytesBefore;
+  }
+
+  long lastRevisionBytes() {
+    return entries.size() == 0 ? 0 : totalBytes - entries.get(entries.size() - 1).bytesBefore;
   }
 
   /** The index of a revision, or of the first one if that is newer. */

@@ -316,10 +316,46 @@ class KeyspaceTest {
     assertThat(perKey).isBetween(0.8 * keyspace.sizeBytes() / count, 240.0);
   }
 
+  @Test
+  void memoryOfALeaseIncludesTheLeadersTimer() {
+    long before = liveBytes();
+    for (int id = 1; id <= 50_000; id++) {
+      run(new Request.LeaseGrant(id, 60));
+    }
+    LeaseExpiry expiry = new LeaseExpiry(keyspace.leaseList(), 1000, 0);
+
+    assertThat((double) (liveBytes() - before) / keyspace.sizeBytes()).isBetween(0.75, 1.15);
+    assertThat(expiry.remainingMs(1, 0)).isPositive();
+  }
+
+  @Test
+  void memoryOfTheHistoryIsEstimatedForScatteredWrites() {
+    int keys = 30_000;
+    for (int i = 0; i < keys; i++) {
+      put("key" + i, "");
+    }
+    run(new Request.Compact(keyspace.revision()));
+    Random random = new Random(1);
+    long before = liveBytes();
+    for (int i = 0; i < 1000; i++) {
+      List<Request.Operation> puts =
+          random
+              .ints(0, keys)
+              .distinct()
+              .limit(20)
+              .<Request.Operation>mapToObj(key -> Request.Put.of(bytes("key" + key), new byte[0]))
+              .toList();
+      run(new Request.Txn(List.of(), puts, List.of()));
+    }
+
+    assertThat((double) (liveBytes() - before) / keyspace.historyBytes()).isBetween(0.75, 1.15);
+  }
+
   private static long liveBytes() {
     Runtime runtime = Runtime.getRuntime();
     long least = Long.MAX_VALUE;
-    for (int i = 0; i < 3; i++) {
+    // The serial collector compacts completely only every fourth time.
+    for (int i = 0; i < 4; i++) {
       System.gc();
       least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
     }

@@ -144,8 +144,9 @@ final class KeyOrder {
     if (change.effect() instanceof Effect.Alarm && !(request.plain() instanceof Request.Alarm)) {
       context.host.warn(
           """
-          Refusing writes of etcd's clients: their keys exceed etcdQuotaBackendBytes=%d. Delete \
-          keys, then run "etcdctl alarm disarm".\
+          Refusing writes of etcd's clients: their keys exceed %d bytes, which is \
+          etcdQuotaBackendBytes or the memory that the znodes leave. Delete keys or znodes, then \
+          run "etcdctl alarm disarm".\
           """
               .formatted(keys().limits().sizeBytes()));
     }

@@ -1,12 +1,18 @@
 package conclave.state;
 
 import conclave.protocol.Acl;
-import java.util.ArrayList;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,18 +27,33 @@ final class AclTable {
   private static final int MAX = (1 << 24) - 1;
 
   /** The objects of one entry, without their characters. */
-  private static final int ENTRY_BYTES = 128;
+  private static final int ENTRY_BYTES = 152;
 
-  private Map<List<Acl>, Integer> numbers = new HashMap<>();
+  /** A list, and its entry in {@link #numbers}. */
+  private static final int LIST_BYTES = 80;
+
+  /** The arrays by number, which never shrink. */
+  private static final int NUMBER_BYTES = 18;
+
+  private static final int FIRST_NUMBERS = 8;
+
+  private static final Comparator<Acl> ENTRY_ORDER =
+      Comparator.comparingInt(Acl::perms)
+          .thenComparing(entry -> entry.id().id())
+          .thenComparing(entry -> entry.id().scheme());
+
+  /** Sorted, because clients choose the ids, and a HashMap can't order colliding lists. */
+  private final Map<List<Acl>, Integer> numbers = new TreeMap<>(AclTable::compare);
+
   private @Nullable List<Acl>[] lists;
-  private int[] uses = new int[8];
+  private int[] uses = new int[FIRST_NUMBERS];
   private int[] free = new int[8];
   private int freeCount;
   private int used = 1;
   private long bytes;
 
   AclTable() {
-    this.lists = newLists(8);
+    this.lists = newLists(FIRST_NUMBERS);
     lists[OPEN] = Acl.OPEN;
   }
 
@@ -86,7 +107,7 @@ final class AclTable {
 
   /** Drops all ACLs but these. No reference may be added or removed afterwards. */
   void retain(BitSet kept) {
-    numbers = new HashMap<>();
+    numbers.clear();
     lists = Arrays.copyOf(lists, Math.max(1, kept.length()));
     for (int number = OPEN + 1; number < lists.length; number++) {
       if (!kept.get(number)) {
@@ -97,20 +118,33 @@ final class AclTable {
 
   /** Approximate memory of all ACLs. */
   long bytes() {
-    return bytes;
+    return bytes + (long) NUMBER_BYTES * Math.max(used, FIRST_NUMBERS);
   }
 
   /** The memory that a further use of this ACL needs. */
   long moreBytesFor(List<Acl> acl) {
-    return acl.equals(Acl.OPEN) || numbers.containsKey(acl) ? 0 : bytesOf(acl);
+    return acl.equals(Acl.OPEN) || numbers.containsKey(acl) ? 0 : NUMBER_BYTES + bytesOf(acl);
   }
 
   private static long bytesOf(List<Acl> acl) {
-    long sum = 0;
+    long sum = LIST_BYTES;
     for (Acl entry : acl) {
-      sum += ENTRY_BYTES + entry.id().id().length();
+      sum += ENTRY_BYTES + bytesOf(entry.id().id());
     }
     return sum;
+  }
+
+  /** A string takes two bytes for each character unless all are Latin-1. */
+  private static int bytesOf(String text) {
+    return text.chars().allMatch(c -> c <= 0xff) ? text.length() : 2 * text.length();
+  }
+
+  private static int compare(List<Acl> a, List<Acl> b) {
+    int order = Integer.compare(a.size(), b.size());
+    for (int i = 0; order == 0 && i < a.size(); i++) {
+      order = ENTRY_ORDER.compare(a.get(i), b.get(i));
+    }
+    return order;
   }
 
   /** The number of ACLs in use, without the open one. */
@@ -118,19 +152,43 @@ final class AclTable {
     return numbers.size();
   }
 
-  /** All ACLs in use, by number. */
-  List<Numbered> inUse() {
-    List<Numbered> all = new ArrayList<>(numbers.size());
-    for (int number = 1; number < used; number++) {
-      List<Acl> list = lists[number];
-      if (list != null) {
-        all.add(new Numbered(number, list));
-      }
-    }
-    return all;
+  /** A copy of all ACLs in use, by ascending number, which takes only a reference for each. */
+  Map<Long, List<Acl>> inUse() {
+    return new NumberedAcls(Arrays.copyOf(lists, used), numbers.size());
   }
 
-  record Numbered(int number, List<Acl> acl) {}
+  private static final class NumberedAcls extends AbstractMap<Long, List<Acl>> {
+    private final @Nullable List<Acl>[] lists;
+    private final int size;
+
+    NumberedAcls(@Nullable List<Acl>[] lists, int size) {
+      this.lists = lists;
+      this.size = size;
+    }
+
+    @Override
+    public @Nullable List<Acl> get(Object key) {
+      return key instanceof Long n && n > OPEN && n < lists.length ? lists[n.intValue()] : null;
+    }
+
+    @Override
+    public Set<Entry<Long, List<Acl>>> entrySet() {
+      return new AbstractSet<>() {
+        @Override
+        public int size() {
+          return size;
+        }
+
+        @Override
+        public Iterator<Entry<Long, List<Acl>>> iterator() {
+          return IntStream.range(OPEN + 1, lists.length)
+              .filter(n -> lists[n] != null)
+              .mapToObj(n -> Map.entry((long) n, Objects.requireNonNull(lists[n])))
+              .iterator();
+        }
+      };
+    }
+  }
 
   private int append() {
     if (used > MAX) {

@@ -8,12 +8,28 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Tables of up to four slots may be full, larger ones up to three quarters. Every loop is
  * bounded by the table's length, so that it ends even if a writer changes the table meanwhile.
+ *
+ * <p>Names can form a long cluster: if they arrive in the order of a larger table, as from a
+ * snapshot or a copy, or if a client chooses names with equal hashes. The table then gets a salt
+ * and is rebuilt.
  */
 final class Branch {
   private static final Znode[] EMPTY = {};
   private static final int MAY_BE_FULL = 4;
 
+  /** The memory of this object, and the header of its table. */
+  static final int BYTES = 64;
+
+  /** Practically never reached by well-spread hashes. */
+  private static final int MAX_PROBES = 1024;
+
   private @Nullable Znode[] table = EMPTY;
+
+  /**
+   * 0 at first. An even salt is mixed with the znodes' hashes. If that doesn't help, because they
+   * are equal, an odd one is mixed with the names.
+   */
+  private int salt;
 
   /** The current number of children. */
   int count;
@@ -42,8 +58,9 @@ final class Branch {
   @Nullable Znode find(String path, int from, int to, int hash) {
     @Nullable Znode[] t = table;
     int mask = t.length - 1;
+    int first = isSaltForNames() ? (int) Hashes.add(salt, path, from, to) : salted(hash);
     for (int i = 0; i <= mask; i++) {
-      Znode node = t[hash + i & mask];
+      Znode node = t[first + i & mask];
       if (node == null) {
         return null;
       }
@@ -58,8 +75,9 @@ final class Branch {
   boolean containsNameOf(Znode node) {
     @Nullable Znode[] t = table;
     int mask = t.length - 1;
+    int first = hashOf(node);
     for (int i = 0; i <= mask; i++) {
-      Znode other = t[node.hash + i & mask];
+      Znode other = t[first + i & mask];
       if (other == null) {
         return false;
       }
@@ -75,18 +93,10 @@ final class Branch {
     if (count == limit(table.length)) {
       resize(Math.max(1, 2 * table.length));
     }
-    put(table, node);
     count++;
-  }
-
-  /** Allocates room for this number of children. */
-  void expect(int children) {
-    int length = Math.max(1, table.length);
-    while (limit(length) < children) {
-      length *= 2;
-    }
-    if (length > table.length) {
-      resize(length);
+    if (!put(table, node)) {
+      changeSalt(node);
+      resize(table.length);
     }
   }
 
@@ -94,8 +104,9 @@ final class Branch {
     @Nullable Znode[] t = table;
     int mask = t.length - 1;
     int hole = -1;
+    int first = hashOf(node);
     for (int i = 0; i <= mask && hole < 0; i++) {
-      int at = node.hash + i & mask;
+      int at = first + i & mask;
       if (t[at] == node) {
         hole = at;
       }
@@ -107,8 +118,9 @@ final class Branch {
     count--;
     if (count == 0) {
       table = EMPTY;
-    } else if (t.length > 8 && count < t.length / 8) {
-      resize(t.length / 4);
+      salt = 0;
+    } else if (count < t.length / 4) {
+      resize(t.length / 2);
     }
   }
 
@@ -119,7 +131,7 @@ final class Branch {
   }
 
   /** Closes the gap at {@code start}: moves later entries that a lookup would no longer find. */
-  private static void close(@Nullable Znode[] t, int start) {
+  private void close(@Nullable Znode[] t, int start) {
     int mask = t.length - 1;
     int hole = start;
     for (int i = 1; i <= mask; i++) {
@@ -128,7 +140,7 @@ final class Branch {
       if (node == null) {
         break;
       }
-      if ((at - node.hash & mask) >= (at - hole & mask)) {
+      if ((at - hashOf(node) & mask) >= (at - hole & mask)) {
         t[hole] = node;
         hole = at;
       }
@@ -141,22 +153,52 @@ final class Branch {
   }
 
   private void resize(int length) {
-    @Nullable Znode[] bigger = new @Nullable Znode[length];
-    for (Znode node : table) {
-      if (node != null) {
-        put(bigger, node);
-      }
+    while (!rebuild(length)) {
+      // The next attempt has another salt.
     }
-    table = bigger;
   }
 
-  private static void put(@Nullable Znode[] t, Znode node) {
-    int mask = t.length - 1;
-    int at = node.hash & mask;
-    while (t[at] != null) {
-      at = at + 1 & mask;
+  /** Returns false, and changes the salt, if the new table would have a long cluster. */
+  private boolean rebuild(int length) {
+    @Nullable Znode[] rebuilt = new @Nullable Znode[length];
+    for (Znode node : table) {
+      if (node != null && !put(rebuilt, node)) {
+        changeSalt(node);
+        return false;
+      }
     }
-    t[at] = node;
+    table = rebuilt;
+    return true;
+  }
+
+  /** Adds a znode in any case; returns whether its slot was found quickly. */
+  private boolean put(@Nullable Znode[] t, Znode node) {
+    int mask = t.length - 1;
+    int first = hashOf(node);
+    int probes = 0;
+    while (t[first + probes & mask] != null) {
+      probes++;
+    }
+    t[first + probes & mask] = node;
+    return probes < MAX_PROBES;
+  }
+
+  /** The salt depends on a znode's creation, which clients don't know when they choose names. */
+  private void changeSalt(Znode cause) {
+    int next = (int) Hashes.add(Hashes.add(salt, cause.czxid), cause.ctimeMs);
+    salt = salt == 0 ? next & ~1 | 2 : next | 1;
+  }
+
+  private boolean isSaltForNames() {
+    return (salt & 1) != 0;
+  }
+
+  private int hashOf(Znode node) {
+    return isSaltForNames() ? (int) node.addNameTo(salt) : salted(node.hash);
+  }
+
+  private int salted(int hash) {
+    return salt == 0 ? hash : (int) Hashes.add((long) salt << 32, hash);
   }
 
   /** The children, unordered. */

@@ -1,6 +1,7 @@
 package conclave.state;
 
 import conclave.protocol.BigEndian;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +28,25 @@ final class Content {
   private static final int LONG_NAME = 16;
 
   private static final int[] OPTIONAL_LENGTH = {0, 20, 8, 28, 4, 24, 12, 32};
+
+  /** What the first change of its data adds to a znode. */
+  static final int MODIFIED_BYTES = OPTIONAL_LENGTH[MODIFIED];
+
+  /** What the first change of its ACL adds to a znode. */
+  static final int AVERSION_BYTES = OPTIONAL_LENGTH[AVERSION];
+
   private static final byte[] EMPTY = {};
 
   private Content() {}
+
+  /** The length of what {@link #create} returns. */
+  static int lengthOfNew(String path, int dataLength, boolean hasOwner) {
+    int nameLength = wireLength(path, path.lastIndexOf('/') + 1, path.length());
+    return (nameLength > 255 ? 5 : 2)
+        + nameLength
+        + OPTIONAL_LENGTH[hasOwner ? OWNER : 0]
+        + dataLength;
+  }
 
   /** The content of a new znode. */
   static byte[] create(String path, int nameFrom, int nameTo, byte @Nullable [] data, long owner) {
@@ -236,6 +253,10 @@ final class Content {
       at += bytes;
     }
     return at == end;
+  }
+
+  static String name(byte[] content) {
+    return new String(content, nameStart(content), nameLength(content), StandardCharsets.UTF_8);
   }
 
   static boolean sameName(byte[] a, byte[] b) {

@@ -98,8 +98,9 @@ final class IntMap {
 
   private int indexOf(int key) {
     int mask = table.length - 1;
+    int first = Hashes.slot(key + 1, table.length);
     for (int i = 0; i <= mask; i++) {
-      int at = hash(key + 1) + i & mask;
+      int at = first + i & mask;
       int entry = table[at];
       if (entry == 0) {
         return -1;
@@ -120,7 +121,7 @@ final class IntMap {
       if (entry == 0) {
         break;
       }
-      if ((at - hash(entry >>> BITS) & mask) >= (at - hole & mask)) {
+      if ((at - Hashes.slot(entry >>> BITS, table.length) & mask) >= (at - hole & mask)) {
         table[hole] = entry;
         hole = at;
       }
@@ -144,7 +145,7 @@ final class IntMap {
 
   private static void insert(int[] into, int entry) {
     int mask = into.length - 1;
-    int at = hash(entry >>> BITS) & mask;
+    int at = Hashes.slot(entry >>> BITS, into.length);
     while (into[at] != 0) {
       at = at + 1 & mask;
     }
@@ -153,9 +154,5 @@ final class IntMap {
 
   private static int limit(int length) {
     return length < 8 ? length : length / 4 * 3;
-  }
-
-  private static int hash(int keyPlusOne) {
-    return Znode.mix(keyPlusOne);
   }
 }

@@ -22,8 +22,9 @@ final class LongMap<V> {
     long[] k = keys;
     @Nullable Object[] v = values;
     int mask = Math.min(k.length, v.length) - 1;
+    int first = Hashes.slot(key, mask + 1);
     for (int i = 0; i <= mask; i++) {
-      int at = hash(key) + i & mask;
+      int at = first + i & mask;
       Object value = v[at];
       if (value == null) {
         return null;
@@ -44,7 +45,7 @@ final class LongMap<V> {
       resize(2 * keys.length);
     }
     int mask = keys.length - 1;
-    int at = hash(key) & mask;
+    int at = Hashes.slot(key, keys.length);
     while (values[at] != null) {
       if (keys[at] == key) {
         values[at] = value;
@@ -63,7 +64,7 @@ final class LongMap<V> {
       return null;
     }
     int mask = keys.length - 1;
-    int hole = hash(key) & mask;
+    int hole = Hashes.slot(key, keys.length);
     while (keys[hole] != key || values[hole] == null) {
       hole = hole + 1 & mask;
     }
@@ -73,7 +74,7 @@ final class LongMap<V> {
       if (values[at] == null) {
         break;
       }
-      if ((at - hash(keys[at]) & mask) >= (at - hole & mask)) {
+      if ((at - Hashes.slot(keys[at], keys.length) & mask) >= (at - hole & mask)) {
         keys[hole] = keys[at];
         values[hole] = values[at];
         hole = at;
@@ -127,10 +128,5 @@ final class LongMap<V> {
         put(oldKeys[i], (V) value);
       }
     }
-  }
-
-  private static int hash(long key) {
-    long h = key * 0x9E3779B97F4A7C15L;
-    return (int) (h >>> 32);
   }
 }

@@ -16,7 +16,15 @@ public final class MemoryLimit {
   /** Whether a user with {@code usedBytes} of {@code totalBytes} must be refused. */
   public static boolean refuses(long limitBytes, long totalBytes, long usedBytes) {
     return totalBytes > limitBytes
-        && (usedBytes > limitBytes / SMALL_DIVISOR
-            || totalBytes - limitBytes > limitBytes / RESERVE_DIVISOR);
+        && (!isSmall(limitBytes, usedBytes) || totalBytes - limitBytes > reserveBytes(limitBytes));
+  }
+
+  public static boolean isSmall(long limitBytes, long usedBytes) {
+    return usedBytes <= limitBytes / SMALL_DIVISOR;
+  }
+
+  /** By how much small users may exceed a limit. */
+  public static long reserveBytes(long limitBytes) {
+    return limitBytes / RESERVE_DIVISOR;
   }
 }

@@ -33,6 +33,12 @@ final class Overlay {
   /** To undo the current change: the previous value for each {@link #put}. */
   private final ArrayList<@Nullable PendingZnode> undo = new ArrayList<>();
 
+  /** The sum of {@link PendingZnode#growthBytes}. */
+  private long growthBytes;
+
+  /** The same by owner, without zeros and without persistent znodes. */
+  private final Map<Long, Long> growthByOwner = new HashMap<>();
+
   private long digest;
   private long digestBefore;
 
@@ -137,6 +143,7 @@ final class Overlay {
     for (int i = undo.size() - 1; i >= 0; i--) {
       PendingZnode undone = queue.removeLast();
       addEphemeralBytes(undone.owner, -undone.ephemeralBytes);
+      addGrowth(undone.owner, -undone.growthBytes);
       PendingZnode before = undo.get(i);
       if (before == null) {
         byPath.remove(undone.path);
@@ -155,6 +162,7 @@ final class Overlay {
         first = queue.peekFirst()) {
       queue.removeFirst();
       addEphemeralBytes(first.owner, -first.ephemeralBytes);
+      addGrowth(first.owner, -first.growthBytes);
       byPath.remove(first.path, first);
     }
     for (PendingSession first = sessionQueue.peekFirst();
@@ -172,7 +180,33 @@ final class Overlay {
     sessions.clear();
     sessionQueue.clear();
     ephemeralBytes.clear();
+    growthBytes = 0;
+    growthByOwner.clear();
     undo.clear();
+  }
+
+  /** Records the memory that the last {@link #put} adds to the tree. */
+  void grows(long bytes) {
+    PendingZnode last = queue.getLast();
+    last.growthBytes = bytes;
+    addGrowth(last.owner, bytes);
+  }
+
+  private void addGrowth(long owner, long delta) {
+    growthBytes += delta;
+    if (owner != 0 && delta != 0) {
+      growthByOwner.merge(owner, delta, (a, b) -> a + b == 0 ? null : a + b);
+    }
+  }
+
+  /** Approximate memory of a session's ephemerals, with those in flight. */
+  long ephemeralMemoryOf(long sessionId) {
+    return tree.ephemeralMemoryOf(sessionId) + growthByOwner.getOrDefault(sessionId, 0L);
+  }
+
+  /** The memory that in-flight changes will add, regardless of what they delete. */
+  long growthBytes() {
+    return growthBytes;
   }
 
   /** The tree's digest after all in-flight changes. */

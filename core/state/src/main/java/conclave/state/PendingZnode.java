@@ -40,6 +40,9 @@ final class PendingZnode {
    */
   long ephemeralBytes;
 
+  /** The memory that this change alone adds to the tree, or 0. */
+  long growthBytes;
+
   /** A znode that doesn't exist. */
   PendingZnode(String path) {
     this.path = path;

@@ -10,10 +10,10 @@ import conclave.protocol.Paths;
 import conclave.protocol.Request;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnLength;
+import conclave.state.TreeLimit.Growth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,7 @@ final class Preparer {
   private final Quotas quotas;
   private final Notices notices;
 
-  /** What the multi that is being prepared deletes, less what it has added so far. */
-  private long freedBytes;
+  private final TreeLimit memory;
 
   Preparer(
       StateConfig config,
@@ -40,6 +39,7 @@ final class Preparer {
       Overlay overlay,
       Sessions sessions,
       Quotas quotas,
+      TreeLimit memory,
       Notices notices) {
     this.config = config;
     this.tree = tree;
@@ -47,12 +47,13 @@ final class Preparer {
     this.overlay = overlay;
     this.sessions = sessions;
     this.quotas = quotas;
+    this.memory = memory;
   }
 
   /** The transaction for a request; a {@link Txn.Error} if it is refused. */
   Txn decide(Request request, Caller caller, long zxid, long timeMs) {
     overlay.begin();
-    freedBytes = request instanceof Request.Multi multi ? bytesDeletedBy(multi) : 0;
+    memory.begin(request);
     if (request instanceof Request.Unreadable) {
       return refuse(ErrorCode.MARSHALLING_ERROR);
     }
@@ -152,10 +153,21 @@ final class Preparer {
     if (error != ErrorCode.OK) {
       return refuse(error);
     }
-    if (exceedsMemory(path, Znode.OVERHEAD_BYTES + length(request.data()), acl, caller)) {
+    Growth growth =
+        mode.isEphemeral()
+            ? Growth.EPHEMERAL
+            : request.op() == OpCode.CREATE_CONTAINER ? Growth.CONTAINER : Growth.ORDINARY;
+    boolean hasOwner = growth != Growth.ORDINARY || mode.isTtl();
+    long moreBytes =
+        Znode.bytes(Content.lengthOfNew(path, length(request.data()), hasOwner), hasOwner)
+            + (parent.creates == 0 ? Branch.BYTES : 0)
+            + tree.acls.moreBytesFor(acl);
+    if (memory.refuses(path, moreBytes, growth, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
-    return create(request, mode, path, acl, parent, caller, zxid, timeMs);
+    Txn txn = create(request, mode, path, acl, parent, caller, zxid, timeMs);
+    overlay.grows(moreBytes);
+    return txn;
   }
 
   private ErrorCode checkMode(@Nullable CreateMode mode, Request.Create request, Caller caller) {
@@ -333,13 +345,18 @@ final class Preparer {
     if (exceedsQuota(path, moreBytes, 0)) {
       return refuse(ErrorCode.QUOTA_EXCEEDED);
     }
-    if (exceedsMemory(path, moreBytes, Acl.OPEN, caller)) {
+    long growthBytes =
+        moreBytes + (node.mzxid == node.czxid && node.version == 0 ? Content.MODIFIED_BYTES : 0);
+    if (memory.refuses(
+        path, growthBytes, moreBytes > 0 ? Growth.ORDINARY : Growth.METADATA, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     if (!matches(request.version(), node.version)) {
       return refuse(ErrorCode.BAD_VERSION);
     }
-    return setData(node, request.data(), next(node.version), zxid, timeMs);
+    Txn txn = setData(node, request.data(), next(node.version), zxid, timeMs);
+    overlay.grows(Math.max(0, growthBytes));
+    return txn;
   }
 
   private Txn setData(
@@ -418,13 +435,17 @@ final class Preparer {
     if (!matches(request.version(), node.aversion)) {
       return refuse(ErrorCode.BAD_VERSION);
     }
-    if (exceedsMemory(path, 0, acl, caller)) {
+    long aclBytes = tree.acls.moreBytesFor(acl);
+    long growthBytes = aclBytes + (node.aversion == 0 ? Content.AVERSION_BYTES : 0);
+    if (memory.refuses(
+        path, growthBytes, aclBytes > 0 ? Growth.ORDINARY : Growth.METADATA, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     PendingZnode changed = overlay.change(node);
     changed.aversion = next(node.aversion);
     changed.acl = acl;
     overlay.put(changed, zxid);
+    overlay.grows(growthBytes);
     return new Txn.SetAcl(path, acl, changed.aversion);
   }
 
@@ -585,41 +606,6 @@ final class Preparer {
     return config.skipAcl()
         ? !AclRules.isReserved(node.acl)
         : AclRules.permits(node.acl, perm, caller.ids(), config.authSchemes());
-  }
-
-  /** Requests in flight aren't counted; their bytes have a small limit of their own. */
-  private boolean exceedsMemory(String path, long moreDataBytes, List<Acl> acl, Caller caller) {
-    if (moreDataBytes > 0 && freedBytes > 0) {
-      long replacingBytes = moreDataBytes + tree.acls.moreBytesFor(acl);
-      if (replacingBytes <= freedBytes) {
-        freedBytes -= replacingBytes;
-        return false;
-      }
-    }
-    long limit = config.limits().maxTreeBytes();
-    if (tree.memoryBytes() + moreDataBytes <= limit) {
-      return false;
-    }
-    long moreBytes = moreDataBytes + tree.acls.moreBytesFor(acl);
-    long total = tree.memoryBytes() + moreBytes;
-    return moreBytes > 0
-        && MemoryLimit.refuses(limit, total, tree.applicationBytes(path, moreBytes))
-        && exceeds(caller, "bytes of all znodes (maxTreeBytes)", total, limit);
-  }
-
-  /**
-   * Applications often clean up with a multi that also records its progress. 0 if there is room.
-   */
-  private long bytesDeletedBy(Request.Multi multi) {
-    if (tree.memoryBytes() + config.limits().maxTxnBytes() <= config.limits().maxTreeBytes()) {
-      return 0;
-    }
-    return multi.ops().stream()
-        .map(op -> op instanceof Request.Delete delete ? tree.find(delete.path()) : null)
-        .filter(Objects::nonNull)
-        .distinct()
-        .mapToLong(Znode::bytes)
-        .sum();
   }
 
   private boolean exceedsQuota(String path, long moreBytes, long moreCount) {

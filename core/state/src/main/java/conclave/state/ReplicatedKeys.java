@@ -32,7 +32,7 @@ public final class ReplicatedKeys {
   /** The bytes of a transaction beside the writes of its change. */
   private static final int OVERHEAD_BYTES = TxnLength.HEADER_AND_DIGEST + 128;
 
-  private final Limits limits;
+  private final StateLimits stateLimits;
   private final Tree tree;
   private final Preparer preparer;
   private final TxnLogger logger;
@@ -65,9 +65,7 @@ public final class ReplicatedKeys {
   public record Prepared(LoggedTxn txn, Change change, Reply reply) {}
 
   ReplicatedKeys(StateLimits stateLimits, Tree tree, Preparer preparer, TxnLogger logger) {
-    this.limits =
-        Limits.DEFAULT.within(
-            stateLimits.maxKeyBytes(), stateLimits.maxTxnBytes() - OVERHEAD_BYTES);
+    this.stateLimits = stateLimits;
     this.tree = tree;
     this.preparer = preparer;
     this.logger = logger;
@@ -100,7 +98,7 @@ public final class ReplicatedKeys {
   public Prepared prepare(Request request, Caller caller, long zxid, long timeMs) {
     InFlight last = inFlight.peekLast();
     Keyspace base = last == null ? keyspace : last.next;
-    Evaluation evaluation = base.evaluate(request, limits, timeMs);
+    Evaluation evaluation = base.evaluate(request, limits(), timeMs);
     scratch.reset();
     evaluation.change().write(scratch);
     Txn txn = preparer.setReserved(Paths.KEYS, scratch.toByteArray(), caller, zxid, timeMs);
@@ -111,9 +109,12 @@ public final class ReplicatedKeys {
         logger.logged(txn, caller, zxid, timeMs), evaluation.change(), evaluation.reply());
   }
 
-  /** The limits that apply while this server leads. */
+  /**
+   * The limits that apply while this server leads. The quota shrinks when znodes fill the memory.
+   */
   public Limits limits() {
-    return limits;
+    return Limits.DEFAULT.within(
+        stateLimits.keyBytesBeside(tree.memoryBytes()), stateLimits.maxTxnBytes() - OVERHEAD_BYTES);
   }
 
   /** Whether there is a change of keys, applied or in flight. */

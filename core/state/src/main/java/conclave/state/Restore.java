@@ -7,9 +7,8 @@ import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Paths;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ public final class Restore {
   private final Notices notices;
   private final Tree tree;
   private final Sessions sessions = new Sessions();
-  private final Map<Long, List<Acl>> acls = new HashMap<>();
+  private final LongMap<List<Acl>> acls = new LongMap<>();
   private boolean isOutline;
   private long maxTreeBytes = Long.MAX_VALUE;
   private boolean rooted;
@@ -80,7 +79,8 @@ public final class Restore {
   /** Adds an ACL under its number. */
   public void acl(long number, List<Acl> acl) {
     if (!isOutline || AclRules.isReserved(acl)) {
-      acls.put(number, acl);
+      // The tree shares an immutable list instead of copying it.
+      acls.put(number, List.copyOf(acl));
     }
   }
 
@@ -171,7 +171,7 @@ public final class Restore {
       int dataLength,
       long acl,
       StoredStat stat) {
-    List<Acl> list = acls.getOrDefault(acl, UNKNOWN_ACL);
+    List<Acl> list = Objects.requireNonNullElse(acls.get(acl), UNKNOWN_ACL);
     if (pathLength == 0) {
       if (rooted) {
         throw new MalformedRecordException("duplicate root");

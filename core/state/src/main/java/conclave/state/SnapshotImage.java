@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,11 @@ public final class SnapshotImage {
   private final SnapshotNode node = new SnapshotNode();
   private boolean started;
   private boolean done;
-  private boolean isInvalid;
+  private long savedBytes;
+  private long maxSavedBytes = Long.MAX_VALUE;
+
+  /** Why the rest can't be read, or null. */
+  private @Nullable String invalidity;
 
   SnapshotImage(
       Tree tree,
@@ -49,7 +53,7 @@ public final class SnapshotImage {
       long zxid,
       long digest,
       Map<Long, Integer> sessions,
-      List<AclTable.Numbered> acls,
+      Map<Long, List<Acl>> acls,
       @Nullable Keyspace keyspace) {
     this.tree = tree;
     this.mark = mark;
@@ -58,11 +62,7 @@ public final class SnapshotImage {
     this.nodeCount = tree.nodeCount();
     this.keyspace = keyspace;
     this.sessions = Collections.unmodifiableMap(sessions);
-    Map<Long, List<Acl>> map = new TreeMap<>();
-    for (AclTable.Numbered acl : acls) {
-      map.put((long) acl.number(), acl.acl());
-    }
-    this.acls = Collections.unmodifiableMap(map);
+    this.acls = acls;
   }
 
   /** The zxid of the last transaction in it. */
@@ -102,8 +102,8 @@ public final class SnapshotImage {
    * @return whether there are more; otherwise the image is closed
    */
   public boolean next(NodeSink sink, int maxNodes) {
-    if (isInvalid) {
-      throw new IllegalStateException("the tree was released, zxid=" + zxid);
+    if (invalidity != null) {
+      throw new CancellationException(invalidity);
     }
     if (done) {
       return false;
@@ -111,6 +111,7 @@ public final class SnapshotImage {
     int budget = maxNodes;
     for (; budget > 0 && !saved.isEmpty(); budget--) {
       Saved old = saved.remove();
+      savedBytes -= old.bytes();
       emit(sink, old.node, old.content, old.acl, old.creates, old.pzxid);
     }
     if (!started && budget > 0) {
@@ -139,9 +140,17 @@ public final class SnapshotImage {
     }
   }
 
-  /** The tree is released, so the rest can't be read. */
-  void invalidate() {
-    isInvalid = true;
+  /**
+   * Limits the memory for old versions of znodes that change before they are read. Beyond it the
+   * image ends, and {@link #next} throws a {@link CancellationException}. For the writer's thread.
+   */
+  public void limitMemory(long bytes) {
+    maxSavedBytes = bytes;
+  }
+
+  /** Ends the image before it is read completely. */
+  void invalidate(String why) {
+    invalidity = why;
     finish(false);
   }
 
@@ -184,11 +193,26 @@ public final class SnapshotImage {
   }
 
   private void save(Znode old) {
+    if (done) {
+      return;
+    }
     old.mark(mark);
-    saved.add(new Saved(old, old.content, old.acl(), old.creates(), old.pzxid()));
+    Saved version = new Saved(old, old.content, old.acl(), old.creates(), old.pzxid());
+    saved.add(version);
+    savedBytes += version.bytes();
+    if (savedBytes > maxSavedBytes) {
+      invalidate(
+          "znodes change faster than the snapshot is written, and their old versions take more than "
+              + maxSavedBytes
+              + " bytes");
+    }
   }
 
-  private record Saved(Znode node, byte[] content, int acl, int creates, long pzxid) {}
+  private record Saved(Znode node, byte[] content, int acl, int creates, long pzxid) {
+    int bytes() {
+      return Znode.bytes(content.length, false);
+    }
+  }
 
   private static final class Frame {
     final Znode[] children;

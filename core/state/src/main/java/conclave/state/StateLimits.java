@@ -13,18 +13,50 @@ import conclave.protocol.TxnLength;
  * @param maxAclEntries the maximum number of entries of an ACL ({@code maxAclEntries})
  * @param maxKeyBytes the quota for keys of the etcd API ({@code etcdQuotaBackendBytes})
  * @param maxTreeBytes the memory for znodes and ACLs ({@code maxTreeBytes})
+ * @param maxStateBytes the memory for znodes, ACLs and keys together
  */
 public record StateLimits(
     long maxTxnBytes,
     long maxEphemeralBytes,
     int maxAclEntries,
     long maxKeyBytes,
-    long maxTreeBytes) {
+    long maxTreeBytes,
+    long maxStateBytes) {
+
+  /**
+   * Znodes and keys can each have this fraction of their common memory, whatever the others use.
+   */
+  private static final int LEAST_SHARE_DIVISOR = 16;
+
+  /** Limits without a common one for znodes and keys. */
+  public StateLimits(
+      long maxTxnBytes,
+      long maxEphemeralBytes,
+      int maxAclEntries,
+      long maxKeyBytes,
+      long maxTreeBytes) {
+    this(maxTxnBytes, maxEphemeralBytes, maxAclEntries, maxKeyBytes, maxTreeBytes, Long.MAX_VALUE);
+  }
 
   /** Limits without one for the whole tree. */
   public StateLimits(
       long maxTxnBytes, long maxEphemeralBytes, int maxAclEntries, long maxKeyBytes) {
     this(maxTxnBytes, maxEphemeralBytes, maxAclEntries, maxKeyBytes, Long.MAX_VALUE);
+  }
+
+  /** The limit for znodes beside keys of this size. */
+  long treeBytesBeside(long keyBytes) {
+    return Math.min(
+        maxTreeBytes, Math.max(maxStateBytes / LEAST_SHARE_DIVISOR, maxStateBytes - keyBytes));
+  }
+
+  /** The quota for keys beside znodes of this size. Their history may take another eighth. */
+  long keyBytesBeside(long treeBytes) {
+    if (maxStateBytes == Long.MAX_VALUE) {
+      return maxKeyBytes;
+    }
+    long leftBytes = (maxStateBytes - treeBytes) / 9 * 8;
+    return Math.min(maxKeyBytes, Math.max(maxStateBytes / LEAST_SHARE_DIVISOR, leftBytes));
   }
 
   /** The limits for ZooKeeper's default {@code jute.maxbuffer}. */

@@ -1,5 +1,6 @@
 package conclave.state;
 
+import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
 import conclave.protocol.EphemeralOwner;
 import conclave.protocol.ErrorCode;
@@ -90,7 +91,8 @@ public final class StateMachine {
     this.sessions = sessions;
     this.quotas = new Quotas(tree, notices);
     this.overlay = new Overlay(tree, config.digestEnabled());
-    this.preparer = new Preparer(config, tree, overlay, sessions, quotas, notices);
+    TreeLimit memory = new TreeLimit(config.limits(), tree, overlay, this::keyspace, notices);
+    this.preparer = new Preparer(config, tree, overlay, sessions, quotas, memory, notices);
     this.keys = new ReplicatedKeys(config.limits(), tree, preparer, this::logged);
     this.applier = new Applier(tree, sessions, quotas, keys);
     this.reader = new Reader(config, tree);
@@ -325,6 +327,10 @@ public final class StateMachine {
     return keys;
   }
 
+  private Keyspace keyspace() {
+    return keys.keyspace();
+  }
+
   // --- snapshots
 
   /** Limits and use of all quotas, summed by the first segment of their paths. */
@@ -380,6 +386,7 @@ public final class StateMachine {
       return;
     }
     long seen = request.relativeZxid();
+    long bytesBefore = table.bytes();
     for (String path : request.data()) {
       Znode node = tree.find(path);
       if (node == null) {
@@ -414,6 +421,7 @@ public final class StateMachine {
     for (String path : request.persistentRecursive()) {
       table.add(path, watcher, WatchTable.Mode.PERSISTENT_RECURSIVE);
     }
+    table.renewed(watcher, table.bytes() - bytesBefore);
   }
 
   private static void notifyWatcher(
@@ -525,6 +533,11 @@ public final class StateMachine {
   /** Approximate memory of all znodes and ACLs, which {@code maxTreeBytes} limits. */
   public long treeBytes() {
     return tree.memoryBytes();
+  }
+
+  /** Approximate memory of all znodes, ACLs and keys, with the history of the keys. */
+  public long stateBytes() {
+    return treeBytes() + keyspace().sizeBytes() + keyspace().historyBytes();
   }
 
   public Subtrees subtrees() {

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class Tree {
   private static final byte[] NO_DATA = {};
 
+  /** The memory of an {@link Ephemerals} and of its place in the map. */
+  private static final int OWNER_BYTES = 96;
+
   final AclTable acls = new AclTable();
   private final boolean extendedTypes;
   private final boolean digestEnabled;
@@ -42,6 +45,9 @@ final class Tree {
 
     /** The encoded length of their paths in a transaction. */
     long pathBytes;
+
+    /** Their approximate memory, without ACLs. */
+    long memoryBytes;
   }
 
   private int unfinishedSnapshots;
@@ -79,8 +85,7 @@ final class Tree {
   private void addConfig() {
     Znode config = addInitial(Paths.CONFIG, acls.acquire(Acl.READ_ONLY));
     byte[] content = Content.withAversion(config.content, -1, config.czxid, config.ctimeMs);
-    countInAncestors(config, 0, content.length - config.content.length);
-    config.content = content;
+    setContent(config, content);
   }
 
   /** Adds an initial znode: all metadata is 0, and its parent's counters stay the same. */
@@ -165,6 +170,12 @@ final class Tree {
     return owned == null ? 0 : owned.pathBytes;
   }
 
+  /** Approximate memory of a session's ephemerals, without their ACLs. */
+  long ephemeralMemoryOf(long sessionId) {
+    Ephemerals owned = ephemerals.get(sessionId);
+    return owned == null ? 0 : owned.memoryBytes;
+  }
+
   long[] ephemeralOwners() {
     return ephemerals.keys();
   }
@@ -193,7 +204,7 @@ final class Tree {
 
   /** Approximate memory of all znodes and ACLs. */
   long memoryBytes() {
-    return root.subtreeBytes() + acls.bytes();
+    return root.subtreeBytes() + acls.bytes() + (long) OWNER_BYTES * ephemerals.size();
   }
 
   /**
@@ -298,7 +309,7 @@ final class Tree {
   void setChildrenChange(String path, Znode parent, int creates, long pzxid) {
     beforeChange(parent);
     long before = digestOf(path, parent);
-    Branch branch = parent.ensureBranch();
+    Branch branch = branchOf(parent);
     branch.creates = creates;
     branch.pzxid = pzxid;
     digest += digestOf(path, parent) - before;
@@ -308,14 +319,31 @@ final class Tree {
     beforeChange(node);
     long before = digestOf(path, node);
     dataSize -= Math.max(0, Content.dataLength(node.content));
-    if (content.length != node.content.length) {
-      countInAncestors(node, 0, content.length - node.content.length);
+    setContent(node, content);
+    dataSize += Math.max(0, Content.dataLength(content));
+    digest += digestOf(path, node) - before;
+  }
+
+  private void setContent(Znode node, byte[] content) {
+    int moreBytes = Znode.aligned(content.length) - Znode.aligned(node.content.length);
+    if (moreBytes != 0) {
+      countInAncestors(node, 0, moreBytes);
+      Ephemerals owned = ephemerals.get(Content.owner(content));
+      if (owned != null) {
+        owned.memoryBytes += moreBytes;
+      }
     }
     // A ChildList reads names without a lock, and must not find an array that is still empty.
     VarHandle.storeStoreFence();
     node.content = content;
-    dataSize += Math.max(0, Content.dataLength(content));
-    digest += digestOf(path, node) - before;
+  }
+
+  /** The branch of a znode that is in the tree. It stays when the last child is deleted. */
+  private static Branch branchOf(Znode node) {
+    if (node.branch == null) {
+      countInAncestors(node, 0, Branch.BYTES);
+    }
+    return node.ensureBranch();
   }
 
   private void link(Znode node) {
@@ -323,7 +351,7 @@ final class Tree {
     if (parent == null) {
       throw new IllegalStateException("the root has no parent");
     }
-    parent.ensureBranch().add(node);
+    branchOf(parent).add(node);
     countInAncestors(node, 1, node.bytes());
   }
 
@@ -353,6 +381,7 @@ final class Tree {
       }
       owned.nodes.add(node);
       owned.pathBytes += Integer.BYTES + node.pathBytes();
+      owned.memoryBytes += node.bytes();
       ephemeralCount++;
     }
   }
@@ -373,6 +402,7 @@ final class Tree {
       if (owned != null) {
         owned.nodes.remove(node);
         owned.pathBytes -= Integer.BYTES + node.pathBytes();
+        owned.memoryBytes -= node.bytes();
         ephemeralCount--;
         if (owned.nodes.isEmpty()) {
           ephemerals.remove(owner);
@@ -389,7 +419,7 @@ final class Tree {
   /** See {@link StateMachine#release}. The counters keep their values. */
   void release() {
     if (snapshot != null) {
-      snapshot.invalidate();
+      snapshot.invalidate("the tree is being replaced");
     }
     Znode system = get(Paths.ZOOKEEPER);
     root.ensureBranch().clear();
@@ -469,7 +499,7 @@ final class Tree {
       Znode parent, int pathChars, int hash, byte[] content, List<Acl> acl, StoredStat stat) {
     Znode node =
         new Znode(parent, hash, stat.czxid(), stat.ctimeMs(), content, acls.acquire(acl), mark);
-    if (parent.ensureBranch().containsNameOf(node)) {
+    if (branchOf(parent).containsNameOf(node)) {
       return false;
     }
     if (stat.cversion() != 0 || stat.pzxid() != stat.czxid()) {

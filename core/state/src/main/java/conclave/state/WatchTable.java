@@ -71,6 +71,11 @@ public final class WatchTable {
   private int recursiveWatches;
   private long bytes;
 
+  /** The memory that each watcher's renewals have added, until it is removed. */
+  private final Map<Watcher, Long> renewals = new IdentityHashMap<>();
+
+  private long renewedBytes;
+
   /** The watchers by number. Firing a watch needs no other field of theirs. */
   private @Nullable Watcher[] watcherOf = new Watcher[8];
 
@@ -169,6 +174,8 @@ public final class WatchTable {
 
   /** Removes all watches of a watcher whose connection is closed. */
   public void remove(Watcher watcher) {
+    Long renewed = renewals.remove(watcher);
+    renewedBytes -= renewed == null ? 0 : renewed;
     Watching watching = byWatcher.get(watcher);
     if (watching == null) {
       return;
@@ -177,6 +184,12 @@ public final class WatchTable {
       Watched watched = paths.get(IntMap.key(entry));
       setModes(watched, watching, watched.watchers.get(watching.number), 0);
     }
+  }
+
+  /** A watcher has brought watches from its previous connection. */
+  void renewed(Watcher watcher, long moreBytes) {
+    renewals.merge(watcher, moreBytes, Long::sum);
+    renewedBytes += moreBytes;
   }
 
   /** The watcher has another {@link Watcher#watchCount}. */
@@ -364,6 +377,11 @@ public final class WatchTable {
   /** Approximate memory of all watches. Under the shared lock; may be slightly out of date. */
   public long bytes() {
     return bytes;
+  }
+
+  /** The memory that the current watchers have added by renewals; like {@link #bytes()}. */
+  public long renewedBytes() {
+    return renewedBytes;
   }
 
   /** Approximate memory of one watcher's watches, as if no other watcher shared a path. */

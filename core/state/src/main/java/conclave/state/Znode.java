@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class Znode {
   private static final int MARK_BITS = 8;
 
-  /** The object, the header of its content, and its share of the parent's table. */
-  static final int OVERHEAD_BYTES = 72;
+  /** The object and the header of its content, with compressed references. */
+  private static final int OBJECT_BYTES = 64;
+
+  /** The share of a hash table that is half full: the parent's, or a {@link ZnodeSet}. */
+  private static final int SLOT_BYTES = 8;
 
   /** The highest snapshot mark. */
   static final int MAX_MARK = (1 << MARK_BITS) - 1;
@@ -101,9 +104,25 @@ final class Znode {
     return b == null ? 0 : b.descendants;
   }
 
-  /** Approximate memory of this znode, without its ACL. */
+  /** Approximate memory of this znode, without its ACL and its children. */
   int bytes() {
-    return OVERHEAD_BYTES + content.length;
+    return bytes(content.length, Content.owner(content) != 0) + (branch == null ? 0 : Branch.BYTES);
+  }
+
+  /** Approximate memory of a znode without a {@link Branch}. */
+  static int bytes(int contentLength, boolean hasOwner) {
+    return OBJECT_BYTES + (hasOwner ? 2 : 1) * SLOT_BYTES + aligned(contentLength);
+  }
+
+  /** Objects take multiples of eight bytes. */
+  static int aligned(int length) {
+    return length + 7 & ~7;
+  }
+
+  /** Adds the name to a hash, see {@link Hashes}. */
+  long addNameTo(long sum) {
+    String name = Content.name(content);
+    return Hashes.add(sum, name, 0, name.length());
   }
 
   /** Approximate memory of this znode and all below it, without their ACLs. */

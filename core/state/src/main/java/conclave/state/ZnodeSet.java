@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** An open-addressed set of znodes, compared by identity; one slot for a single one. */
 final class ZnodeSet {
+  /** Searching a table of this length is faster than hashing a path. */
+  private static final int SEARCHED_SLOTS = 64;
+
   private @Nullable Znode[] table = new @Nullable Znode[1];
   private int size;
 
@@ -41,15 +44,15 @@ final class ZnodeSet {
       if (next == null) {
         break;
       }
-      if ((at - hash(next) & mask) >= (at - hole & mask)) {
+      if ((at - slot(next) & mask) >= (at - hole & mask)) {
         t[hole] = next;
         hole = at;
       }
     }
     t[hole] = null;
     size--;
-    if (t.length > 16 && size < t.length / 8) {
-      resize(t.length / 4);
+    if (size < t.length / 4) {
+      resize(t.length / 2);
     }
   }
 
@@ -78,8 +81,9 @@ final class ZnodeSet {
   private int indexOf(Znode node) {
     @Nullable Znode[] t = table;
     int mask = t.length - 1;
+    int first = slot(node);
     for (int i = 0; i <= mask; i++) {
-      int at = hash(node) + i & mask;
+      int at = first + i & mask;
       if (t[at] == node) {
         return at;
       }
@@ -92,7 +96,7 @@ final class ZnodeSet {
 
   private void put(Znode node) {
     int mask = table.length - 1;
-    int at = hash(node) & mask;
+    int at = slot(node);
     while (table[at] != null) {
       at = at + 1 & mask;
     }
@@ -109,8 +113,17 @@ final class ZnodeSet {
     }
   }
 
-  /** Many znodes in different places have the same name, but few also the same creation time. */
-  private static int hash(Znode node) {
-    return Znode.mix(node.hash + Long.hashCode(node.czxid * 0x9E3779B97F4A7C15L));
+  /**
+   * One multi can create thousands of znodes with the same zxid, and with equal names or hashes.
+   */
+  private int slot(Znode node) {
+    if (table.length <= SEARCHED_SLOTS) {
+      return 0;
+    }
+    long hash = Hashes.add(node.czxid, node.ctimeMs);
+    for (Znode at = node; at != null; at = at.parent) {
+      hash = Hashes.add(at.addNameTo(hash), '/');
+    }
+    return Hashes.slot(hash, table.length);
   }
 }

@@ -15,10 +15,11 @@ class MemoryTest {
   private StateMachine state;
   private WatchTable table;
 
-  private static long liveBytes() {
+  static long liveBytes() {
     Runtime runtime = Runtime.getRuntime();
     long least = Long.MAX_VALUE;
-    for (int i = 0; i < 3; i++) {
+    // The serial collector compacts completely only every fourth time.
+    for (int i = 0; i < 4; i++) {
       System.gc();
       least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
     }

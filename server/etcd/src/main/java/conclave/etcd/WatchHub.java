@@ -8,11 +8,11 @@ import io.netty.util.concurrent.EventExecutor;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,10 @@ final class WatchHub {
 
   private final KeyspaceService service;
   private final EventExecutor eventLoop;
-  private final Map<ByteBuffer, Set<KeyWatcher>> byKey = new HashMap<>();
+
+  /** Sorted, because clients choose the keys, and a HashMap can't order colliding buffers. */
+  private final Map<ByteBuffer, Set<KeyWatcher>> byKey = new TreeMap<>();
+
   private final RangeWatchers byRange = new RangeWatchers();
 
   /** Keyspaces that arrived since the last delivery; guarded by itself. */

@@ -132,7 +132,7 @@ public final class ConclaveServer implements AutoCloseable {
     this.audit = config.features().auditEnabled() ? new AuditLog() : null;
     SnapshotKeeper snapshots = factory.snapshotKeeper(tree);
     EventLoop replicaLoop = ReplicaLoop.newEventLoop();
-    this.peers = factory.quorumNetwork(changing, replicaLoop, snapshots);
+    this.peers = factory.quorumNetwork(changing, replicaLoop, tree, snapshots);
     ReplicaLoop.Parts parts =
         factory.replicaParts(replicaLoop, member, changing, tree, snapshots, peers, loops, audit);
     this.replica = new ReplicaLoop(parts);

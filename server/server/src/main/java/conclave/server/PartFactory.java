@@ -4,6 +4,7 @@ import conclave.server.admin.AuditLog;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.admin.Summary;
+import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.Clock;
 import conclave.server.loop.FatalErrorHandler;
@@ -102,12 +103,16 @@ final class PartFactory {
 
   /** Returns null for a standalone server. */
   @Nullable QuorumNetwork quorumNetwork(
-      @Nullable DynamicConfiguration changing, EventLoop replicaLoop, SnapshotKeeper snapshots)
+      @Nullable DynamicConfiguration changing,
+      EventLoop replicaLoop,
+      SharedTree tree,
+      SnapshotKeeper snapshots)
       throws IOException {
     if (!config.ensemble().isDistributed()) {
       return null;
     }
     QuorumSettings settings = QuorumSettings.of(config);
+    long historyBytes = historyBytes();
     return new QuorumNetwork(
         changing == null ? settings : settings.withMembers(changing.members()),
         replicaLoop,
@@ -115,9 +120,20 @@ final class PartFactory {
             changing,
             snapshots::forLearner,
             (link, zxid) -> storage.receive(link, zxid, stateConfig, notices),
+            () -> HeapShares.OF_THIS_JVM.learnerQueueBytes(tree.stateBytes(), historyBytes),
             metrics.newRecorder(),
             clock::nanos,
             bound -> ThreadLocalRandom.current().nextInt(bound)));
+  }
+
+  /** The most that a leader queues at once for a learner: transactions from memory and disk. */
+  private long historyBytes() {
+    long commitLogBytes = HeapShares.OF_THIS_JVM.commitLogBytes();
+    long windowBytes =
+        config.ports().observerMasterPort() > 0
+            ? config.ensemble().sockets().observerMasterSizeLimitBytes()
+            : commitLogBytes;
+    return Math.max(windowBytes + commitLogBytes, 2L * config.limits().maxRecordBytes());
   }
 
   ReplicaLoop.Parts replicaParts(
@@ -196,7 +212,9 @@ final class PartFactory {
         ephemeralBytes < 0 ? Long.MAX_VALUE : ephemeralBytes,
         limits.growth().aclEntries(),
         config.ports().etcd().quotaBytes(),
-        limits.growth().treeBytes());
+        limits.growth().treeBytes(),
+        HeapShares.OF_THIS_JVM.stateBytes(
+            limits.growth().treeBytes(), config.ports().etcd().quotaBytes()));
   }
 
   static StorageOptions storageOptions(ServerConfig config) {

@@ -8,6 +8,7 @@ import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaConfig;
+import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.LogOptions;
 import conclave.storage.Member;
@@ -17,14 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the server's configuration to those of the replica and its log. */
 final class ReplicaConfigs {
-  /** Large enough for the throughput of a fast disk, and synced by a slow one within 50 ms. */
-  private static final long MAX_BYTES_IN_FLIGHT = 4 * 1024 * 1024;
-
   /** The server id in the session ids of a standalone server, as in ZooKeeper. */
   private static final int STANDALONE_ID = 1;
-
-  /** Limits large committed transactions in memory, which prolong garbage collections. */
-  private static final long COMMIT_LOG_BYTES = 16L << 20;
 
   private static final int FINALIZE_WAIT_MS = 200;
 
@@ -46,7 +41,7 @@ final class ReplicaConfigs {
         containers.checkIntervalMs(),
         perRun,
         containers.maxNeverUsedIntervalMs(),
-        MAX_BYTES_IN_FLIGHT,
+        HeapShares.OF_THIS_JVM.inFlightBytes(),
         distributed ? ensemble(config, member, changing) : null);
   }
 
@@ -66,7 +61,9 @@ final class ReplicaConfigs {
         config.features().localSessionsEnabled(),
         config.features().localSessionsUpgradingEnabled(),
         config.storage().commitLogCount(),
-        observerMasters ? ensemble.sockets().observerMasterSizeLimitBytes() : COMMIT_LOG_BYTES,
+        observerMasters
+            ? ensemble.sockets().observerMasterSizeLimitBytes()
+            : HeapShares.OF_THIS_JVM.commitLogBytes(),
         member.standing() != Member.Standing.WHOLE,
         member.promiseLost(),
         observerMasters,

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
+import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
+import conclave.protocol.Request;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,11 +68,10 @@ class ClientMemoryTest {
     return count - 1;
   }
 
-  private static void setWatches(JuteWriter writer) {
-    writer.writeLong(0);
-    writer.writeVector(List.of(), JuteWriter::writeString);
-    writer.writeVector(List.of("/once-more"), JuteWriter::writeString);
-    writer.writeVector(List.of(), JuteWriter::writeString);
+  private static Request renewal(String prefix, int watches) {
+    List<String> paths = IntStream.range(0, watches).mapToObj(i -> prefix + i).toList();
+    return new Request.SetWatches(
+        OpCode.SET_WATCHES, 0, List.of(), paths, List.of(), List.of(), List.of());
   }
 
   private static void setRoot(JuteWriter writer, int bytes) {
@@ -102,8 +105,59 @@ class ClientMemoryTest {
     assertThat(greedy.read().xid()).as("an event").isEqualTo(-1);
     assertThat(watch(greedy, "/room-again")).isEqualTo(ErrorCode.NO_NODE.code());
     assertThat(watch(greedy, "/full-again")).isEqualTo(ErrorCode.BAD_ARGUMENTS.code());
-    greedy.send(-8, OpCode.SET_WATCHES.code(), ClientMemoryTest::setWatches);
+    assertThat(greedy.call(renewal("/more-", 30)).error()).isZero();
+    greedy.send(renewal("/too-many-", 1));
     assertThat(greedy.isEnded()).isTrue();
+  }
+
+  @Test
+  void watchesFromALostMemberAreAcceptedAndDoNotTakeThePlaceOfNewOnes() throws Exception {
+    start("maxWatchBytes=50000\n");
+    RawClient resident = connect();
+    for (int i = 0; i < 150; i++) {
+      assertThat(watch(resident, "/resident-" + i)).isEqualTo(ErrorCode.NO_NODE.code());
+    }
+
+    RawClient moved = connect();
+    for (int batch = 0; batch < 3; batch++) {
+      assertThat(moved.call(renewal("/moved-" + batch + "-", 60)).error()).isZero();
+    }
+
+    assertThat(watch(resident, "/new")).isEqualTo(ErrorCode.NO_NODE.code());
+    assertThat(watch(moved, "/new")).isEqualTo(ErrorCode.NO_NODE.code());
+    assertThat(watchMany(resident)).isBetween(10, 60);
+    assertThat(connect().call(renewal("/another-", 60)).error()).isZero();
+  }
+
+  @Test
+  void clientWhoseWatchesDoNotFitLosesItsEphemeralsAlthoughItKeepsReconnecting() throws Exception {
+    start("maxClientWatchBytes=5000\ntickTime=100\n");
+    RawClient observer = connect();
+    RawClient greedy = RawClient.connect(server.clientPort(), 1000);
+    clients.add(greedy);
+    greedy.call(
+        new Request.Create(OpCode.CREATE, "/lock", null, Acl.OPEN, CreateMode.EPHEMERAL.flag(), 0));
+
+    Awaitility.await()
+        .pollInterval(Duration.ofMillis(50))
+        .atMost(Duration.ofSeconds(60))
+        .until(
+            () -> {
+              reconnectWithManyWatches(greedy);
+              return observer.call(new Request.Exists("/lock", false)).error() != 0;
+            });
+    assertThat(observer.call(new Request.Exists("/lock", false)).error())
+        .isEqualTo(ErrorCode.NO_NODE.code());
+  }
+
+  private void reconnectWithManyWatches(RawClient old) {
+    try (RawClient again = RawClient.open(server.clientPort())) {
+      again.handshake(old.sessionId(), old.password(), 1000);
+      again.call(renewal("/first-", 100));
+      again.call(renewal("/second-", 100));
+    } catch (IOException refused) {
+      // The caller tries again, as clients do.
+    }
   }
 
   @Test

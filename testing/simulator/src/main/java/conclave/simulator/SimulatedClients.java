@@ -323,7 +323,7 @@ final class SimulatedClients extends SessionLoop {
   }
 
   @Override
-  protected @Nullable String refusalOfSession(ClientSession session, boolean renewed) {
+  protected @Nullable String refusalOfSession(ClientSession session, long sessionId) {
     return null;
   }
 

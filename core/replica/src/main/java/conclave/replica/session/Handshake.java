@@ -60,7 +60,7 @@ final class Handshake {
       link.closeAfterReplies();
       return;
     }
-    String refusal = loop.refusalOfSession(session, request.sessionId() != 0);
+    String refusal = loop.refusalOfSession(session, request.sessionId());
     if (refusal != null) {
       link.refuse(refusal);
       return;

@@ -433,8 +433,12 @@ public abstract class SessionLoop {
     return session.tenant().usage();
   }
 
-  /** Why a client can't have a session at the moment, or null. */
-  protected abstract @Nullable String refusalOfSession(ClientSession session, boolean renewed);
+  /**
+   * Why a client can't have a session at the moment, or null.
+   *
+   * @param sessionId 0 for a new session
+   */
+  protected abstract @Nullable String refusalOfSession(ClientSession session, long sessionId);
 
   /**
    * Why this session can't set more watches, or null. Inside of {@link #look}.

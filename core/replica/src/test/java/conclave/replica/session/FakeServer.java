@@ -130,7 +130,7 @@ final class FakeServer extends SessionLoop {
   }
 
   @Override
-  protected @Nullable String refusalOfSession(ClientSession session, boolean renewed) {
+  protected @Nullable String refusalOfSession(ClientSession session, long sessionId) {
     return null;
   }
 

@@ -20,7 +20,7 @@ final class EtcdSettings {
         port == null || port.host() != null ? port : new Listener("127.0.0.1", port.port()),
         options.inFile("sslEtcd").flag(false),
         url(options.inFile("etcdAdvertisedClientUrl")),
-        options.property("etcdQuotaBackendBytes").whole(Runtime.getRuntime().maxMemory() / 4, 1),
+        options.property("etcdQuotaBackendBytes").whole(HeapShares.OF_THIS_JVM.keyBytes(), 1),
         options.property("etcdMaxConcurrentStreams").integer(10_000, 1),
         options.property("etcdMaxWatchers").integer(100_000, 1),
         options.property("etcdProgressNotifyInterval").integer(600_000, 1));

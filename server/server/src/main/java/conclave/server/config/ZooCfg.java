@@ -391,7 +391,7 @@ public final class ZooCfg {
     return new Growth(
         options.property("ephemeralNodes.total.byte.limit").whole(ephemeralBytes, -1),
         options.property("maxAclEntries").integer(1000, 1),
-        options.property("maxTreeBytes").whole(heapBytes / 5 * 3, 1));
+        options.property("maxTreeBytes").whole(HeapShares.OF_THIS_JVM.treeBytes(), 1));
   }
 
   private static int unlimitedIfNegative(Setting setting, int byDefault) {

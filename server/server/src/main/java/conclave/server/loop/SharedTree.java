@@ -144,6 +144,11 @@ public final class SharedTree {
     return state.sessionCount();
   }
 
+  /** The approximate memory of znodes and keys. Any thread, without the lock. */
+  public long stateBytes() {
+    return state.stateBytes();
+  }
+
   /** The quotas of clients. Any thread, without the lock. */
   public Map<String, ClientQuota> clientQuotas() {
     return state.clientQuotas();

@@ -3,6 +3,7 @@ package conclave.server.loop;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.admin.Summary;
+import conclave.server.config.HeapShares;
 import conclave.state.SnapshotImage;
 import conclave.storage.SnapshotStreamWriter;
 import conclave.storage.Snapshots;
@@ -109,6 +110,7 @@ public final class SnapshotKeeper {
                   : "a snapshot is being sent to a learner"));
       return;
     }
+    image.limitMemory(HeapShares.OF_THIS_JVM.snapshotBytes(tree.stateBytes()));
     PendingSnapshot writing = new PendingSnapshot(snapshots, history, log, done);
     worker.execute(() -> writing.write(image));
   }

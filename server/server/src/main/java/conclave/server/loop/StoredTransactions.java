@@ -2,6 +2,7 @@ package conclave.server.loop;
 
 import conclave.consensus.DiskLog;
 import conclave.consensus.Proposal;
+import conclave.server.config.HeapShares;
 import conclave.storage.LogHistory;
 import conclave.storage.Storage;
 import java.io.IOException;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 record StoredTransactions(Storage storage, double snapshotSizeFactor) implements DiskLog {
   private static final Logger LOG = LoggerFactory.getLogger(StoredTransactions.class);
-  private static final long MOST_BYTES = 16L << 20;
+  private static final long MOST_BYTES = HeapShares.OF_THIS_JVM.commitLogBytes();
 
   @Override
   public @Nullable Transactions read(long afterZxid, long upToZxid) {

@@ -20,6 +20,7 @@ public final class Admission {
   private final int maxHandshakes;
   private final AtomicInteger handshakes = new AtomicInteger();
   private final UnreadBytes unread;
+  private final WatchLimit watches;
 
   public Admission(ServerConfig config, DoubleSupplier random) {
     this.maxPerAddress = config.limits().maxClientCnxns();
@@ -30,6 +31,7 @@ public final class Admission {
             config.connectionThrottle(), config.features().localSessionsEnabled(), random);
     this.maxTokens = config.connectionThrottle().maxTokens();
     this.unread = new UnreadBytes(config.limits().maxUnreadBytes());
+    this.watches = new WatchLimit(config.limits().clientMemory());
   }
 
   /** A counter for another port. As in ZooKeeper, the limits apply to each port separately. */
@@ -60,6 +62,10 @@ public final class Admission {
   /** The number of TLS handshakes in progress. */
   public int handshakes() {
     return handshakes.get();
+  }
+
+  public WatchLimit watches() {
+    return watches;
   }
 
   /** The memory that all connections together occupy. */

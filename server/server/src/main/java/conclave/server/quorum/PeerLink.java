@@ -316,9 +316,8 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
     if (output.isSendingSnapshot() && isProgressDue()) {
       context.report(listener -> listener.learnerProgress(id));
     }
-    if (output.queuedBytes() > context.settings().maxQueuedBytes()) {
-      refuse(
-          "it is too slow: more than " + context.settings().maxQueuedBytes() + " bytes are unsent");
+    if (output.queuedBytes() > port.maxQueuedBytes()) {
+      refuse("it is too slow: more than " + port.maxQueuedBytes() + " bytes are unsent");
     } else if (more) {
       // Other sockets have their turn first; tasks without a delay would run before them.
       to.eventLoop().schedule(this::pump, 0, TimeUnit.NANOSECONDS);

@@ -67,6 +67,7 @@ public final class QuorumNetwork implements Peers {
    *
    * @param configuration null if the members can't change
    * @param outgoingSnapshots returns the tree as it is, or null if that can't begin now
+   * @param queueRoomBytes returns how much unsent output the heap has room for
    * @param nanos monotonic time
    * @param random returns a number below its argument
    */
@@ -74,6 +75,7 @@ public final class QuorumNetwork implements Peers {
       @Nullable MembershipFiles configuration,
       Supplier<@Nullable OutgoingSnapshot> outgoingSnapshots,
       IncomingSnapshots incomingSnapshots,
+      LongSupplier queueRoomBytes,
       Recorder recorder,
       LongSupplier nanos,
       IntUnaryOperator random) {}
@@ -100,7 +102,11 @@ public final class QuorumNetwork implements Peers {
             event -> reports.accept(event));
     this.election = new ElectionPort(context);
     this.quorum =
-        new QuorumPort(context, parts.incomingSnapshots(), election::isAtConfiguredAddress);
+        new QuorumPort(
+            context,
+            parts.incomingSnapshots(),
+            parts.queueRoomBytes(),
+            election::isAtConfiguredAddress);
     int tries = settings.sockets().electionPortBindRetry();
     String origin = settings.ownLine();
     this.electionListeners =

@@ -16,8 +16,9 @@ import conclave.replica.session.TenantUsage;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
-import conclave.server.config.ServerConfig;
+import conclave.server.config.HeapShares;
 import conclave.server.loop.Clock;
+import conclave.server.pipeline.WatchLimit;
 import conclave.state.Caller;
 import conclave.state.MemoryLimit;
 import conclave.state.StateMachine;
@@ -330,7 +331,12 @@ final class IoLoop extends SessionLoop {
   }
 
   @Override
-  protected @Nullable String refusalOfSession(ClientSession session, boolean renewed) {
+  protected @Nullable String refusalOfSession(ClientSession session, long sessionId) {
+    boolean renewed = sessionId != 0;
+    if (renewed && server().admission().watches().refusesSession(sessionId, nowNanos / 1_000_000)) {
+      return "session 0x%x, because its watches don't fit (maxWatchBytes, maxClientWatchBytes)"
+          .formatted(sessionId);
+    }
     long most = session.quota().sessions();
     if (!renewed && most >= 0 && usedByTenantOf(session).sessions() >= most) {
       return "too many sessions of client %s (quota: sessions=%s)"
@@ -367,16 +373,24 @@ final class IoLoop extends SessionLoop {
       return "too many watches of client %s (quota: watches=%s)"
           .formatted(session.tenantKey(), most);
     }
-    ServerConfig.ClientMemory limits = server().config().limits().clientMemory();
-    if (watches.bytes(session) > limits.clientWatchBytes()) {
-      return "too many watches of one connection (maxClientWatchBytes=%s)"
-          .formatted(limits.clientWatchBytes());
+    IoLoops loops = server().loops();
+    WatchLimit limit = server().admission().watches();
+    WatchLimit.Usage used =
+        new WatchLimit.Usage(
+            watches.bytes(session),
+            // A tenant's connections are spread evenly over the event loops.
+            session.watchCount().bytes() * loops.all().size(),
+            loops.watchBytes(),
+            loops.renewedWatchBytes(),
+            HeapShares.OF_THIS_JVM.roomBytes(server().tree().stateBytes()));
+    if (!renewed) {
+      return limit.refusalOfNew(used);
     }
-    // A tenant's connections are spread evenly over the event loops.
-    long tenantBytes = session.watchCount().bytes() * server().loops().all().size();
-    return MemoryLimit.refuses(limits.watchBytes(), server().loops().watchBytes(), tenantBytes)
-        ? "too many watches (maxWatchBytes=" + limits.watchBytes() + ")"
-        : null;
+    String refusal = limit.refusalOfRenewal(used);
+    if (refusal != null) {
+      limit.refuseSession(session.sessionId(), session.timeoutMs(), nowNanos / 1_000_000);
+    }
+    return refusal;
   }
 
   @Override

@@ -104,6 +104,15 @@ public final class IoLoops implements Clients, AutoCloseable {
     return bytes;
   }
 
+  /** The part of {@link #watchBytes} that reconnected clients have brought along. */
+  long renewedWatchBytes() {
+    long bytes = 0;
+    for (IoLoop loop : loops.values()) {
+      bytes += loop.watches().renewedBytes();
+    }
+    return bytes;
+  }
+
   /** Requests that the replica hasn't answered. */
   public long inFlight() {
     return loops.values().stream().mapToLong(IoLoop::inFlight).sum();

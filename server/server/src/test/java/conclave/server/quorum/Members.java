@@ -133,6 +133,7 @@ final class Members {
                 null,
                 snapshot::get,
                 (link, zxid) -> storage().receive(link, zxid, STATE, Notices.NONE),
+                () -> Long.MAX_VALUE,
                 new ServerMetrics().newRecorder(),
                 System::nanoTime,
                 bound -> ThreadLocalRandom.current().nextInt(bound)),

@@ -91,7 +91,10 @@ public final class Explain {
           "The server does not support "
               + op
               + "; TTL znodes need zookeeper.extendedTypesEnabled=true on the servers.";
-      case BAD_ARGUMENTS -> "The server does not accept these arguments for " + path + ".";
+      case BAD_ARGUMENTS ->
+          "The server does not accept these arguments for "
+              + path
+              + ", or it has reached a limit, as with a full tree (maxTreeBytes). The server's log names the limit.";
       case QUOTA_EXCEEDED -> "The quota that applies to " + path + " is exceeded.";
       case NOT_READ_ONLY -> "The server has lost its quorum and refuses writes; try again later.";
       case THROTTLED_OP -> "The server is overloaded and refused the request; try again.";

@@ -1,0 +1,122 @@
+package conclave.state;
+
+import conclave.keyspace.Keyspace;
+import conclave.protocol.Request;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the tree has memory for a write. Only the server that prepares a transaction
+ * asks, so members may count differently.
+ *
+ * <p>Beyond the limit, small subtrees have the reserve of {@link MemoryLimit}. What an application
+ * needs to elect a leader that cleans up is accepted in large subtrees, too: see {@link Growth}.
+ */
+final class TreeLimit {
+  /** The largest ephemeral or container that a full tree accepts, with its ACL. */
+  private static final int SMALL_ZNODE_BYTES = 4096;
+
+  /** The memory for those beyond the limit, as a fraction of it. */
+  private static final int ELECTION_DIVISOR = 64;
+
+  /** Why a write needs memory. */
+  enum Growth {
+    ORDINARY,
+    /** The first change of a znode adds versions and times. It may use the reserve. */
+    METADATA,
+    /** Recipes create the parents of their ephemerals as containers. */
+    CONTAINER,
+    /** Accepted even when the reserve is used up, from sessions that have few. */
+    EPHEMERAL
+  }
+
+  private final StateLimits limits;
+  private final Tree tree;
+  private final Overlay overlay;
+  private final Supplier<Keyspace> keys;
+  private final Notices notices;
+
+  /** The multi that is being prepared, until {@link #freedBytes} is needed. */
+  private Request.@Nullable Multi uncounted;
+
+  /** What that multi deletes, less what it has added beyond the limit. */
+  private long freedBytes;
+
+  TreeLimit(
+      StateLimits limits, Tree tree, Overlay overlay, Supplier<Keyspace> keys, Notices notices) {
+    this.limits = limits;
+    this.tree = tree;
+    this.overlay = overlay;
+    this.keys = keys;
+    this.notices = notices;
+  }
+
+  /** The operations of this request follow. */
+  void begin(Request request) {
+    uncounted = request instanceof Request.Multi multi ? multi : null;
+    freedBytes = 0;
+  }
+
+  /** Decides an operation that adds {@code moreBytes} at a path, and reports a refusal. */
+  boolean refuses(String path, long moreBytes, Growth growth, Caller caller) {
+    Keyspace keyspace = keys.get();
+    long total = tree.memoryBytes() + overlay.growthBytes() + moreBytes;
+    long limit = limits.treeBytesBeside(keyspace.compactedBytes());
+    if (moreBytes <= 0
+        || total <= limit
+        || replacesDeleted(moreBytes)
+        || fitsReserve(path, moreBytes, growth, caller, total)) {
+      return false;
+    }
+    String what =
+        limit == limits.maxTreeBytes()
+            ? "bytes of all znodes (maxTreeBytes)"
+            : "bytes of all znodes (maxTreeBytes, less the memory of etcd's keys)";
+    notices.limitExceeded(caller.sessionId(), what, total, limit);
+    return true;
+  }
+
+  private boolean fitsReserve(
+      String path, long moreBytes, Growth growth, Caller caller, long total) {
+    // Without the history: one large deletion of keys must not use up the reserve.
+    long limit = limits.treeBytesBeside(keys.get().sizeBytes() / 8 * 9);
+    long excess = total - limit;
+    long reserve = MemoryLimit.reserveBytes(limit);
+    if (excess <= reserve && MemoryLimit.isSmall(limit, tree.applicationBytes(path, moreBytes))) {
+      return true;
+    }
+    return switch (growth) {
+      case ORDINARY -> false;
+      case METADATA -> excess <= reserve;
+      case CONTAINER -> moreBytes <= SMALL_ZNODE_BYTES && excess <= limit / ELECTION_DIVISOR;
+      case EPHEMERAL ->
+          moreBytes <= SMALL_ZNODE_BYTES
+              && excess <= reserve + limit / ELECTION_DIVISOR
+              && MemoryLimit.isSmall(
+                  limit, overlay.ephemeralMemoryOf(caller.sessionId()) + moreBytes);
+    };
+  }
+
+  /** Applications often clean up with a multi that also records its progress. */
+  private boolean replacesDeleted(long moreBytes) {
+    if (uncounted != null) {
+      freedBytes = bytesDeletedBy(uncounted);
+      uncounted = null;
+    }
+    if (moreBytes > freedBytes) {
+      return false;
+    }
+    freedBytes -= moreBytes;
+    return true;
+  }
+
+  private long bytesDeletedBy(Request.Multi multi) {
+    return multi.ops().stream()
+        .map(op -> op instanceof Request.Delete delete ? tree.find(delete.path()) : null)
+        .filter(Objects::nonNull)
+        .distinct()
+        .mapToLong(Znode::bytes)
+        .sum();
+  }
+}

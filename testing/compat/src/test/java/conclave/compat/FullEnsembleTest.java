@@ -1,0 +1,263 @@
+package conclave.compat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.ChildServer;
+import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
+import conclave.harness.MemberPorts;
+import conclave.harness.RawClient;
+import conclave.protocol.Acl;
+import conclave.protocol.CreateMode;
+import conclave.protocol.ErrorCode;
+import conclave.protocol.Id;
+import conclave.protocol.OpCode;
+import conclave.protocol.Reply;
+import conclave.protocol.Request;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three members with a heap of 128 MiB and default limits are filled until they refuse. Each is
+ * restarted and resynchronised, the leader is killed, and none runs out of memory.
+ */
+@Tag("slow")
+@Timeout(900)
+class FullEnsembleTest {
+  private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  @TempDir Path dir;
+
+  private final List<ChildServer> servers = new ArrayList<>();
+  private final List<Integer> etcdPorts = new ArrayList<>();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  @BeforeEach
+  void start() throws IOException {
+    List<MemberPorts> members = MemberPorts.free(3);
+    for (int sid = 1; sid <= members.size(); sid++) {
+      ChildServer server = new ChildServer(dir.resolve("" + sid), members.get(sid - 1).client());
+      servers.add(server);
+      etcdPorts.add(FreePorts.next());
+      List<String> settings = new ArrayList<>(MemberPorts.serverLines(members));
+      settings.addAll(
+          List.of(
+              "tickTime=2000",
+              "initLimit=30",
+              "syncLimit=10",
+              "admin.enableServer=false",
+              "4lw.commands.whitelist=*",
+              "forceSnapshotSync=true",
+              "clientPortAddress=127.0.0.1",
+              "etcdClientPort=" + etcdPorts.get(sid - 1)));
+      server.writeMyId(sid);
+      // The collector that bin/conclave chooses for servers.
+      List<String> command =
+          Jvm.conclave(
+              "-Xmx128m",
+              "-XX:-UseSerialGC",
+              "-XX:+UseParallelGC",
+              "-XX:MinSurvivorRatio=8",
+              "-XX:+ExitOnOutOfMemoryError");
+      command.addAll(List.of("server", server.writeConfig(settings).toString()));
+      server.start(new ProcessBuilder(command));
+    }
+    servers.forEach(ChildServer::awaitServing);
+    write(1, i -> create("/app", 0));
+  }
+
+  @AfterEach
+  void stop() {
+    servers.forEach(ChildServer::close);
+    servers.forEach(server -> assertThat(server.log()).doesNotContain("OutOfMemoryError"));
+  }
+
+  @Test
+  void kilobyteZnodesThenKeys() throws Exception {
+    int count = fill(100, i -> create(name(i), 1000));
+    assertThat(count).isGreaterThan(60_000);
+    fillKeys(1000);
+
+    // The leader keeps what the paused follower doesn't read.
+    ChildServer follower = servers.stream().filter(server -> !server.isLeader()).findAny().get();
+    follower.pause();
+    write(count, i -> new Request.SetData(name(i), new byte[1000], -1));
+    follower.resume();
+
+    survivesRestarts();
+  }
+
+  @Test
+  void smallKeysThenPairs() throws Exception {
+    fillKeys(0);
+    fill(1000, i -> create(name(i / 2) + (i % 2 == 0 ? "" : "/state"), 0));
+
+    survivesRestarts();
+  }
+
+  @Test
+  void oneWideParent() throws Exception {
+    assertThat(fill(1000, i -> create(name(i), 0))).isGreaterThan(600_000);
+
+    survivesRestarts();
+  }
+
+  @Test
+  void znodesWithTheirOwnAcls() throws Exception {
+    fill(
+        1000,
+        i -> {
+          List<Acl> acl = List.of(new Acl(Acl.ALL, new Id("digest", "user" + i + ":hash")));
+          return new Request.Create(OpCode.CREATE, name(i), new byte[0], acl, 0, 0);
+        });
+
+    survivesRestarts();
+  }
+
+  @Test
+  void largeZnodesThenLargeKeys() throws Exception {
+    int count = fill(1, i -> create(name(i), 1_000_000));
+    fillKeys(5000);
+    write(count, i -> new Request.SetData(name(i), new byte[1_000_000], -1));
+
+    survivesRestarts();
+  }
+
+  private static String name(int number) {
+    return "/app/" + (10_000_000 + number);
+  }
+
+  private static Request create(String path, int dataBytes) {
+    return new Request.Create(OpCode.CREATE, path, new byte[dataBytes], Acl.OPEN, 0, 0);
+  }
+
+  private ChildServer leader() {
+    return Awaitility.await()
+        .atMost(LIMIT)
+        .until(
+            () -> servers.stream().filter(ChildServer::isLeader).findAny(),
+            found -> found.isPresent())
+        .get();
+  }
+
+  /** Sends multis until one is refused, and returns the number of accepted operations. */
+  private int fill(int batch, IntFunction<Request> operations) throws IOException {
+    try (RawClient client = RawClient.connect(leader().port())) {
+      for (int done = 0; ; done += batch) {
+        List<Request> some = IntStream.range(done, done + batch).mapToObj(operations).toList();
+        Reply.OfMulti reply =
+            (Reply.OfMulti) Reply.read(OpCode.MULTI, client.ok(new Request.Multi(some)).body());
+        if (reply.results().stream().anyMatch(result -> result.error() != ErrorCode.OK)) {
+          assertThat(reply.results()).anyMatch(result -> result.error() == ErrorCode.BAD_ARGUMENTS);
+          return done;
+        }
+      }
+    }
+  }
+
+  /** Sends requests that must succeed, a hundred at a time. */
+  private void write(int count, IntFunction<Request> requests) throws IOException {
+    try (RawClient client = RawClient.connect(leader().port())) {
+      for (int done = 0; done < count; done += 100) {
+        int batch = Math.min(100, count - done);
+        for (int i = 0; i < batch; i++) {
+          client.send(requests.apply(done + i));
+        }
+        for (int i = 0; i < batch; i++) {
+          assertThat(client.readReply().error()).isZero();
+        }
+      }
+    }
+  }
+
+  private void fillKeys(int valueBytes) throws Exception {
+    String value = Base64.getEncoder().encodeToString(new byte[valueBytes]);
+    ChildServer leader = leader();
+    for (int done = 0; ; done += 128) {
+      String puts =
+          IntStream.range(done, done + 128)
+              .mapToObj(i -> Base64.getEncoder().encodeToString(name(i).getBytes(UTF_8)))
+              .map(
+                  key -> "{\"requestPut\":{\"key\":\"%s\",\"value\":\"%s\"}}".formatted(key, value))
+              .collect(Collectors.joining(","));
+      HttpResponse<String> response = post(leader, "txn", "{\"success\":[" + puts + "]}");
+      if (response.statusCode() != 200) {
+        assertThat(response.body()).contains("database space exceeded");
+        assertThat(done).isPositive();
+        return;
+      }
+    }
+  }
+
+  private HttpResponse<String> post(ChildServer server, String method, String json)
+      throws Exception {
+    int port = etcdPorts.get(servers.indexOf(server));
+    return http.send(
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/" + method))
+            .timeout(LIMIT)
+            .POST(HttpRequest.BodyPublishers.ofString(json))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private void survivesRestarts() throws Exception {
+    servers.forEach(ChildServer::awaitServing);
+    String contents = contents(leader());
+    for (ChildServer server : servers) {
+      assertThat(contents(server)).isEqualTo(contents);
+    }
+    for (ChildServer server : servers) {
+      server.stop();
+      elect();
+      server.startAgain();
+      server.awaitServing();
+    }
+    ChildServer killed = leader();
+    killed.kill();
+    elect();
+    killed.startAgain();
+    for (ChildServer server : servers) {
+      server.awaitServing();
+      assertThat(contents(server)).isEqualTo(contents);
+    }
+  }
+
+  /** The application can still elect its leader. */
+  private void elect() throws IOException {
+    try (RawClient client = RawClient.connect(leader().port())) {
+      int ephemeral = CreateMode.EPHEMERAL.flag();
+      client.ok(new Request.Create(OpCode.CREATE, "/app/leader", null, Acl.OPEN, ephemeral, 0));
+      client.ok(new Request.CloseSession());
+    }
+  }
+
+  /** The numbers of znodes and of keys. */
+  private String contents(ChildServer server) throws Exception {
+    String keys =
+        post(server, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"count_only\":true}")
+            .body();
+    assertThat(keys).contains("revision");
+    return server.word("srvr").replaceAll("(?s).*(Node count: \\d+).*", "$1")
+        + keys.replaceAll("\"header\":\\{[^}]*}", "");
+  }
+}
