@@ -48,6 +48,7 @@
                   <include>conclave:conclave-http</include>
                   <include>io.netty:*</include>
                 </includes>
+                <excludes><exclude>io.netty:netty-transport-native-epoll</exclude></excludes>
               </artifactSet>
               <relocations>
                 <relocation><pattern>conclave.http</pattern><shadedPattern>conclave.failover.shaded.http</shadedPattern></relocation>

@@ -143,10 +143,10 @@ class ArchitectureTest {
     slices().matching("conclave.(**)").should().beFreeOfCycles().check(classes);
   }
 
-  /** The table of docs/architecture.md lists the threads of a server. */
+  /** The table of docs/architecture/threads.md lists the threads of a server. */
   @Test
   void everyThreadOfTheServerIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("../../docs/architecture.md"));
+    String page = Files.readString(Path.of("../../docs/architecture/threads.md"));
     Pattern threadName = Pattern.compile("\"((?:conclave|tls)-[a-z-]*[a-z])-?\"");
     List<String> names = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("../../server/server/src/main/java"))) {
