@@ -197,6 +197,16 @@ public final class ReplicatedKeys {
     }
   }
 
+  /** Deletes the keys and their znode from a state that was just loaded, as if never used. */
+  public void discard() {
+    Znode node = tree.find(Paths.KEYS);
+    if (exist && node != null) {
+      tree.delete(Paths.KEYS, node);
+    }
+    exist = false;
+    restore(Keyspace.EMPTY, 0);
+  }
+
   /** Whether the keys are those after the last change in the tree. */
   public boolean isConsistent() {
     Znode node = tree.find(Paths.KEYS);

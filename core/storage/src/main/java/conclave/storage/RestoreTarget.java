@@ -9,12 +9,21 @@ import org.jspecify.annotations.Nullable;
 /** Loads a snapshot into a state machine. */
 final class RestoreTarget implements SnapshotTarget {
   private final Restore restore;
+  private final boolean discardsKeys;
   private long digestZxid;
   private long lastZxid = -1;
   private @Nullable KeyStreamDecoder keys;
 
   RestoreTarget(Restore restore) {
+    this(restore, false);
+  }
+
+  /**
+   * @param discardsKeys whether the state gets only the znodes, as if there had never been keys
+   */
+  RestoreTarget(Restore restore, boolean discardsKeys) {
     this.restore = restore;
+    this.discardsKeys = discardsKeys;
   }
 
   /**
@@ -33,7 +42,7 @@ final class RestoreTarget implements SnapshotTarget {
   @Override
   public KeyStreamDecoder keys() {
     KeyStreamDecoder decoder =
-        restore.isOutline()
+        restore.isOutline() || discardsKeys
             ? KeyStreamDecoder.verifier()
             : new KeyStreamDecoder(KeyStreamDecoder.ANY_ITEM_BYTES);
     keys = decoder;
@@ -45,10 +54,17 @@ final class RestoreTarget implements SnapshotTarget {
     return keys != null;
   }
 
+  /** Whether the state gets these keys. */
+  boolean hasLoadedKeys() {
+    return keys != null && !restore.isOutline() && !discardsKeys;
+  }
+
   /** Returns the state after {@code zxid}, with the keys that the snapshot contains. */
   StateMachine finish(long zxid) {
     StateMachine state = restore.finish(zxid);
-    if (keys != null && !restore.isOutline()) {
+    if (discardsKeys) {
+      state.keys().discard();
+    } else if (keys != null && hasLoadedKeys()) {
       state.keys().restore(keys.finish(), keys.zxid());
     }
     return state;

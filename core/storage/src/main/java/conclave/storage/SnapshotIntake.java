@@ -1,6 +1,5 @@
 package conclave.storage;
 
-import conclave.protocol.MalformedRecordException;
 import conclave.state.Notices;
 import conclave.state.Restore;
 import conclave.state.StateConfig;
@@ -20,6 +19,7 @@ public final class SnapshotIntake implements AutoCloseable {
   private final Path path;
   private final DiskFile file;
   private long length;
+  private boolean discardsKeys;
   private boolean isClosed;
 
   private SnapshotIntake(Disk disk, Path path, DiskFile file) {
@@ -52,6 +52,11 @@ public final class SnapshotIntake implements AutoCloseable {
   /** The number of bytes received. */
   public long length() {
     return length;
+  }
+
+  /** Restores only the znodes, whether the snapshot contains its keys of the etcd API or not. */
+  public void discardKeys() {
+    discardsKeys = true;
   }
 
   Path path() {
@@ -98,25 +103,9 @@ public final class SnapshotIntake implements AutoCloseable {
   }
 
   private StateMachine read(Restore restore, long mostBytes) throws IOException {
-    RestoreTarget target = new RestoreTarget(restore);
-    StateMachine state;
-    try {
-      SnapshotReader.read(file, SnapshotFile.open(disk, path).compression(), mostBytes, target);
-      if (target.lastZxid() < 0) {
-        throw new MalformedRecordException(
-            "the snapshot doesn't contain its last zxid: it was written with"
-                + " serializeLastProcessedZxid.enabled=false, or by ZooKeeper before 3.9");
-      }
-      state = target.finish(target.lastZxid());
-    } catch (MalformedRecordException e) {
-      throw new DamagedException(path, String.valueOf(e.getMessage()));
-    }
-    if (restore.isOutline()
-        ? state.keys().exist() && !target.hasKeys()
-        : !state.keys().isConsistent()) {
-      throw new DamagedException(
-          path, "the snapshot doesn't contain the keys of the etcd API that belong to it");
-    }
+    StateMachine state =
+        Backup.read(disk, path, new RestoreTarget(restore, discardsKeys), mostBytes)
+            .restorableState();
     state.endCatchingUp();
     return state;
   }

@@ -73,8 +73,7 @@ final class SnapshotReader {
     }
   }
 
-  private static InputStream unpack(InputStream packed, Compression compression)
-      throws IOException {
+  static InputStream unpack(InputStream packed, Compression compression) throws IOException {
     return switch (compression) {
       case NONE -> packed;
       case GZIP -> new GZIPInputStream(packed, 64 << 10);

@@ -1,11 +1,15 @@
 package conclave.storage;
 
-import conclave.keyspace.Keyspace;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.TxnDigest;
 import conclave.state.SnapshotImage;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.zip.Adler32;
 import java.util.zip.GZIPOutputStream;
@@ -30,13 +34,25 @@ final class SnapshotWriter {
    * Writes all of {@code image} and closes {@code to}.
    *
    * @param shared held while the image is read, but not during writes to the stream
-   * @param withKeys whether to write the keys of the etcd API, too. ZooKeeper can't read them
    */
-  static void write(
-      SnapshotImage image, Lock shared, StorageOptions options, boolean withKeys, OutputStream to)
+  static void write(SnapshotImage image, Lock shared, StorageOptions options, OutputStream to)
       throws IOException {
     try (OutputStream packed = pack(to, options.compression())) {
-      new SnapshotWriter(packed).writeAll(image, shared, options, withKeys);
+      new SnapshotWriter(packed).writeAll(image, shared, options);
+    }
+  }
+
+  /**
+   * Writes a snapshot that contains its keys of the etcd API, and closes {@code to}. ZooKeeper
+   * can't read it.
+   *
+   * @param snapshot uncompressed; was written with the same options
+   * @param keys its key file
+   */
+  static void merge(InputStream snapshot, InputStream keys, StorageOptions options, OutputStream to)
+      throws IOException {
+    try (OutputStream packed = pack(to, options.compression())) {
+      new SnapshotWriter(packed).merge(snapshot, keys, options);
     }
   }
 
@@ -48,22 +64,48 @@ final class SnapshotWriter {
     };
   }
 
-  private void writeAll(SnapshotImage image, Lock shared, StorageOptions options, boolean withKeys)
+  /** The keys come before the trailers, whose seals cover them. */
+  private void merge(InputStream snapshot, InputStream keys, StorageOptions options)
+      throws IOException {
+    List<Integer> trailers = new ArrayList<>();
+    if (options.writeDigest()) {
+      trailers.add(Long.BYTES + Integer.BYTES + Long.BYTES);
+    }
+    if (options.writeLastZxid()) {
+      trailers.add(Long.BYTES);
+    }
+    int sealed = trailers.stream().mapToInt(bytes -> bytes + SnapshotFormat.SEAL_LENGTH).sum();
+    byte[] end = copy(snapshot, sealed);
+    copy(keys, 0);
+    int at = 0;
+    for (int bytes : trailers) {
+      piece.writeRaw(end, at, bytes);
+      seal();
+      at += bytes + SnapshotFormat.SEAL_LENGTH;
+    }
+  }
+
+  /** Copies a stream except for its last bytes, which it returns. */
+  private byte[] copy(InputStream from, int lastBytes) throws IOException {
+    byte[] bytes = new byte[lastBytes + PIECE_BYTES];
+    if (from.readNBytes(bytes, 0, lastBytes) < lastBytes) {
+      throw new EOFException("the snapshot is truncated");
+    }
+    for (int count; (count = from.readNBytes(bytes, lastBytes, PIECE_BYTES)) > 0; ) {
+      piece.writeRaw(bytes, 0, count);
+      flushPiece();
+      System.arraycopy(bytes, count, bytes, 0, lastBytes);
+    }
+    return Arrays.copyOf(bytes, lastBytes);
+  }
+
+  private void writeAll(SnapshotImage image, Lock shared, StorageOptions options)
       throws IOException {
     piece.writeInt(SnapshotFormat.MAGIC);
     piece.writeInt(SnapshotFormat.VERSION);
     piece.writeLong(SnapshotFormat.DATABASE_ID);
     writeBody(image, shared);
     seal();
-    Keyspace keyspace = image.keyspace();
-    if (withKeys && keyspace != null) {
-      KeyStreamWriter keys = new KeyStreamWriter(keyspace, image.zxid());
-      boolean hasMore = true;
-      while (hasMore) {
-        hasMore = keys.write(piece);
-        flushPiece();
-      }
-    }
     if (options.writeDigest()) {
       piece.writeLong(image.zxid());
       piece.writeInt(TxnDigest.VERSION);

@@ -5,7 +5,6 @@ import conclave.protocol.MalformedRecordException;
 import conclave.state.SnapshotImage;
 import conclave.storage.FileNames.SnapshotName;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -210,7 +209,7 @@ public final class Snapshots {
   void writeTo(Path path, SnapshotImage image, Lock shared) throws IOException {
     try (DiskFile file = disk.create(path)) {
       DiskStreams.Output out = DiskStreams.output(file);
-      SnapshotWriter.write(image, shared, options, false, out);
+      SnapshotWriter.write(image, shared, options, out);
       out.flush();
       file.force(true);
     }
@@ -238,9 +237,41 @@ public final class Snapshots {
     }
   }
 
-  /** Streams a snapshot in the uncompressed file format, with the keys of the etcd API. */
-  public void write(SnapshotImage image, Lock shared, OutputStream to) throws IOException {
-    SnapshotWriter.write(image, shared, options.withCompression(Compression.NONE), true, to);
+  /** The key file of a snapshot; null if the snapshot has no keys. For any thread. */
+  public @Nullable Path keysOf(Path snapshot) throws IOException {
+    Path keys = directory.resolve(FileNames.keys(SnapshotFile.zxidInName(snapshot)));
+    return disk.exists(keys) ? keys : null;
+  }
+
+  /**
+   * Writes and verifies a temporary file that contains a snapshot of this server with its keys. For
+   * one thread at a time.
+   *
+   * @return the file, which the caller deletes; otherwise the next start does
+   */
+  public Path writeBackup(Path snapshot, Path keys) throws IOException {
+    Path backup = directory.resolve("conclave.backup" + FileNames.UNFINISHED_SUFFIX);
+    if (disk.exists(backup)) {
+      disk.delete(backup);
+    }
+    try (DiskFile tree = disk.openForRead(snapshot);
+        DiskFile keyFile = disk.openForRead(keys);
+        DiskFile file = disk.create(backup)) {
+      DiskStreams.Output out = DiskStreams.output(file);
+      SnapshotWriter.merge(
+          SnapshotReader.unpack(DiskStreams.input(tree), options.compression()),
+          DiskStreams.input(keyFile),
+          options,
+          out);
+      out.flush();
+      verify(backup, options.compression(), new SnapshotCheck());
+      return backup;
+    } catch (IOException | RuntimeException e) {
+      if (disk.exists(backup)) {
+        disk.delete(backup);
+      }
+      throw e;
+    }
   }
 
   private void verify(Path path, Compression compression, SnapshotCheck check) throws IOException {

@@ -45,11 +45,7 @@ class ArbitraryFilesTest {
     StateMachine state = new StateMachine(Workload.CONFIG);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     SnapshotWriter.write(
-        state.beginSnapshot(),
-        new ReentrantLock(),
-        options().withCompression(compression),
-        false,
-        out);
+        state.beginSnapshot(), new ReentrantLock(), options().withCompression(compression), out);
     byte[] bytes = out.toByteArray();
     Random random = new Random(seed);
     for (int i = 0; i < n; i++) {

@@ -12,9 +12,7 @@ import conclave.storage.simulated.Faults;
 import conclave.storage.simulated.Faults.Fault;
 import conclave.storage.simulated.PowerCut;
 import conclave.storage.simulated.SimulatedDisk;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -300,34 +298,6 @@ class KeyFilesTest {
     }
     assertThat(seen[0]).isPositive();
     assertThat(seen[1]).isPositive();
-  }
-
-  @Test
-  void downloadedSnapshotContainsTheKeys() throws IOException {
-    SimulatedDisk disk = SimulatedDisk.of(files, Faults.NONE);
-    ByteArrayOutputStream download = new ByteArrayOutputStream();
-    try (Storage storage = Storage.open(OPTIONS, disk)) {
-      StateMachine state = recover(storage).state();
-      storage.snapshots().write(state.beginSnapshot(), new ReentrantLock(), download);
-    }
-    SimulatedDisk other = new SimulatedDisk(Faults.NONE);
-    try (Storage storage = Storage.open(OPTIONS, other)) {
-      recover(storage);
-      try (SnapshotIntake intake = storage.intake()) {
-        intake.write(ByteBuffer.wrap(download.toByteArray()));
-        StateMachine state = intake.read(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE);
-        assertThat(KeyHistory.digests(state)).isEqualTo(history.digests.get((long) TXNS));
-        storage.install(state);
-      }
-    }
-    assertThat(keyFiles(other.files())).containsExactly((long) TXNS);
-    // An operator can also copy the file.
-    SimulatedDisk copied = new SimulatedDisk(Faults.NONE);
-    copied.put(
-        DIRECTORY.resolve(FileNames.snapshot(TXNS, Compression.NONE)), download.toByteArray());
-    try (Storage storage = Storage.open(OPTIONS, copied)) {
-      history.check(recover(storage));
-    }
   }
 
   @Test

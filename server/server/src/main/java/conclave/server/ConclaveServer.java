@@ -125,8 +125,9 @@ public final class ConclaveServer implements AutoCloseable {
     this.storage = storage;
     config.warnings().forEach(LOG::warn);
     PartFactory factory = new PartFactory(config, storage, fatalErrors);
-    Member member = factory.recover();
+    // May refuse the start, so it precedes the repairs of a recovery.
     DynamicConfiguration changing = factory.dynamicConfiguration();
+    Member member = factory.recover();
     this.tree = new SharedTree(member.recovered().state());
     this.loops = factory.ioLoops(tree);
     this.audit = config.features().auditEnabled() ? new AuditLog() : null;
@@ -155,12 +156,13 @@ public final class ConclaveServer implements AutoCloseable {
                 audit,
                 parts.clock()));
 
-    schedulePeriodicTasks(config.purge(), snapshots);
     startReplica(member.recovered());
     try {
       joinEnsemble(config.ensemble(), parts.clock());
       openHttpPorts(config, words, identities, parts);
       openClientPorts(config, changing);
+      // Last, so that a start that fails purges nothing.
+      schedulePeriodicTasks(config.purge(), snapshots);
       if (audit != null) {
         audit.started();
       }

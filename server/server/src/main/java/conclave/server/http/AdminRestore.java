@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The AdminServer's command {@code restore}: replaces the whole state of a standalone server with
- * the snapshot in the request's body. It needs the same permissions as {@code snapshot}.
+ * the snapshot in the request's body. It needs the same permissions as {@code snapshot}. With
+ * {@code keys=false}, it restores no keys of the etcd API.
  *
  * <p>ZooKeeper replaces only the tree in memory: after a restart, the old tree is back, unless a
  * snapshot was written meanwhile. Sessions and watches survive though their znodes may be missing,
@@ -88,7 +89,7 @@ public final class AdminRestore {
 
   /** Accepts or refuses the body of a request. */
   UploadDecision receive(RequestHead request) {
-    Page refusal = permission.refusal(COMMAND, request);
+    Page refusal = permission.refusalForAllData(COMMAND, request);
     if (refusal != null) {
       return refusal;
     }
@@ -101,6 +102,10 @@ public final class AdminRestore {
           "Cannot restore: this server belongs to an ensemble. Follow \"Restore an ensemble\" in"
               + " docs/backup.md: restore on one standalone server first. Copying the snapshot to"
               + " the members locks out clients that have seen a newer zxid.");
+    }
+    KeysParameter keys = KeysParameter.of(request.parameters());
+    if (keys == KeysParameter.INVALID) {
+      return refused(400, KeysParameter.USAGE);
     }
     // ZooKeeper's rate limit counts failed attempts, too. Here an operator who sent the wrong file
     // can send the right one immediately.
@@ -122,7 +127,11 @@ public final class AdminRestore {
       return tooLarge(mostBytes);
     }
     try {
-      Upload upload = new SnapshotUpload(parts.storage().intake(), mostBytes);
+      SnapshotIntake intake = parts.storage().intake();
+      if (keys == KeysParameter.WITHOUT_KEYS) {
+        intake.discardKeys();
+      }
+      Upload upload = new SnapshotUpload(intake, mostBytes);
       busy = true;
       return upload;
     } catch (IOException e) {

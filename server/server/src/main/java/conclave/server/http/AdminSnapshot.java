@@ -8,8 +8,11 @@ import conclave.server.admin.ServerView.SnapshotFile;
 import conclave.server.config.ServerConfig.AdminServer;
 import conclave.server.loop.Clock;
 import conclave.server.loop.ReplicaLoop;
+import conclave.storage.Snapshots;
+import conclave.storage.Storage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -21,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The AdminServer's command {@code snapshot}: writes a snapshot and, unless {@code
- * streaming=false}, sends the file. It needs every permission on the root znode, and its rate is
- * limited.
+ * streaming=false}, sends the file. The file includes the keys of the etcd API, unless {@code
+ * keys=false}. It needs {@link RootPermission}, and its rate is limited.
  *
  * <p>Used only on the thread for snapshots.
  */
@@ -36,6 +39,7 @@ public final class AdminSnapshot {
   private final ReplicaLoop replica;
   private final Recorder recorder;
   private final Clock clock;
+  private final Storage storage;
   private boolean taken;
   private long takenMs;
 
@@ -49,15 +53,24 @@ public final class AdminSnapshot {
     this.replica = replica;
     this.recorder = parts.metrics().newRecorder();
     this.clock = parts.clock();
+    this.storage = parts.storage();
   }
 
   Page show(RequestHead request) {
     if (!settings.snapshotEnabled()) {
       return refused(503, "snapshot is disabled (admin.snapshot.enabled=false)");
     }
-    Page refusal = permission.refusal(COMMAND, request);
+    boolean streaming = !"false".equalsIgnoreCase(request.parameters().get("streaming"));
+    Page refusal =
+        streaming
+            ? permission.refusalForAllData(COMMAND, request)
+            : permission.refusal(COMMAND, request);
     if (refusal != null) {
       return refusal;
+    }
+    KeysParameter keys = KeysParameter.of(request.parameters());
+    if (keys == KeysParameter.INVALID) {
+      return refused(400, KeysParameter.USAGE);
     }
     long nowMs = clock.monotonicMs();
     // In milliseconds, as documented; ZooKeeper treats the interval as microseconds.
@@ -71,13 +84,19 @@ public final class AdminSnapshot {
     }
     taken = true;
     takenMs = nowMs;
-    return take(!"false".equalsIgnoreCase(request.parameters().get("streaming")));
+    return take(request, streaming, streaming && keys == KeysParameter.WITH_KEYS);
   }
 
-  private Page take(boolean streaming) {
+  private Page take(RequestHead request, boolean streaming, boolean withKeys) {
     try {
       Path file = replica.takeSnapshot().join();
-      FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+      // etcd's users may have been enabled meanwhile.
+      Page refusal = streaming ? permission.refusalForAllData(COMMAND, request) : null;
+      if (refusal != null) {
+        return refusal;
+      }
+      FileChannel channel =
+          withKeys ? openWithKeys(file) : FileChannel.open(file, StandardOpenOption.READ);
       Map<String, String> headers =
           Map.of(
               "last_zxid",
@@ -94,6 +113,26 @@ public final class AdminSnapshot {
       recorder.count(Counter.SNAPSHOT_ERROR_COUNT);
       Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
       return refused(500, "Snapshot failed: " + cause.getMessage());
+    }
+  }
+
+  private FileChannel openWithKeys(Path snapshot) throws IOException {
+    Snapshots snapshots = storage.snapshots();
+    Path keys = snapshots.keysOf(snapshot);
+    if (keys == null) {
+      return FileChannel.open(snapshot, StandardOpenOption.READ);
+    }
+    // A full disk would stop the server.
+    long neededBytes = 2 * (Files.size(snapshot) + Files.size(keys));
+    if (snapshot.toFile().getUsableSpace() < neededBytes) {
+      throw new IOException("the download needs " + neededBytes + " free bytes in dataDir");
+    }
+    Path backup = snapshots.writeBackup(snapshot, keys);
+    try {
+      return FileChannel.open(backup, StandardOpenOption.READ);
+    } finally {
+      // The content stays until the channel is closed.
+      Files.delete(backup);
     }
   }
 

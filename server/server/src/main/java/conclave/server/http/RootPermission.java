@@ -1,7 +1,9 @@
 package conclave.server.http;
 
+import conclave.etcd.RootLogin;
 import conclave.http.Page;
 import conclave.http.RequestHead;
+import conclave.keyspace.Auth;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
@@ -11,6 +13,8 @@ import conclave.state.AclRules;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 public record RootPermission(SharedTree tree, Identities identities, boolean skipAcl) {
   private static final List<Integer> ALL =
       List.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN);
+  private static final Pattern DIGEST = Pattern.compile("(?i:digest) +([^:]+):(.*)");
+  private static final int MOST_PASSWORDS = 4;
 
   /** The answer to a client that may not run the command; null for a client that may. */
   @Nullable Page refusal(String command, RequestHead request) {
@@ -35,6 +41,36 @@ public record RootPermission(SharedTree tree, Identities identities, boolean ski
     return skipAcl || hasAllPermissions(ids)
         ? null
         : AdminSite.answer(403, command, "Not authorized: needs all permissions (cdrwa) on /");
+  }
+
+  /**
+   * Like {@link #refusal}, for a command that also reveals or replaces the keys of the etcd API.
+   * While etcd's users are enabled, it needs the super user or etcd's root, even with {@code
+   * skipACL}.
+   */
+  @Nullable Page refusalForAllData(String command, RequestHead request) {
+    Page refusal = refusal(command, request);
+    Auth auth = tree.look(state -> state.keys().keyspace().auth());
+    if (refusal != null || !auth.isEnabled()) {
+      return refusal;
+    }
+    List<Id> ids = provenIds(request);
+    return (ids != null && AclRules.isSuper(ids)) || isEtcdRoot(auth, request)
+        ? null
+        : AdminSite.answer(
+            403,
+            command,
+            "Not authorized: etcd's users are enabled. Send Authorization: digest user:password"
+                + " of the super user, or of an etcd user with the role root");
+  }
+
+  /** Checks only the first few headers, because each takes a hash of the password. */
+  private static boolean isEtcdRoot(Auth auth, RequestHead request) {
+    return request.authorizations().stream()
+        .map(header -> DIGEST.matcher(header.strip()))
+        .filter(Matcher::matches)
+        .limit(MOST_PASSWORDS)
+        .anyMatch(digest -> RootLogin.isValid(auth, digest.group(1), digest.group(2)));
   }
 
   /**

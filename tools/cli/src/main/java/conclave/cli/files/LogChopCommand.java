@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     header = "Copy a log up to a transaction",
     description =
         "Use this command to return a server to an earlier state: replace the log file with "
-            + "the copy, and delete all later log files and snapshots.",
+            + "the copy, and delete conclave.synced and all later log files, snapshots and key files.",
     footer = {"  conclave log chop --zxid 0x100000020 data/version-2/log.100000001"})
 final class LogChopCommand extends FileCommand {
   @Parameters(paramLabel = "FILE", description = "The log file.")

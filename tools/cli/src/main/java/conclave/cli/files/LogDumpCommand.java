@@ -123,6 +123,7 @@ final class LogDumpCommand extends FileCommand {
   }
 
   private String line(LoggedTxn txn) {
+    String keys = KeyChangeText.of(txn.txn());
     return String.join(
             "  ",
             Texts.hex(txn.zxid()),
@@ -130,7 +131,8 @@ final class LogDumpCommand extends FileCommand {
             Texts.hex(txn.header().clientId()),
             "cxid=" + txn.header().cxid(),
             Texts.type(txn.txn()),
-            Texts.summary(txn.txn(), verbose))
+            Texts.summary(txn.txn(), verbose),
+            keys == null ? "" : keys)
         .strip();
   }
 
@@ -146,6 +148,10 @@ final class LogDumpCommand extends FileCommand {
             "cxid",
             txn.header().cxid());
     putTxn(object, txn.txn());
+    String keys = KeyChangeText.of(txn.txn());
+    if (keys != null) {
+      object.put("keys", keys);
+    }
     TxnDigest digest = txn.digest();
     if (digest != null) {
       object.put("treeDigest", Texts.hex(digest.treeDigest()));

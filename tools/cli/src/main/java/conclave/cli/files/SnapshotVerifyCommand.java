@@ -3,7 +3,13 @@ package conclave.cli.files;
 import conclave.cli.common.ExitCode;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
+import conclave.state.Notices;
+import conclave.state.ReplicatedKeys;
+import conclave.state.Restore;
+import conclave.state.StateConfig;
+import conclave.state.StateMachine;
 import conclave.state.StoredStat;
+import conclave.storage.Backup;
 import conclave.storage.DamagedException;
 import conclave.storage.KeyFiles;
 import conclave.storage.SnapshotFile;
@@ -23,7 +29,8 @@ import picocli.CommandLine.Parameters;
     header = "Verify snapshots",
     description =
         "Checks all checksums, and that the files are complete. Prints damage with file "
-            + "and offset (in the uncompressed content); the exit code is then 1.",
+            + "and offset (in the uncompressed content); the exit code is then 1. A file that "
+            + "isn't named snapshot.ZXID is a backup, and must have all that a restore needs.",
     footer = {
       "  conclave snapshot verify data",
       "  conclave snapshot verify /backup/snapshot.*.gz"
@@ -37,7 +44,7 @@ final class SnapshotVerifyCommand extends FileCommand {
     int bad = 0;
     for (Path argument : files) {
       for (Path file : Files.isDirectory(argument) ? in(argument) : List.of(argument)) {
-        bad += isGood(file) ? 0 : 1;
+        bad += isGood(file, file.equals(argument)) ? 0 : 1;
       }
     }
     return bad == 0 ? ExitCode.DONE : ExitCode.REFUSED;
@@ -74,14 +81,15 @@ final class SnapshotVerifyCommand extends FileCommand {
     }
   }
 
-  private boolean isGood(Path file) throws IOException {
+  private boolean isGood(Path file, boolean isArgument) throws IOException {
     if (KeyFiles.zxidInName(file) >= 0) {
       return areGoodKeys(file);
     }
     Counts counts = new Counts();
+    Backup backup;
     try {
-      SnapshotFile snapshot = SnapshotFile.open(disk(), file);
-      snapshot.read(counts);
+      SnapshotFile.open(disk(), file).read(counts);
+      backup = Backup.read(disk(), file, restoreFor(file, counts));
     } catch (DamagedException e) {
       warn(
           e.getMessage()
@@ -90,17 +98,54 @@ final class SnapshotVerifyCommand extends FileCommand {
               + "). Servers skip it and start with an older snapshot.");
       return false;
     }
+    String keys = "";
+    try {
+      ReplicatedKeys restored = backup.restorableState().keys();
+      if (restored.keyspace() != Keyspace.EMPTY) {
+        keys = ", " + Texts.count(restored.keyspace().keyCount(), "key");
+      }
+    } catch (DamagedException refusal) {
+      // A start takes the zxid from the name, and the keys from another file.
+      if (SnapshotFile.zxidInName(file) < 0 || (backup.lacksKeys() && !isBesideKeys(file))) {
+        warn(sentence(String.valueOf(refusal.getMessage())));
+        return false;
+      }
+      if (isArgument) {
+        warn(file + " is usable only in a data directory; /commands/restore refuses it.");
+      }
+    }
     print(
         file
             + ": "
             + Texts.count(counts.nodes, "znode")
             + ", "
             + Texts.count(counts.sessions, "session")
+            + keys
             + ", intact");
     return true;
   }
 
+  /** Loads the tree as a restore does, if it fits into this command's heap. */
+  private Restore restoreFor(Path file, Counts counts) {
+    StateConfig config = StateConfig.DEFAULT.withExtendedTypes(true);
+    if (counts.heapBytes < Runtime.getRuntime().maxMemory() / 2) {
+      return StateMachine.restore(config, Notices.NONE);
+    }
+    warn(file + " is too large to load into this command's heap; its checksums are verified.");
+    return Restore.outline(config);
+  }
+
+  private static boolean isBesideKeys(Path file) throws IOException {
+    try (Stream<Path> entries = Files.list(file.toAbsolutePath().resolveSibling("."))) {
+      return entries.anyMatch(entry -> KeyFiles.zxidInName(entry) >= 0);
+    }
+  }
+
   private static final class Counts implements SnapshotFile.Visitor {
+    /** More than a znode needs beside its path and data. */
+    private static final int ZNODE_BYTES = 300;
+
+    long heapBytes;
     long nodes;
     long sessions;
 
@@ -112,6 +157,7 @@ final class SnapshotVerifyCommand extends FileCommand {
     @Override
     public void node(String path, byte @Nullable [] data, List<Acl> acl, StoredStat stat) {
       nodes++;
+      heapBytes += ZNODE_BYTES + path.length() + (data == null ? 0 : data.length);
     }
   }
 }

@@ -5,6 +5,7 @@ import conclave.cli.common.ExitCode;
 import conclave.cli.common.Permission;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
+import conclave.client.ConnectString;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
 import conclave.protocol.Paths;
@@ -103,8 +104,16 @@ final class Walk {
     }
   }
 
-  /** Reports a znode that is missing in the result, and sets the exit code to a failure. */
+  /**
+   * Reports a znode that is missing in the result, and sets the exit code to a failure. The znode
+   * that stands for the keys of the etcd API is no failure, because no session can read it.
+   */
   static void skipped(Shell shell, String path) {
+    if (path.equals(Paths.KEYS) && ConnectString.parse(shell.servers()).chroot().isEmpty()) {
+      shell.tell(
+          "Skipped " + path + ": the keys of etcd's clients aren't znodes. A snapshot has them.");
+      return;
+    }
     shell.tell("Skipped " + path + ": its ACL doesn't let this session read it.");
     shell.exitCode(ExitCode.REFUSED);
   }
