@@ -49,7 +49,7 @@
     <!-- Where the profile "dist" puts what bin/conclave runs. -->
     <dist.directory>${maven.multiModuleProjectDirectory}/target/dist</dist.directory>
     <!-- Tasks of CompletableFuture wait for each other in tests. On two cores, JDK 25 gives them too few threads by default. -->
-    <test.jvm.args>-XX:+UseSerialGC -Xmx1g -XX:+IgnoreUnrecognizedVMOptions -Dfile.encoding=UTF-8 -Djdk.net.hosts.file=${maven.multiModuleProjectDirectory}/.mvn/test-hosts -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jit}</test.jvm.args>
+    <test.jvm.args>-XX:+UseSerialGC -Xmx1g -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -Dfile.encoding=UTF-8 -Djdk.net.hosts.file=${maven.multiModuleProjectDirectory}/.mvn/test-hosts -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jit}</test.jvm.args>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules with CPU-bound tests enable it. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- The level of tests, as JUnit tags; see the profiles and CONTRIBUTING.md. -->

@@ -12,7 +12,6 @@
   <description>Leader election and atomic broadcast as a deterministic core, without I/O</description>
   <properties>
     <module.name>conclave.consensus</module.name>
-    <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>

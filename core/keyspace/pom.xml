@@ -12,7 +12,6 @@
   <description>The replicated key-value state of the etcd API: keys, revisions, leases and history</description>
   <properties>
     <module.name>conclave.keyspace</module.name>
-    <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>

@@ -15,7 +15,6 @@
     <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.protocol</module.name>
-    <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>
   <dependencies>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

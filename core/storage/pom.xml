@@ -12,7 +12,6 @@
   <description>Transaction log, snapshots, epoch files, recovery</description>
   <properties>
     <module.name>conclave.storage</module.name>
-    <test.jit>-XX:+TieredCompilation</test.jit>
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>

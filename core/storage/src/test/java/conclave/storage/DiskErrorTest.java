@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -113,6 +114,7 @@ class DiskErrorTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ERROR", "NO_SPACE"})
+  @Tag("full")
   void acknowledgedWritesSurviveAnErrorAtEveryCall(Fault kind) {
     SimulatedDisk whole = new SimulatedDisk(Faults.NONE);
     new Server().run(whole);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,6 +113,7 @@ class InstallationTest {
 
   @ParameterizedTest
   @ValueSource(longs = {41, 60, TXNS, 0x700000033L})
+  @Tag("full")
   void powerCutLeavesTheOldOrTheNewState(long zxid) {
     int[] seen = new int[2];
     cutEverywhere(files, zxid, seen);

@@ -24,6 +24,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -304,6 +305,7 @@ class MemberTest {
         "BOTH_EPOCHS_MISSING",
         "LOG_AND_PROMISE"
       })
+  @Tag("full")
   void lossIsRecordedDespiteAPowerCutAtEveryCall(Damage damage) {
     boolean interrupted = true;
     for (int at = 1; interrupted; at++) {

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Truncates the log at every transaction, and cuts the power at every operation. */
@@ -66,6 +67,7 @@ class TruncationTest {
   }
 
   @Test
+  @Tag("full")
   void truncationSurvivesAPowerCutAtEveryCall() throws IOException {
     for (long zxid : new long[] {0, 3, 29, 30, 31, 47, 60, 65}) {
       boolean interrupted = true;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,7 @@ class CacheTest {
   /** Makes random changes while connections break and sessions are lost. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
+  @Tag("full")
   void treeCacheConvergesAfterLostConnectionsAndSessions(long seed) {
     Random random = new Random(seed);
     try (Cache cache = client.cache(root, Cache.Depth.TREE)) {

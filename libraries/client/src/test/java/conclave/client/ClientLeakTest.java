@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -99,6 +100,7 @@ class ClientLeakTest {
   }
 
   @Test
+  @Tag("full")
   void hundredThousandRoundsLeakNothing() throws IOException {
     try (ConclaveClient client = ConclaveClient.connect(server.connectString()).join()) {
       client.blocking().create("/watched", null, CreateMode.PERSISTENT);

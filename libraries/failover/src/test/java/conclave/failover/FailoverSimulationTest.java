@@ -185,6 +185,7 @@ class FailoverSimulationTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("full")
   void theSimulationDetectsUnsafeChanges(SimulatedWorld.Fault fault) {
     SimulatedWorld.Naming naming =
         switch (fault) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * a few minutes for each recipe on two busy cores:
  *
  * <pre>{@code
- * mvn test -pl libraries/recipes -am -Dtest=LongRunTest -Dexcluded.tests= \
+ * mvn test -pl libraries/recipes -am -Dtest=LongRunTest -Prelease \
  *     -Dsurefire.failIfNoSpecifiedTests=false
  * }</pre>
  *

@@ -137,6 +137,7 @@ class QueueTest extends CutTest {
 
   /** It would take minutes to list ten thousand items again for each take. */
   @Test
+  @Tag("full")
   void tenThousandItemsAreListedOnce() throws Exception {
     int count = 10_000;
     Queue producer = new Queue(client, path);

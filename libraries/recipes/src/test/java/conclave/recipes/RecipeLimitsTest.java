@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ class RecipeLimitsTest {
 
   @ParameterizedTest
   @EnumSource(Behaviour.class)
+  @Tag("full")
   void closingTheClientEndsEveryCall(Behaviour behaviour) {
     Map<String, Function<ConclaveClient, Object>> calls = RecipeFamily.all(RecipeFamily::standing);
     RecipeFamily.all(RecipeFamily::calls).forEach((name, call) -> calls.put(name, call::apply));

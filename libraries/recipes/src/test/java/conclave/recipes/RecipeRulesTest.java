@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -132,6 +133,7 @@ class RecipeRulesTest extends RecipeTest {
    */
   @ParameterizedTest
   @MethodSource("rounds")
+  @Tag("full")
   void laterRoundsNeedNoMoreRequests(String name) throws Exception {
     RecipeFamily.Rounds rounds = RecipeFamily.all(RecipeFamily::rounds).get(name);
     try (FrameRelay counting = new FrameRelay(RecipeTest::port);

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -104,6 +105,7 @@ class RefusedRequestsTest {
 
   @ParameterizedTest
   @EnumSource(Behaviour.class)
+  @Tag("full")
   void refusedRequestsAreRepeatedRarelyAndFinalRefusalsEndCalls(Behaviour behaviour) {
     List<String> wrong = new ArrayList<>();
     int most = isWithoutAnswer(behaviour) ? MOST_REQUESTS_WITHOUT_ANSWER : MOST_REQUESTS;

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
  * <p>{@code -Dsimulated.seeds=N} runs N seeds for each recipe, {@code -Dsimulated.seed=S} runs one
  * seed, and {@code -Dsimulated.trace=true} prints what happens.
  */
-@Tag("sweep")
 class SimulatedRecipesTest {
   private static final int USERS = 5;
 
@@ -216,51 +215,61 @@ class SimulatedRecipesTest {
   }
 
   @Test
+  @Tag("sweep")
   void partitionGroupAssignsEachPartitionToOneConsumer() {
     check(SimulatedRecipesTest::partitions);
   }
 
   @Test
+  @Tag("sweep")
   void lockHasOneHolderAtATime() {
     check(SimulatedRecipesTest::locks);
   }
 
   @Test
+  @Tag("sweep")
   void readWriteLockNeverGrantsAWriterWithOtherHolders() {
     check(SimulatedRecipesTest::readersAndWriters);
   }
 
   @Test
+  @Tag("sweep")
   void semaphoreGrantsNoMoreLeasesThanItsCount() {
     check(SimulatedRecipesTest::semaphores);
   }
 
   @Test
+  @Tag("sweep")
   void leaderLatchElectsOneLeaderAtATime() {
     check(SimulatedRecipesTest::latches);
   }
 
   @Test
+  @Tag("sweep")
   void leaderSelectorElectsOneLeaderAtATime() {
     check(SimulatedRecipesTest::selectors);
   }
 
   @Test
+  @Tag("sweep")
   void multiLockHasOneHolderAtATime() {
     check(SimulatedRecipesTest::multiLocks);
   }
 
   @Test
+  @Tag("sweep")
   void counterCountsEachIncrementOnce() {
     check(SimulatedRecipesTest::counters);
   }
 
   @Test
+  @Tag("sweep")
   void queueDeliversEachItemOnce() {
     check(SimulatedRecipesTest::queues);
   }
 
   @Test
+  @Tag("sweep")
   void reliableQueueLosesNoItem() {
     check(SimulatedRecipesTest::reliableQueues);
   }

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class ClientDisconnectTest {
   }
 
   @Test
+  @Tag("full")
   void replyNeverReachesAnotherClientInAnEnsemble() throws Exception {
     try (TestEnsemble ensemble =
         TestEnsemble.start(3, "nio.numSelectorThreads=2", "preAllocSize=64")) {

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 class ConnectionFloodTest {
 
   @Test
+  @Tag("full")
   void manyConnectionsLeakNothing() throws Exception {
     flood(2400);
   }

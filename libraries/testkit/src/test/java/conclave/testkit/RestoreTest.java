@@ -34,6 +34,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -365,6 +366,7 @@ class RestoreTest {
   }
 
   @Test
+  @Tag("full")
   void snapshotWithExcessiveUncompressedSizeIsRefused() throws Exception {
     try (TestServer server = start()) {
       ByteArrayOutputStream packed = new ByteArrayOutputStream();

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -113,6 +114,7 @@ class SlowReaderTest {
   }
 
   @Test
+  @Tag("full")
   void watcherWithTooManyUnreadEventsIsDisconnected() throws Exception {
     try (TestServer server =
             TestServer.start("nio.numSelectorThreads=1", "maxSessionTimeout=300000");

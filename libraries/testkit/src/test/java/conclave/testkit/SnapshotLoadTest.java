@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ class SnapshotLoadTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "gz"})
+  @Tag("full")
   void treeIsTheSameAfterARestart(String compression) throws Exception {
     ExecutorService pool = Executors.newCachedThreadPool();
     try (TestServer server =

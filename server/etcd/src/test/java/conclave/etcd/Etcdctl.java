@@ -14,7 +14,12 @@ record Etcdctl(int port) {
   /** Returns what the command prints, without log lines. */
   String run(String... arguments) throws IOException, InterruptedException {
     List<String> command =
-        new ArrayList<>(List.of("etcdctl", "--dial-timeout=60s", "--endpoints=127.0.0.1:" + port));
+        new ArrayList<>(
+            List.of(
+                "etcdctl",
+                "--dial-timeout=60s",
+                "--command-timeout=60s",
+                "--endpoints=127.0.0.1:" + port));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("ETCDCTL_"));

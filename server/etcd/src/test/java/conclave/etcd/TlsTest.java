@@ -22,6 +22,7 @@ import java.security.KeyStore;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,10 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsTest {
   private static final char[] PASSWORD = "change-it".toCharArray();
 
-  private final KeyManagerFactory keys;
-  private final TrustManagerFactory trust;
+  private static KeyManagerFactory keys;
+  private static TrustManagerFactory trust;
 
-  TlsTest(@TempDir Path directory) throws Exception {
+  @BeforeAll
+  static void makeCertificate(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("keys");
     Process keytool =
         new ProcessBuilder(

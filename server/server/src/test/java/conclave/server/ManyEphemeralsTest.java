@@ -9,6 +9,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +77,7 @@ class ManyEphemeralsTest {
   }
 
   @Test
+  @Tag("full")
   void sessionBeyondTheTransactionLengthCanBeClosedAndRecovered() throws Exception {
     String unlimited = "ephemeralNodes.total.byte.limit=-1\n";
     try (ConclaveServer server = start(unlimited);

@@ -35,6 +35,7 @@ class ReconfigsTest {
   }
 
   @Test
+  @Tag("full")
   void designatedLeaderMayStepDownInTheBatchOfItsElection() {
     long seed = 122_000_072;
     Options options = Options.of(seed, 20 * 60_000).withOverload();

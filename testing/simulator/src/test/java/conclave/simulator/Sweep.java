@@ -21,7 +21,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag("sweep")
-@ParameterizedTest
+@ParameterizedTest(allowZeroInvocations = true)
 @ArgumentsSource(Sweep.Values.class)
 @interface Sweep {
   int[] value();

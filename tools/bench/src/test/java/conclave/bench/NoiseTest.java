@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ final class NoiseTest {
 
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "EXPIRY")
+  @Tag("full")
   void everyNoiseKeepsTheServerBusy(Noise noise) throws Exception {
     try (TestServer server = TestServer.start();
         Load load = noise.start(new ServerUnderTest(address(server)), settings())) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class RunningEnsembleTest {
   }
 
   @Test
+  @Tag("full")
   void reportsTheLeaderAndFailedServers(@TempDir Path directory) throws Exception {
     EnsembleLayout layout = EnsembleLayout.open(directory, new EnsembleLayout.Wish(2, null, null));
     RunningEnsemble running =

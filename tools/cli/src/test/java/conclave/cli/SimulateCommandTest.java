@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,11 +49,13 @@ class SimulateCommandTest {
   }
 
   @Test
+  @Tag("full")
   void printsProgressAndStopsCleanlyOnSigterm() throws Exception {
     stopsGracefully("TERM", 143, 2);
   }
 
   @Test
+  @Tag("full")
   void stopsGracefullyOnSigint() throws Exception {
     stopsGracefully("INT", 130, 1);
   }

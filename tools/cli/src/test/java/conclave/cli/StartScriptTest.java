@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -251,6 +252,35 @@ class StartScriptTest {
   @Test
   void otherCommandsOpenNoJmxPort() throws Exception {
     assertThat(jmx(call(Map.of("JMXPORT", "9010"), "status", "zk1:2181"))).isEmpty();
+  }
+
+  /** Uses the checkout's own layout, and a fake Maven that records its arguments. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"pom.xml", "core/state/pom.xml", "server/etcd/src/main", "tools/cli/src/main"})
+  void aCheckoutIsBuiltOnceAfterEachChange(String source) throws Exception {
+    for (String path : List.of("tools/cli/src", source)) {
+      assertThat(Path.of("../..", path)).exists();
+      Files.createDirectories(home.resolve(path));
+    }
+    Path builds = home.resolve("builds");
+    for (String program : List.of("jdk/bin/javac", "jdk/bin/mvn")) {
+      Path fake = Files.writeString(home.resolve(program), "#!/bin/sh\necho \"$*\" >>builds\n");
+      assertThat(fake.toFile().setExecutable(true)).isTrue();
+    }
+    Map<String, String> path =
+        Map.of("PATH", home.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+
+    assertThat(call(path, "ls").said()).contains("First run", "Built.");
+    assertThat(call(path, "ls").said()).isEmpty();
+    FileTime built = Files.getLastModifiedTime(home.resolve("target/dist/built"));
+    Files.setLastModifiedTime(
+        home.resolve(source), FileTime.from(built.toInstant().plusSeconds(2)));
+    assertThat(call(path, "ls").said()).contains("The sources have changed");
+
+    assertThat(Files.readAllLines(builds))
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("-pl tools/cli -am package"));
   }
 
   /** If an archive in use is truncated, the JVM that has mapped it crashes with SIGBUS. */

@@ -11,6 +11,8 @@ import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Uses the JDK's keytool to create key stores with self-signed certificates, and converts them to
@@ -20,11 +22,22 @@ public final class Certificates {
 
   public static final String PASSWORD = "change-it";
 
+  /** The stores that keytool has made, by name and alternative name. Each run starts a JVM. */
+  private static final Map<List<String>, byte[]> STORES = new ConcurrentHashMap<>();
+
   private Certificates() {}
 
-  /** Creates a PKCS12 store with one key; the alternative name may be empty. */
+  /**
+   * Creates a PKCS12 store with one key; the alternative name may be empty. Equal names get the
+   * same key.
+   */
   public static Path keyStore(Path file, String name, String alternativeName)
       throws IOException, InterruptedException {
+    List<String> names = List.of(name, alternativeName);
+    byte[] made = STORES.get(names);
+    if (made != null) {
+      return Files.write(file, made);
+    }
     List<String> arguments =
         new ArrayList<>(
             List.of(
@@ -49,6 +62,7 @@ public final class Certificates {
       arguments.addAll(List.of("-ext", "SAN=" + alternativeName));
     }
     keytool(arguments);
+    STORES.put(names, Files.readAllBytes(file));
     return file;
   }
 
@@ -57,6 +71,11 @@ public final class Certificates {
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     // Saves start-up time: keytool ends before the second compiler is useful.
     command.add("-J-XX:TieredStopAtLevel=1");
+    command.add("-J-XX:+UseSerialGC");
+    // By default, each use of the store hashes its password 30,000 times.
+    for (String count : List.of("keyPbe", "certPbe", "mac")) {
+      command.add("-J-Dkeystore.pkcs12." + count + "IterationCount=1");
+    }
     command.addAll(arguments);
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

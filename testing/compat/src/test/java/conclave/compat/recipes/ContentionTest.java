@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
  *
  * <pre>
  * mvn -pl testing/compat -am test -Dtest=ContentionTest#eachReleaseWakesOneOfFiftyProcesses \
- *     -Dexcluded.tests= -Dsurefire.failIfNoSpecifiedTests=false -DredirectTestOutputToFile=false
+ *     -Prelease -Dsurefire.failIfNoSpecifiedTests=false -DredirectTestOutputToFile=false
  * </pre>
  *
  * <p>It starts 50 processes, each with a client of both kinds. All clients of one kind contend for

@@ -26,9 +26,7 @@ class RedisFailoverTest {
     rounds(1);
   }
 
-  /**
-   * Runs only with {@code -Dexcluded.tests=}. The times in docs/failover.md come from this test.
-   */
+  /** Runs only with {@code -Prelease}. The times in docs/failover.md come from this test. */
   @Test
   @Tag("slow")
   @Timeout(1_800)
