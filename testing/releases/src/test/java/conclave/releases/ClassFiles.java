@@ -18,6 +18,9 @@ import java.util.stream.Stream;
 final class ClassFiles {
   private static final String SUFFIX = ".class";
 
+  /** Marks the relocated copies of other libraries in the jars of testkit and failover. */
+  static final String SHADED = ".shaded.";
+
   private ClassFiles() {}
 
   /** The classes of a package and its subpackages, by binary name. */
@@ -45,7 +48,9 @@ final class ClassFiles {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(each -> each.toString().endsWith(SUFFIX)).toList()) {
         String name = root.relativize(file).toString().replace(SUFFIX, "").replace('/', '.');
-        classes.putIfAbsent(name, Files.readAllBytes(file));
+        if (!name.contains(SHADED)) {
+          classes.putIfAbsent(name, Files.readAllBytes(file));
+        }
       }
     }
   }

@@ -39,7 +39,6 @@ final class JavaApi implements Surface {
           "conclave.testkit");
   static final String SERVER = "conclave.server.ConclaveServer";
 
-  private static final String SHADED = "conclave.testkit.shaded.";
   private static final Pattern OWN_TYPE = Pattern.compile("conclave(\\.[a-z]+)+\\.[A-Z][\\w$]*");
 
   @Override
@@ -57,7 +56,7 @@ final class JavaApi implements Surface {
     Set<String> reached = new TreeSet<>();
     while (!open.isEmpty()) {
       String name = open.pop();
-      if (!name.startsWith(SHADED) && reached.add(name)) {
+      if (!name.contains(ClassFiles.SHADED) && reached.add(name)) {
         String signatures = observe(Set.of(name)).toString();
         OWN_TYPE.matcher(signatures).results().map(MatchResult::group).forEach(open::add);
       }
