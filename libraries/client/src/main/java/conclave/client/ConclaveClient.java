@@ -317,6 +317,15 @@ public final class ConclaveClient implements AutoCloseable {
         });
   }
 
+  /**
+   * Runs a task on the client's thread when the client is about to be closed, for libraries that
+   * clean up. If there is a connection, the server executes the task's requests before it ends the
+   * session. Requests that the task sends later, from a callback, fail.
+   */
+  public Registration beforeClose(Runnable task) {
+    return session.beforeClose(task);
+  }
+
   /** Creates a znode that is open to every client. */
   public CompletableFuture<Outcome<Created>> create(
       String path, byte @Nullable [] data, CreateMode mode) {

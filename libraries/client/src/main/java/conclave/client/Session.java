@@ -58,6 +58,7 @@ final class Session implements ServerSearch.Owner {
   private final SessionWatches watches;
   private final List<Request.Auth> credentials = new ArrayList<>();
   private final Map<Object, Consumer<SessionEvent>> listeners = new LinkedHashMap<>();
+  private final Map<Object, Runnable> beforeClose = new LinkedHashMap<>();
   private final WaitingRequests waiting = new WaitingRequests();
 
   private final CompletableFuture<Void> firstConnect = new CompletableFuture<>();
@@ -205,6 +206,22 @@ final class Session implements ServerSearch.Owner {
     };
   }
 
+  /** Runs a task before the session is closed. From any thread. */
+  Registration beforeClose(Runnable task) {
+    Object key = new Object();
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    executeOrRun(
+        () -> {
+          if (wanted.get() && !isOver()) {
+            beforeClose.put(key, task);
+          }
+        });
+    return () -> {
+      wanted.set(false);
+      executeOrRun(() -> beforeClose.remove(key));
+    };
+  }
+
   /** Sends a request, now or when there is a connection. From any thread. */
   <T> CompletableFuture<T> submit(PendingRequest<T> pending) {
     executeOrRun(() -> accept(pending));
@@ -266,6 +283,7 @@ final class Session implements ServerSearch.Owner {
     if (closing || over) {
       return;
     }
+    List.copyOf(beforeClose.values()).forEach(UserCode::run);
     closing = true;
     closingSinceNanos = ports.nanoTime();
     waiting.fail(pending -> true, pending -> new SessionEndedException(SessionState.CLOSED));
@@ -710,6 +728,7 @@ final class Session implements ServerSearch.Owner {
     cancelLossTimer();
     moveTo(how);
     listeners.clear();
+    beforeClose.clear();
     SessionEndedException cause = new SessionEndedException(how);
     waiting.fail(pending -> true, pending -> cause);
     watches.failOneShotWatches(cause);

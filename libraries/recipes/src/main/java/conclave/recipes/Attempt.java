@@ -35,6 +35,16 @@ interface Attempt<R> {
   CompletableFuture<R> granted();
 
   /**
+   * Begins to give up at the caller's time limit, for attempts that other clients rely on.
+   *
+   * @return whether {@link #granted} will report the server's decision; false if the caller can be
+   *     refused immediately
+   */
+  default boolean withdraw() {
+    return false;
+  }
+
+  /**
    * Cancels the attempt, or releases what was granted. Completes when its znode and watches are
    * removed.
    */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result for the caller
  */
 final class AttemptLoop<R, T> {
+  /** How long after its time limit a call waits for the result of {@link Attempt#withdraw}. */
+  static final Duration WITHDRAWAL_LIMIT = Duration.ofSeconds(2);
+
   private final ConclaveClient client;
   private final Supplier<? extends Attempt<R>> attempts;
   private final Function<R, T> result;
@@ -24,6 +27,7 @@ final class AttemptLoop<R, T> {
   private final CompletableFuture<T> call;
   private @Nullable Attempt<R> current;
   private volatile @Nullable R granted;
+  private boolean withdrawing;
 
   private AttemptLoop(
       ConclaveClient client,
@@ -61,8 +65,36 @@ final class AttemptLoop<R, T> {
       T nothing,
       Duration within) {
     AttemptLoop<R, T> started = new AttemptLoop<>(client, attempts, result, nothing);
-    RecipeCalls.limit(client, started.call, within, nothing);
+    if (RecipeCalls.isZero(within)) {
+      RecipeCalls.limit(client, started.call, within, nothing);
+    } else {
+      started.withdrawAfter(within, nothing);
+    }
     return started;
+  }
+
+  private void withdrawAfter(Duration within, T otherwise) {
+    CompletableFuture<Boolean> timeIsUp = new CompletableFuture<>();
+    call.whenComplete((given, failure) -> timeIsUp.complete(false));
+    timeIsUp.whenComplete(
+        (isUp, failure) -> {
+          if (failure != null) {
+            call.completeExceptionally(failure);
+          } else if (isUp) {
+            withdraw(otherwise);
+          }
+        });
+    RecipeCalls.limit(client, timeIsUp, within, true);
+  }
+
+  private void withdraw(T otherwise) {
+    Attempt<R> last = current;
+    withdrawing = true;
+    if (last != null && client.state().isConnected() && last.withdraw()) {
+      RecipeCalls.limit(client, call, WITHDRAWAL_LIMIT, otherwise);
+    } else {
+      call.complete(otherwise);
+    }
   }
 
   CompletableFuture<T> call() {
@@ -70,7 +102,9 @@ final class AttemptLoop<R, T> {
   }
 
   private void attempt() {
-    if (!call.isDone()) {
+    if (withdrawing) {
+      call.complete(nothing);
+    } else if (!call.isDone()) {
       RecipeCalls.whenConnected(client, call, this::begin);
     }
   }
@@ -93,7 +127,8 @@ final class AttemptLoop<R, T> {
     if (cause instanceof Attempt.SetbackException setback
         && setback.setback == Attempt.Setback.WOULD_WAIT
         && nothing != null) {
-      call.complete(nothing);
+      // Otherwise the attempt's znode could still decide another client's later call.
+      attempt.leave().whenComplete((gone, problem) -> call.complete(nothing));
     } else if (cause instanceof Attempt.SetbackException
         || Failure.of(client, cause) == Failure.SESSION_LOST) {
       attempt();

@@ -7,6 +7,7 @@ import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
 import conclave.client.Transaction;
+import conclave.client.TransactionOutcome;
 import conclave.client.Watched;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
@@ -22,8 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member of a double barrier in one session: its ephemeral znode, from its entry until it leaves.
  * Granted when the {@code ready} znode of its round, the mark, exists.
+ *
+ * <p>The transaction that creates the mark also writes the znodes of the members that it counts. A
+ * member that gives up deletes its znode only if that is unwritten. So it either passes or isn't
+ * counted.
  */
 final class BarrierEntry implements Attempt<BarrierEntry> {
+  private static final String MEMBER = "member";
+
+  /** Keeps the transaction that creates the mark below a server's limit for requests. */
+  private static final int MAX_WRITTEN_MEMBERS = 1_000;
+
   private final ConclaveClient session;
   private final String path;
   private final String ready;
@@ -40,6 +50,12 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
   private @Nullable Created own;
   private long readyZxid;
   private boolean over;
+
+  /** Whether this member gives up, unless it has been counted. */
+  private boolean withdrawing;
+
+  /** Whether the server has refused a withdrawal because the znode was written. */
+  private boolean counted;
 
   /**
    * @param waits false to give up when members are missing
@@ -61,7 +77,7 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
             path,
             () ->
                 session.createGuarded(
-                    Paths.child(path, "member"), null, CreateMode.EPHEMERAL, Acl.OPEN))
+                    Paths.child(path, MEMBER), null, CreateMode.EPHEMERAL, Acl.OPEN))
         .whenComplete(
             (made, failure) -> {
               if (made == null) {
@@ -75,8 +91,12 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
                 return;
               }
               firstZxid.compareAndSet(0, made.stat().czxid());
-              watchItself(made);
-              look(made);
+              if (withdrawing) {
+                deleteUnlessCounted(made);
+              } else {
+                watchItself(made);
+                look(made);
+              }
             });
     return this;
   }
@@ -120,6 +140,9 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
             passed(markZxid);
           } else if (markZxid != 0) {
             judgeMark(mine, markZxid);
+          } else if (counted) {
+            // Another program has written this member's znode, or deleted the mark.
+            failed(new SetbackException(Setback.WOULD_WAIT));
           } else {
             countMembers(mine);
           }
@@ -134,9 +157,42 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
           if (isSettled()) {
             return;
           }
-          if (DoubleBarrier.membersOf(names).size() >= members) {
-            then(RecipeCalls.untilAnswered(session, () -> makeMark(mine)), mine);
-          } else if (!waits) {
+          List<String> present = DoubleBarrier.membersOf(names);
+          if (present.size() >= members) {
+            then(RecipeCalls.untilAnswered(session, () -> makeMark(mine, present)), mine);
+          } else if (!waits && !counted) {
+            withdraw();
+          }
+        });
+  }
+
+  @Override
+  public boolean withdraw() {
+    if (isSettled()) {
+      return false;
+    }
+    withdrawing = true;
+    itself.close();
+    Created mine = own;
+    if (mine != null) {
+      deleteUnlessCounted(mine);
+    }
+    return true;
+  }
+
+  private void deleteUnlessCounted(Created mine) {
+    mark.read(
+        session,
+        () -> session.delete(mine.path(), 0),
+        outcome -> {
+          if (outcome.was(Refusal.BAD_VERSION)) {
+            withdrawing = false;
+            counted = true;
+            look(mine);
+          } else {
+            over = true;
+            mark.close();
+            left.complete(null);
             failed(new SetbackException(Setback.WOULD_WAIT));
           }
         });
@@ -210,20 +266,32 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
    * Creates the mark only if this member's znode exists, which means that its round has not ended.
    * Otherwise a repeated or delayed request would start the next round without the other members.
    */
-  private CompletableFuture<Void> makeMark(Created mine) {
+  private CompletableFuture<Void> makeMark(Created mine, List<String> present) {
     if (isSettled()) {
       return CompletableFuture.completedFuture(null);
     }
-    return session
-        .transaction()
-        .check(mine.path(), ConclaveClient.ANY_VERSION)
-        .create(ready, null, CreateMode.PERSISTENT)
+    Transaction transaction =
+        session
+            .transaction()
+            .setData(mine.path(), null, ConclaveClient.ANY_VERSION)
+            .create(ready, null, CreateMode.PERSISTENT);
+    int firstOther = transaction.size();
+    present.stream()
+        // Curator's members don't withdraw, and their znodes may have any ACL.
+        .filter(name -> name.endsWith(MEMBER) && !name.equals(Paths.name(mine.path())))
+        .limit(Math.min(members - 1, MAX_WRITTEN_MEMBERS))
+        .forEach(
+            name -> transaction.setData(Paths.child(path, name), null, ConclaveClient.ANY_VERSION));
+    return transaction
         .commit()
         .thenAccept(
             outcome -> {
-              // The mark exists, or it is too late for this member.
               if (!outcome.was(Refusal.NODE_EXISTS) && !outcome.was(Refusal.NO_NODE)) {
                 outcome.orThrow();
+              } else if (outcome instanceof TransactionOutcome.RolledBack refused
+                  && refused.index() >= firstOther) {
+                // Another member has withdrawn.
+                countMembers(mine);
               }
             });
   }
@@ -265,7 +333,7 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
 
   /** Whether the mark is irrelevant to this member. */
   private boolean isSettled() {
-    return over || passed.isDone();
+    return over || withdrawing || passed.isDone();
   }
 
   /** The transaction that created this round's mark; 0 before this member has passed. */

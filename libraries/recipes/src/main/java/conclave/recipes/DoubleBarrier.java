@@ -62,7 +62,9 @@ public final class DoubleBarrier {
 
   /**
    * Enters, and waits at most {@code within} for the other members. After a timeout, withdraws this
-   * member and returns false.
+   * member and returns false; or true, if the last member has entered and counted it meanwhile. The
+   * server decides that, so the call may take up to two seconds longer. Without an answer it
+   * returns false, and the member counts until its znode is deleted.
    */
   public CompletableFuture<Boolean> enter(Duration within) {
     return enter(

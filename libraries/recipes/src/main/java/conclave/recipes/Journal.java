@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.Node;
+import conclave.client.Outcome;
 import conclave.client.Refusal;
 import conclave.client.RefusedException;
+import conclave.client.Registration;
 import conclave.client.Transaction;
 import conclave.client.TransactionOutcome;
 import conclave.protocol.CreateMode;
@@ -19,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * was applied. Otherwise the journal is given other content, so that the lost transaction can't
  * succeed any more, and the change is sent again.
  *
- * <p>The journal's znode is persistent, since it must outlive the session. The first change creates
- * it, and it is deleted when no change follows for a while ({@link IdleTimer}). After a killed
+ * <p>The journal's znode is persistent, since it must outlive the session. A change creates it. It
+ * is deleted immediately after an object's first change, which is often its only one; otherwise
+ * when no change follows for a while ({@link IdleTimer}) or the client is closed. After a killed
  * process or a lost answer it stays, so that the lost transaction can't create it again. Other
  * journals beside it delete it a day later.
  */
@@ -64,6 +68,10 @@ final class Journal {
   /** Whether an answer was lost since the journal got its current path. */
   private boolean inDoubt;
 
+  /** Deletes the znode when the client is closed; null while there is no znode. */
+  private @Nullable Registration beforeClose;
+
+  private boolean hasChanged;
   private long number;
   private int attempts;
   private long begunMs;
@@ -151,9 +159,23 @@ final class Journal {
     path = newPath();
     version = ABSENT;
     inDoubt = false;
-    return removable
-        ? client.delete(left, ConclaveClient.ANY_VERSION)
-        : CompletableFuture.completedFuture(null);
+    RecipeCalls.close(beforeClose);
+    beforeClose = null;
+    return removable ? delete(left) : CompletableFuture.completedFuture(null);
+  }
+
+  /** Completes with the first attempt, so that closing doesn't wait for the end of an outage. */
+  private CompletableFuture<?> delete(String journal) {
+    Supplier<CompletableFuture<Outcome<Void>>> deletion =
+        () -> client.delete(journal, ConclaveClient.ANY_VERSION);
+    return deletion
+        .get()
+        .whenComplete(
+            (deleted, failure) -> {
+              if (failure != null && RecipeCalls.isPassing(ConclaveException.causeOf(failure))) {
+                RecipeCalls.untilAnswered(client, deletion);
+              }
+            });
   }
 
   private void next() {
@@ -311,6 +333,14 @@ final class Journal {
   private void finish(
       Change change, @Nullable TransactionOutcome outcome, @Nullable Throwable failure) {
     current = null;
+    boolean isFirst = !hasChanged && outcome != null && outcome.isCommitted();
+    hasChanged |= isFirst;
+    if (isFirst && waiting.isEmpty()) {
+      // Before the caller continues, since its process may end then.
+      release();
+    } else if (beforeClose == null && version != ABSENT) {
+      beforeClose = client.beforeClose(this::close);
+    }
     if (outcome != null) {
       change.future().complete(outcome);
     } else {

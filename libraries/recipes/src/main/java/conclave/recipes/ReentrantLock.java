@@ -3,7 +3,10 @@ package conclave.recipes;
 import conclave.client.ConclaveClient;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -32,6 +35,10 @@ public final class ReentrantLock {
    */
   private static final class Ownership {
     private final CompletableFuture<Held> acquiring;
+
+    /** Calls that wait for the lock. As stages of {@link #acquiring}, cancelled ones would stay. */
+    private final Set<CompletableFuture<Held>> waiting = new LinkedHashSet<>();
+
     private int times;
 
     Ownership(CompletableFuture<Held> acquiring) {
@@ -46,22 +53,47 @@ public final class ReentrantLock {
 
   /** Acquires the lock for an owner, like {@link Lock#acquire}. */
   public CompletableFuture<Held> acquire(Object owner) {
+    CompletableFuture<Held> result = client.newFuture();
     Ownership its;
+    boolean waits;
     synchronized (owners) {
       Ownership before = owners.get(owner);
-      its = before == null || before.isOver() ? new Ownership(lock.acquire()) : before;
+      its = before == null || before.isOver() ? begin(owner) : before;
       its.times++;
       owners.put(owner, its);
+      waits = !its.acquiring.isDone() && its.waiting.add(result);
     }
-    CompletableFuture<Held> result = client.newFuture();
     result.whenComplete(
         (held, failure) -> {
           if (held == null) {
+            synchronized (owners) {
+              its.waiting.remove(result);
+            }
             giveBack(owner, its);
           }
         });
-    RecipeCalls.follow(its.acquiring.thenApply(held -> new Share(owner, its, held)), result);
+    if (!waits) {
+      share(owner, its, result);
+    }
     return result;
+  }
+
+  private Ownership begin(Object owner) {
+    Ownership its = new Ownership(lock.acquire());
+    its.acquiring.whenComplete(
+        (held, failure) -> {
+          List<CompletableFuture<Held>> calls;
+          synchronized (owners) {
+            calls = List.copyOf(its.waiting);
+            its.waiting.clear();
+          }
+          calls.forEach(call -> share(owner, its, call));
+        });
+    return its;
+  }
+
+  private void share(Object owner, Ownership its, CompletableFuture<Held> call) {
+    RecipeCalls.follow(its.acquiring.thenApply(held -> new Share(owner, its, held)), call);
   }
 
   /**

@@ -1,7 +1,9 @@
 package conclave.recipes;
 
+import conclave.client.Children;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
+import conclave.client.Watched;
 import conclave.protocol.Paths;
 import conclave.recipes.ContenderQueue.Verdict;
 import java.time.Duration;
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Semaphore {
   private final ConclaveClient client;
+  private final int count;
   private final ContenderQueue gate;
   private final ContenderQueue leases;
 
@@ -45,6 +48,7 @@ public final class Semaphore {
       throw new IllegalArgumentException("count=" + count + ", but must be at least 1");
     }
     this.client = client;
+    this.count = count;
     this.gate = ContenderQueue.oneAtATime(Paths.child(path, "locks"), "lock-", null);
     this.leases =
         new ContenderQueue(
@@ -60,7 +64,10 @@ public final class Semaphore {
     return AttemptLoop.start(client, () -> new LeaseAttempt(true).begin(), held -> held).call();
   }
 
-  /** Acquires a lease within a limited time, like {@link Lock#tryAcquire}. */
+  /**
+   * Acquires a lease within a limited time, like {@link Lock#tryAcquire}. With a limit of zero, it
+   * lets earlier requests take their leases first, and gives up when all leases are taken.
+   */
   public CompletableFuture<Optional<Held>> tryAcquire(Duration within) {
     boolean waits = !RecipeCalls.isZero(within);
     return AttemptLoop.startWithin(
@@ -88,19 +95,58 @@ public final class Semaphore {
     private final ConclaveClient session = RecipeCalls.inOneSession(client);
     private final CompletableFuture<Held> granted = new CompletableFuture<>();
     private final ContenderNode atGate;
+    private final Watching taken = new Watching(this::giveUp);
     private @Nullable ContenderNode lease;
 
     LeaseAttempt(boolean waits) {
       this.waits = waits;
-      this.atGate = new ContenderNode(session, gate, waits);
+      this.atGate = new ContenderNode(session, gate, true);
     }
 
     LeaseAttempt begin() {
       atGate.enter().granted().whenComplete((held, failure) -> throughGate(held, failure));
+      if (!waits) {
+        giveUpWhenFull();
+      }
       return this;
     }
 
+    /** The lock's holder releases it without a delay, unless all leases are taken. */
+    private void giveUpWhenFull() {
+      taken.read(
+          session,
+          () -> session.getChildrenAndWatch(leases.path()),
+          read -> read.value().ifPresentOrElse(this::count, this::awaitFirstLease));
+    }
+
+    private void count(Watched<Children> children) {
+      taken.await(children, event -> giveUpWhenFull());
+      if (leases.inOrder(children.value().names()).size() >= count) {
+        giveUp(new SetbackException(Setback.WOULD_WAIT));
+      }
+    }
+
+    private void awaitFirstLease() {
+      taken.read(
+          session,
+          () -> session.existsAndWatch(leases.path()),
+          found -> {
+            taken.await(found, event -> giveUpWhenFull());
+            if (found.value().isPresent() && taken.isWaiting()) {
+              giveUpWhenFull();
+            }
+          });
+    }
+
+    private void giveUp(@Nullable Throwable failure) {
+      if (lease == null) {
+        leave();
+        granted.completeExceptionally(ConclaveException.causeOf(failure));
+      }
+    }
+
     private void throughGate(@Nullable Held held, @Nullable Throwable failure) {
+      taken.close();
       if (held == null) {
         granted.completeExceptionally(ConclaveException.causeOf(failure));
         return;
@@ -126,6 +172,7 @@ public final class Semaphore {
 
     @Override
     public CompletableFuture<Void> leave() {
+      taken.close();
       ContenderNode waiting = lease;
       CompletableFuture<Void> left = atGate.leave();
       return waiting == null ? left : CompletableFuture.allOf(left, waiting.leave());

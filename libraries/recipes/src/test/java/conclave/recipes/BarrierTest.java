@@ -95,6 +95,21 @@ class BarrierTest extends RecipeTest {
   }
 
   @Test
+  void twoMembersPassManyRounds() throws Exception {
+    List<CompletableFuture<Void>> members = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      DoubleBarrier member = new DoubleBarrier(client(), path, 2);
+      CompletableFuture<Void> rounds = CompletableFuture.completedFuture(null);
+      for (int round = 0; round < 200; round++) {
+        rounds = rounds.thenCompose(left -> member.enter()).thenCompose(in -> member.leave());
+      }
+      members.add(rounds);
+    }
+    soon(CompletableFuture.allOf(members.get(0), members.get(1)));
+    assertThat(children()).isEmpty();
+  }
+
+  @Test
   void cancelledEntryLeavesNoZnodesOrWatches() throws Exception {
     DoubleBarrier alone = new DoubleBarrier(client(), path, 2);
     assertThat(soon(alone.enter(Duration.ofMillis(200)))).isFalse();

@@ -2,12 +2,10 @@ package conclave.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
 import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -97,10 +95,6 @@ class CounterTest extends CutTest {
       new Counter(mine, path + "/counter").increment().join();
       assertThat(counting.requests()).isLessThan(50);
     }
-    // The other client's journal may remain, since that client was probably closed before its
-    // counter was idle.
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> direct.getChildren(path + "/counter.journal").size() <= 1);
+    assertThat(direct.getChildren(path + "/counter.journal")).isEmpty();
   }
 }

@@ -56,6 +56,8 @@ class JournalTest extends CutTest {
   void deletedJournalIsCreatedAgain() {
     Journal journal = new Journal(client, path);
     journal.make(tx -> tx.setData(path, "1".getBytes(UTF_8), 0)).join();
+    // The journal of the second change stays.
+    journal.make(tx -> tx.check(path, 1)).join();
     direct.deleteTree(path + ".journal");
     assertThat(journal.make(tx -> tx.setData(path, "2".getBytes(UTF_8), 1)).join().isCommitted())
         .isTrue();
@@ -67,7 +69,7 @@ class JournalTest extends CutTest {
     direct.create(path + ".journal/abandoned", null, CreateMode.PERSISTENT);
     Journal patient = new Journal(client, path);
     patient.make(tx -> tx.check(path, 0)).join();
-    assertThat(direct.getChildren(path + ".journal")).hasSize(2).contains("abandoned");
+    assertThat(direct.getChildren(path + ".journal")).containsExactly("abandoned");
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(

@@ -45,6 +45,9 @@ class RecipeLimitsTest {
                 FaultyServerSimulation simulation = simulation(behaviour);
                 CompletableFuture<?> result = call.run(simulation.connect(), "/a", within);
                 simulation.pass((within.isZero() ? FOR_ANSWERS : within).plusMillis(10));
+                if (name.equals("DoubleBarrier enter") && !within.isZero()) {
+                  simulation.pass(AttemptLoop.WITHDRAWAL_LIMIT);
+                }
                 if (!result.isDone()) {
                   late.add(name + " within " + within);
                 }

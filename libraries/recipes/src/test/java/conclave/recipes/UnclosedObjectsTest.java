@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import conclave.client.ConclaveClient;
+import conclave.harness.FrameRelay;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -71,10 +74,56 @@ class UnclosedObjectsTest extends RecipeTest {
       soon(use.run(client, path));
     }
     awaitNoWatches();
-    for (String journals : List.of(".journal", "/messages.journal", "/history/s/journal")) {
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertThat(children(path + journals)).isEmpty());
+    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(journals()).isEmpty());
+  }
+
+  /** A process that ends after its only change has no time for a cleanup. */
+  @ParameterizedTest
+  @MethodSource("changes")
+  void objectThatIsUsedOnceDeletesItsJournalImmediately(String name) throws Exception {
+    ConclaveClient client = client();
+    for (int i = 0; i < 5; i++) {
+      soon(USES.get(name).run(client, path));
+      soon(client.sync("/"));
+      assertThat(journals()).isEmpty();
     }
+  }
+
+  static List<String> changes() {
+    return List.of("Queue offer", "Counter", "AtomicValue", "PublishSubscribe", "Configuration");
+  }
+
+  @Test
+  void costOfAnIncrementDoesNotDependOnEarlierCounters() throws Exception {
+    try (FrameRelay counting = new FrameRelay(RecipeTest::port);
+        ConclaveClient client = Cuts.client(counting.connectString(), SESSION_MS)) {
+      soon(new Counter(client, path).increment());
+      for (int i = 0; i < 300; i++) {
+        int before = counting.requests();
+        soon(new Counter(client, path).increment());
+        assertThat(counting.requests() - before).isLessThan(12);
+      }
+    }
+  }
+
+  @Test
+  void closingTheClientDeletesTheJournalsOfObjectsInUse() throws Exception {
+    ConclaveClient client = client();
+    Counter counter = new Counter(client, path);
+    Queue queue = new Queue(client, path + "/queue");
+    for (int i = 0; i < 3; i++) {
+      soon(counter.increment());
+      soon(queue.offer(DATA));
+      soon(queue.take());
+    }
+    client.close();
+    assertThat(journals()).isEmpty();
+    assertThat(children(path + "/queue.journal")).isEmpty();
+  }
+
+  private List<String> journals() {
+    return Stream.of(".journal", "/messages.journal", "/history/s/journal")
+        .flatMap(directory -> children(path + directory).stream())
+        .toList();
   }
 }
