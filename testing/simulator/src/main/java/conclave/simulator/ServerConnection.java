@@ -7,10 +7,12 @@ import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.replica.session.ClientLink;
 import conclave.replica.session.ClientSession;
+import conclave.replica.session.ReadAhead;
 import conclave.state.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A client's connection at its member: production's {@link ClientSession}, simulated socket. */
 final class ServerConnection implements ClientLink, Network.Handler {
@@ -19,12 +21,17 @@ final class ServerConnection implements ClientLink, Network.Handler {
   /** Shorter requests are limited by their number alone. */
   private static final int COUNTED_BYTES = 1024;
 
+  /** Some hundred requests, so that clients reach it. */
+  private static final int MAX_READ_AHEAD_BYTES = 32 * 1024;
+
   private final SimulatedClients clients;
   final Network.End end;
   final ClientSession session;
 
-  /** Frames that the session doesn't take yet. */
+  /** Frames in the socket. */
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
+
+  private final ReadAhead readAhead;
 
   private boolean isEstablished;
   private boolean isCheckScheduled;
@@ -34,6 +41,7 @@ final class ServerConnection implements ClientLink, Network.Handler {
     this.end = end;
     List<Id> ids = List.of(new Id("ip", address));
     this.session = clients.host.ensemble.mutation().newSession(clients, this, ids);
+    this.readAhead = new ReadAhead(session, MAX_READ_AHEAD_BYTES);
   }
 
   // --- from the client
@@ -49,25 +57,45 @@ final class ServerConnection implements ClientLink, Network.Handler {
 
   @Override
   public void resume() {
-    while (!unread.isEmpty() && session.acceptsFrames()) {
-      byte[] frame = unread.removeFirst();
+    for (byte[] frame = nextFrame(); frame != null; frame = nextFrame()) {
       int length = frame.length - Integer.BYTES;
-      session.bytesReceived(frame.length);
-      clients.touched(session);
       session.processFrame(
           new JuteReader(frame, Integer.BYTES, length), length < COUNTED_BYTES ? 0 : length);
     }
-    if (!unread.isEmpty() && session.isOpen() && !isCheckScheduled) {
+    while (readAhead.isReading() && !unread.isEmpty()) {
+      readAhead.add(unread.removeFirst());
+      clients.touched(session);
+    }
+    if (isPaused() && !isCheckScheduled) {
       isCheckScheduled = true;
-      clients.runAfter(Scheduler.SECOND, this::extendUnread);
+      long intervalMs = session.hasSession() ? Math.min(1_000, session.timeoutMs() / 4) : 100;
+      clients.runAfter(intervalMs * Scheduler.MS, this::check);
     }
   }
 
-  /** As in the server, time in which the socket isn't read doesn't count towards the timeout. */
-  private void extendUnread() {
+  /** Returns the frame that the session processes next, or null. */
+  private byte @Nullable [] nextFrame() {
+    if (!session.acceptsFrames()) {
+      return null;
+    }
+    byte[] frame = readAhead.poll();
+    if (frame == null && !unread.isEmpty()) {
+      frame = unread.removeFirst();
+      session.bytesReceived(frame.length);
+      clients.touched(session);
+    }
+    return frame;
+  }
+
+  private boolean isPaused() {
+    return session.isOpen() && (!unread.isEmpty() || readAhead.isActive());
+  }
+
+  /** The server's periodic check. Simulated clients take all their replies. */
+  private void check() {
     isCheckScheduled = false;
-    if (!unread.isEmpty() && session.isOpen()) {
-      session.touch();
+    if (isPaused()) {
+      readAhead.check(true, true);
       resume();
     }
   }

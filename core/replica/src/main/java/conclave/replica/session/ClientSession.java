@@ -182,15 +182,20 @@ public class ClientSession implements Client {
 
   /** The client has sent bytes, complete frames or not. */
   public void bytesReceived(int bytes) {
-    tenant().received(bytes, loop.nowNanos());
     touch();
+    countBytes(bytes);
+  }
+
+  /** Counts bytes that are about to be processed towards the tenant's quota and limits. */
+  void countBytes(int bytes) {
+    tenant().received(bytes, loop.nowNanos());
     if (isServing() && loop.hasTooManyBytes(tenant())) {
       requests.throttle();
     }
   }
 
   /** Extends the session by its timeout. */
-  public void touch() {
+  void touch() {
     if (session != null) {
       session.touch(loop.nowNanos() / 1_000_000);
     }

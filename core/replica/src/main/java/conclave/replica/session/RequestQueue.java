@@ -249,8 +249,6 @@ final class RequestQueue {
 
   void unthrottle() {
     session.tenant().waited(waits.end(Reason.CAPACITY, loop.nowNanos()));
-    // The server has read nothing of the client meanwhile, pings among it.
-    session.touch();
   }
 
   // --- the replica

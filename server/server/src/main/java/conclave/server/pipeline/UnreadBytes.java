@@ -27,6 +27,11 @@ public final class UnreadBytes {
     return bytes.get() > most;
   }
 
+  /** Whether so little is in use that bytes may be kept which could also stay in their sockets. */
+  public boolean hasSpare() {
+    return bytes.get() < most / 4;
+  }
+
   public long bytes() {
     return bytes.get();
   }

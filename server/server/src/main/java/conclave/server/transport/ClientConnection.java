@@ -9,6 +9,7 @@ import conclave.protocol.Request;
 import conclave.replica.Submission;
 import conclave.replica.session.ClientLink;
 import conclave.replica.session.ClientSession;
+import conclave.replica.session.ReadAhead;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.ConnectionStats;
 import conclave.server.admin.ConnectionView;
@@ -20,6 +21,7 @@ import conclave.server.auth.Identities;
 import conclave.state.Outcome;
 import conclave.state.WatchEvent;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -46,6 +48,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** {@link #inputBytes} is a multiple of this, because all event loops share the total. */
   private static final int INPUT_STEP_BYTES = 16 * 1024;
 
+  private static final int MAX_READ_AHEAD_BYTES = 1024 * 1024;
+
   /** How a TLS connection begins: a handshake record of a version from 3.0 to 3.4. */
   private static final int TLS_HANDSHAKE = 0x160300;
 
@@ -63,6 +67,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final FrameAssembler frames = new FrameAssembler(this);
   private final ClientSession session;
   private final Authentication authentication;
+  private final ReadAhead readAhead;
 
   /** When the unfinished frame began, or reading resumed. */
   private long frameSinceNanos;
@@ -70,7 +75,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private boolean closing;
   private long closingSinceNanos;
 
-  /** The socket isn't read. */
+  /** No frames are processed, and the socket is read only for {@link #readAhead}. */
   private boolean paused;
 
   private boolean isTls;
@@ -94,6 +99,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     List<Id> ids = identities.ofAddress(address);
     this.address = ids.get(0).id();
     this.session = new ClientSession(loop, this, ids, identities.mayAct(ids));
+    this.readAhead = new ReadAhead(session, MAX_READ_AHEAD_BYTES);
     this.authentication = new Authentication(server, loop.recorder(), this, session);
   }
 
@@ -113,19 +119,28 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     ByteBuf in = (ByteBuf) message;
     try {
       loop.updateTime();
-      session.bytesReceived(in.readableBytes());
-      boolean wasWaiting = frames.isWaiting();
-      boolean isComplete = frames.take(in, loop.input());
-      if (isComplete || !wasWaiting) {
-        frameSinceNanos = loop.nowNanos();
-      }
-      // Most clients send nothing behind their handshake, which saves two system calls.
-      if (isOpen() && !acceptsFrames() && (!session.isHandshaking() || frames.isWaiting())) {
-        pause(true);
+      if (readAhead.isActive()) {
+        readAhead.add(ByteBufUtil.getBytes(in));
+        updateReading();
+      } else {
+        process(in);
       }
       countInput();
     } finally {
       in.release();
+    }
+  }
+
+  private void process(ByteBuf in) {
+    session.bytesReceived(in.readableBytes());
+    boolean wasWaiting = frames.isWaiting();
+    boolean isComplete = frames.take(in, loop.input());
+    if (isComplete || !wasWaiting) {
+      frameSinceNanos = loop.nowNanos();
+    }
+    // Most clients send nothing behind their handshake, which saves two system calls.
+    if (isOpen() && !acceptsFrames() && (!session.isHandshaking() || frames.isWaiting())) {
+      pause(true);
     }
   }
 
@@ -148,8 +163,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     if (paused != on) {
       paused = on;
       frameSinceNanos = loop.nowNanos();
-      channel.config().setAutoRead(!on);
+      updateReading();
     }
+  }
+
+  private void updateReading() {
+    channel.config().setAutoRead(!paused || readAhead.isReading());
   }
 
   @Override
@@ -158,11 +177,23 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       if (frames.resume()) {
         frameSinceNanos = loop.nowNanos();
       }
+      while (acceptsFrames() && processReadAhead()) {
+        frameSinceNanos = loop.nowNanos();
+      }
       if (acceptsFrames() && channel.isActive()) {
         pause(false);
       }
     }
     countInput();
+  }
+
+  /** Processes the oldest bytes that were read ahead; returns false if there are none. */
+  private boolean processReadAhead() {
+    byte[] bytes = readAhead.poll();
+    if (bytes != null) {
+      frames.take(bytes);
+    }
+    return bytes != null;
   }
 
   @Override
@@ -340,7 +371,11 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   // --- limits
 
   private void countInput() {
-    long bytes = frames.keptBytes() + session.requestBytes() + authentication.idBytes();
+    long bytes =
+        frames.keptBytes()
+            + readAhead.keptBytes()
+            + session.requestBytes()
+            + authentication.idBytes();
     long rounded = bytes - bytes % INPUT_STEP_BYTES;
     if (rounded != inputBytes && channel.isActive()) {
       long change = rounded - inputBytes;
@@ -375,6 +410,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   private void releaseMemory() {
     output.release();
+    readAhead.clear();
     inputBytes = 0;
     occupy(-occupiedBytes);
   }
@@ -385,8 +421,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   void checkDeadlines() {
     long nowNanos = loop.nowNanos();
     session.updateTenant();
-    if (session.hasSession() && isOpen() && mayHaveUnreadPings()) {
-      session.touch();
+    if (session.hasSession() && isOpen() && paused) {
+      checkPausedClient();
     }
     long limitNanos = server.config().limits().sessionlessCnxnTimeoutMs() * 1_000_000L;
     if (closing) {
@@ -405,9 +441,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Not if the client takes none of its replies: it may be dead. */
-  private boolean mayHaveUnreadPings() {
-    return session.isThrottled() || paused && (channel.isWritable() || output.noteProgress());
+  /** Heartbeats of a client that leaves its replies unread don't count: it misses its events. */
+  private void checkPausedClient() {
+    readAhead.check(
+        !output.isBackedUp() && server.admission().unread().hasSpare(),
+        channel.isWritable() || output.noteProgress());
+    updateReading();
   }
 
   // --- the end

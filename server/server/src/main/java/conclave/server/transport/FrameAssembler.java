@@ -2,6 +2,7 @@ package conclave.server.transport;
 
 import conclave.protocol.BigEndian;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,15 @@ final class FrameAssembler {
       end = partialLength;
     }
     return process(bytes, end);
+  }
+
+  /** Processes bytes that the caller doesn't use afterwards. */
+  void take(byte[] bytes) {
+    if (partial == null) {
+      process(bytes, bytes.length);
+    } else {
+      process(append(Unpooled.wrappedBuffer(bytes), bytes.length), partialLength);
+    }
   }
 
   /**

@@ -1,0 +1,158 @@
+package conclave.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.protocol.ConnectRequest;
+import conclave.protocol.ConnectResponse;
+import conclave.protocol.Id;
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.Request;
+import conclave.protocol.SessionPassword;
+import conclave.protocol.Xid;
+import conclave.replica.session.ClientLink;
+import conclave.replica.session.ClientSession;
+import conclave.replica.session.SessionLoop;
+import conclave.state.ClientQuota;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests when the session of a client ends whose requests wait for a quota. */
+class FrozenClientTest {
+  private static final int TIMEOUT_MS = 8_000;
+
+  /** The periodic check, a follower's report, and the rounding to a tick. */
+  private static final int SLACK_MS = 4_500;
+
+  private static final int PER_SECOND = 20;
+
+  /** Gives all clients a quota, whatever the simulated server has drawn. */
+  private static final Mutation QUOTA =
+      new Mutation() {
+        @Override
+        public ClientSession newSession(SessionLoop loop, ClientLink link, List<Id> ids) {
+          Runnable limit =
+              () -> loop.updateQuotas(Map.of("default", new ClientQuota(PER_SECOND, -1, -1, -1)));
+          limit.run();
+          return new ClientSession(loop, link, ids, true) {
+            @Override
+            public void updateTenant() {
+              limit.run();
+              super.updateTenant();
+            }
+          };
+        }
+      };
+
+  private final Client client = new Client();
+  private Simulation simulation;
+
+  private static final class Client implements Network.Handler {
+    Network.End end;
+    long session;
+    int replies;
+
+    void send(Consumer<JuteWriter> body) {
+      JuteWriter frame = new JuteWriter();
+      frame.writeInt(0);
+      body.accept(frame);
+      frame.putInt(0, frame.length() - Integer.BYTES);
+      end.send(frame.toByteArray(), frame.length());
+    }
+
+    void send(int xid, Request request) {
+      send(
+          out -> {
+            out.writeInt(xid);
+            out.writeInt(request.op().code());
+            request.write(out);
+          });
+    }
+
+    @Override
+    public void received(Object message) {
+      byte[] frame = (byte[]) message;
+      if (session == 0) {
+        JuteReader in = new JuteReader(frame, Integer.BYTES, frame.length - Integer.BYTES);
+        session = ConnectResponse.read(in).sessionId();
+      } else {
+        replies++;
+      }
+    }
+
+    @Override
+    public void closed() {}
+  }
+
+  private void connectAndSend(boolean atLeader, boolean writes, int count) {
+    Options options =
+        Options.plain(1, 20_000).withMembers(3, 0).withLoad(1, 1_000, 1).withoutFaults();
+    simulation = new Simulation(1, options, QUOTA, null);
+    simulation.begin();
+    simulation.awaitAvailable();
+    Member member = member(atLeader);
+    Network network = member.host().ensemble.network();
+    network.connect(
+        network.add(new Network.Listener() {}),
+        member.index(),
+        SimulatedHost.CLIENT_PORT,
+        end -> {
+          client.end = end;
+          client.send(
+              new ConnectRequest(0, 0, TIMEOUT_MS, 0, new byte[SessionPassword.LENGTH], false)
+                  ::write);
+          return client;
+        });
+    pass(2_000);
+    for (int xid = 1; xid <= count; xid++) {
+      client.send(
+          xid, writes ? new Request.SetData("/", null, -1) : new Request.GetData("/", false));
+    }
+  }
+
+  private Member member(boolean leads) {
+    return simulation.members().stream()
+        .filter(member -> Simulation.isLeading(member) == leads)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private void pass(long ms) {
+    simulation.scheduler().runUntil(simulation.scheduler().nowUs() + ms * Scheduler.MS);
+  }
+
+  private boolean hasSession() {
+    return member(true).host().replica().state().sessions().containsKey(client.session);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,false", "true,true", "false,false", "false,true"})
+  void sessionEndsOneTimeoutAfterTheLastHeartbeat(boolean atLeader, boolean writes) {
+    connectAndSend(atLeader, writes, 1_500);
+    for (int i = 0; i < 6; i++) {
+      pass(TIMEOUT_MS / 3);
+      client.send(Xid.PING, new Request.Ping());
+    }
+    pass(TIMEOUT_MS);
+    assertThat(hasSession()).isTrue();
+    pass(SLACK_MS);
+    assertThat(hasSession()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,false", "false,true"})
+  void clientThatTakesItsRepliesIsAliveWhileItsSocketIsFull(boolean atLeader, boolean writes) {
+    int count = 2_500;
+    connectAndSend(atLeader, writes, count);
+    pass(3 * TIMEOUT_MS);
+    assertThat(hasSession()).isTrue();
+    for (int i = 0; i < count / PER_SECOND && hasSession(); i++) {
+      pass(1_000);
+    }
+    assertThat(hasSession()).isFalse();
+    assertThat(client.replies).as("it ends before its backlog").isLessThan(count - 1_000);
+  }
+}
