@@ -29,7 +29,10 @@ public final class UnavailableException extends RuntimeException {
     /** Not executed. */
     TOO_MANY_REQUESTS(8, "too many requests"),
     /** Not executed. */
-    UNSUPPORTED(9, "some members can't store keys, or a client has created /zookeeper/keys");
+    UNSUPPORTED(9, "some members can't store keys, or a client has created /zookeeper/keys"),
+    /** Not executed. */
+    BCRYPT_UNSUPPORTED(
+        9, "hashedPassword needs all voters connected, and Conclave 0.3.0 or later on all members");
 
     private final int grpcCode;
     private final String text;

@@ -23,6 +23,9 @@ public final class QuorumFeatures {
   /** Transactions and snapshots may contain keys of the etcd API. */
   public static final int KEYS = 4;
 
+  /** The server checks passwords of etcd's users against bcrypt hashes. */
+  public static final int BCRYPT = 1 << 3;
+
   /**
    * Leader and learner compare their histories and digests before they count on each other. Both
    * messages continue after the features, and DIFF and TRUNC have data.
@@ -30,7 +33,7 @@ public final class QuorumFeatures {
   public static final int IDENTITY = 1 << 8;
 
   /** All extensions that this version supports. */
-  public static final int ALL = CUMULATIVE | LEADER_ACKS | IDENTITY | KEYS;
+  public static final int ALL = CUMULATIVE | LEADER_ACKS | IDENTITY | KEYS | BCRYPT;
 
   private static final int MAGIC = 0x434e434c;
 

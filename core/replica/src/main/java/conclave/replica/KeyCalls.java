@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Reply;
 import conclave.keyspace.UnavailableException;
@@ -140,7 +141,8 @@ final class KeyCalls {
       return;
     }
     if (txn.txn() instanceof Txn.Error) {
-      fail(done.call.answer(), Reason.UNSUPPORTED);
+      boolean isBcrypt = BcryptSecret.isSetBy(done.call.request());
+      fail(done.call.answer(), isBcrypt ? Reason.BCRYPT_UNSUPPORTED : Reason.UNSUPPORTED);
       return;
     }
     Reply reply = done.reply;

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Request;
 import conclave.keyspace.RequestCodec;
@@ -28,6 +29,12 @@ final class KeyForwarding {
 
   /** Sync requests begin with a path, which is null here. */
   private static final int NO_PATH = -1;
+
+  /**
+   * Precedes a change with a bcrypt hash. No kind of request has this number, so a leader that
+   * doesn't know bcrypt refuses the change.
+   */
+  private static final int NEEDS_BCRYPT = 0x7f;
 
   private static final int KEEP_ALIVE = 1;
   private static final int REMAINING = 2;
@@ -63,6 +70,9 @@ final class KeyForwarding {
   private void send(KeyCall.Execute execute) {
     KeyCalls.Pending pending = context.keyCalls.expect(execute);
     scratch.reset();
+    if (BcryptSecret.isSetBy(execute.request())) {
+      scratch.writeByte(NEEDS_BCRYPT);
+    }
     RequestCodec.write(execute.request(), scratch);
     requests.send(
         new QuorumPacket(
@@ -115,7 +125,8 @@ final class KeyForwarding {
   /** Reads a change that a learner has forwarded; null if this version doesn't know it. */
   static @Nullable Request read(ForwardedRequest forwarded) {
     try {
-      return RequestCodec.read(forwarded.body());
+      JuteReader in = forwarded.body();
+      return RequestCodec.read(in.readByte() == NEEDS_BCRYPT ? in : forwarded.body());
     } catch (MalformedRecordException e) {
       return null;
     }

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.Change;
 import conclave.keyspace.Effect;
 import conclave.keyspace.Lease;
@@ -8,14 +9,15 @@ import conclave.keyspace.Request;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.state.Caller;
 import conclave.state.ReplicatedKeys;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,7 @@ final class KeyOrder {
   private static final long HISTORY_MS = 600_000;
 
   private final ReplicaContext context;
-  private final BooleanSupplier isSupported;
+  private final IntPredicate allHave;
   private final Orderer orderer;
   private final LeaseExpiry expiry;
   private long nextTickMs;
@@ -53,11 +55,11 @@ final class KeyOrder {
   }
 
   /**
-   * @param isSupported whether all members can store keys; asked until there is one
+   * @param allHave whether all members have one of the {@link QuorumFeatures}
    */
-  KeyOrder(ReplicaContext context, BooleanSupplier isSupported, Orderer orderer) {
+  KeyOrder(ReplicaContext context, IntPredicate allHave, Orderer orderer) {
     this.context = context;
-    this.isSupported = isSupported;
+    this.allHave = allHave;
     this.orderer = orderer;
     // Each lease has its whole time to live again.
     this.expiry = new LeaseExpiry(keys().keyspace().leaseList(), MAX_GAP_MS, context.nowMs());
@@ -110,6 +112,12 @@ final class KeyOrder {
     }
   }
 
+  /** Members without keys can't join once there is one, so only the first change has to ask. */
+  private boolean isSupported(Request request) {
+    return (keys().areUsed() || allHave.test(QuorumFeatures.KEYS))
+        && (!BcryptSecret.isSetBy(request) || allHave.test(QuorumFeatures.BCRYPT));
+  }
+
   private LoggedTxn refusal(Caller caller, long zxid) {
     return new LoggedTxn(
         new TxnHeader(caller.sessionId(), caller.cxid(), zxid, context.wallMs()),
@@ -123,7 +131,7 @@ final class KeyOrder {
 
   private LoggedTxn prepare(
       Request request, Caller caller, KeyCalls.@Nullable Pending own, long zxid) {
-    if (!keys().areUsed() && !isSupported.getAsBoolean()) {
+    if (!isSupported(request)) {
       return refusal(caller, zxid);
     }
     ReplicatedKeys.Prepared prepared = keys().prepare(request, caller, zxid, context.wallMs());

@@ -14,7 +14,6 @@ import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Notification;
 import conclave.protocol.OpCode;
-import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;
@@ -533,7 +532,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     context.sessions.monitorAll(context.state().sessions());
     expiry =
         new ExpiryTimer(context, this::orderOwn, link -> reports.isLate(link, context.nowMs()));
-    keys = new KeyOrder(context, () -> leading.allHave(QuorumFeatures.KEYS), this::order);
+    keys = new KeyOrder(context, leading::allHave, this::order);
     context.configuration(context.memberships.current().text());
     election.established(newEpoch);
     figures.established();

@@ -74,7 +74,7 @@ final class StandaloneRole extends Role {
   }
 
   private KeyOrder newKeys() {
-    return new KeyOrder(context, () -> true, this::order);
+    return new KeyOrder(context, feature -> true, this::order);
   }
 
   @Override

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.consensus.LeaderSettings;
+import conclave.keyspace.AuthChange;
+import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
@@ -15,6 +17,7 @@ import conclave.protocol.AckEpoch;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LearnerInfo;
+import conclave.protocol.MalformedRecordException;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
@@ -31,6 +34,12 @@ import org.junit.jupiter.api.Test;
 class KeysTest extends OneMember {
   private static final long LINK = 5;
   private static final Request PUT = Request.Put.of("key".getBytes(UTF_8), "value".getBytes(UTF_8));
+
+  private static final Request ADD_BCRYPT_USER =
+      new Request.As(
+          "",
+          new Request.ChangeAuth(
+              AuthChange.withSecret(AuthChange.Kind.ADD_USER, "bob", BcryptSecret.of("$2a$10$"))));
 
   KeysTest() {
     super(false);
@@ -124,6 +133,38 @@ class KeysTest extends OneMember {
     leader.learnerConnected(9);
     leader.learnerPacket(9, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
     assertThat(called).containsExactly("close");
+  }
+
+  @Test
+  void bcryptHashIsRefusedWhileAVoterIsOlderOrDown() {
+    int second = QuorumFeatures.CUMULATIVE | QuorumFeatures.LEADER_ACKS | QuorumFeatures.KEYS;
+    Replica leader = leader(QuorumFeatures.ALL, second);
+    assertThat(commit(leader, PUT)).isInstanceOf(Reply.Put.class);
+    UnavailableException refusal =
+        new UnavailableException(UnavailableException.Reason.BCRYPT_UNSUPPORTED);
+    assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER)).hasCause(refusal);
+    leader.learnerClosed(LINK + 1);
+    assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER)).hasCause(refusal);
+    assertThat(leader.state().keys().keyspace().auth().users()).isEmpty();
+  }
+
+  @Test
+  void bcryptHashIsStoredIfAllMembersCanCheckIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    commit(leader, ADD_BCRYPT_USER);
+    assertThat(leader.state().keys().keyspace().auth().users()).containsExactly("bob");
+  }
+
+  @Test
+  void forwardedBcryptHashIsUnreadableForAnOlderLeader() {
+    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    synchronise(follower);
+    sent.clear();
+    execute(follower, ADD_BCRYPT_USER);
+    ForwardedRequest forwarded = ForwardedRequest.read(sent.get(0).data());
+    assertThatThrownBy(() -> RequestCodec.read(forwarded.body()))
+        .isInstanceOf(MalformedRecordException.class);
+    assertThat(KeyForwarding.read(forwarded)).usingRecursiveComparison().isEqualTo(ADD_BCRYPT_USER);
   }
 
   @Test

@@ -194,6 +194,10 @@ final class AuthMethods {
     replies.end(GrpcStatus.of(refusal));
   }
 
+  private static void refuse(String invalid, ReplyStream replies) {
+    replies.end(GrpcStatus.invalid(invalid));
+  }
+
   private ResponseHeader header(long revision) {
     return Responses.header(service.status(), revision);
   }
@@ -204,15 +208,29 @@ final class AuthMethods {
     if (request.getOptions().getNoPassword()) {
       execute(AuthChange.of(Kind.ADD_USER, request.getName(), ""), response, replies);
     } else {
-      setPassword(Kind.ADD_USER, request.getName(), request.getPassword(), response, replies);
+      setPassword(
+          Kind.ADD_USER,
+          request.getName(),
+          request.getPassword(),
+          request.getHashedPassword(),
+          response,
+          replies);
     }
   }
 
   private void changePassword(AuthUserChangePasswordRequest request, ReplyStream replies) {
+    if (request.getName().equals("root")
+        && request.getPassword().isEmpty()
+        && request.getHashedPassword().isEmpty()) {
+      // A script with an unset variable must not lock out the administrator.
+      refuse("the password of root must not be empty", replies);
+      return;
+    }
     setPassword(
         Kind.SET_PASSWORD,
         request.getName(),
         request.getPassword(),
+        request.getHashedPassword(),
         header -> AuthUserChangePasswordResponse.newBuilder().setHeader(header).build(),
         replies);
   }
@@ -221,12 +239,34 @@ final class AuthMethods {
       Kind kind,
       String user,
       String password,
+      String hashedPassword,
       Function<ResponseHeader, Message> response,
       ReplyStream replies) {
-    hash(
-        () -> Credentials.hash(password),
-        hash -> execute(AuthChange.withSecret(kind, user, hash), response, replies),
-        replies);
+    Consumer<byte[]> store =
+        hash -> execute(AuthChange.withSecret(kind, user, hash), response, replies);
+    if (!password.isEmpty() && !hashedPassword.isEmpty()) {
+      refuse("set either password or hashedPassword, not both", replies);
+    } else if (!password.isEmpty()) {
+      hash(() -> Credentials.hash(password), store, replies);
+    } else if (hashedPassword.isEmpty()) {
+      // No hash, because members of version 0.2.0 would accept the empty password.
+      store.accept(new byte[0]);
+    } else {
+      storeHashed(hashedPassword, store, replies);
+    }
+  }
+
+  private static void storeHashed(
+      String hashedPassword, Consumer<byte[]> store, ReplyStream replies) {
+    byte[] hash = Credentials.fromHashedPassword(hashedPassword);
+    if (hash == null) {
+      refuse(
+          "hashedPassword must be a bcrypt hash in base64, with a cost of at most "
+              + Credentials.MAX_BCRYPT_COST,
+          replies);
+    } else {
+      store.accept(hash);
+    }
   }
 
   /** Computes something with a password, outside of the event loop. */

@@ -112,6 +112,11 @@ abstract class Call<Q extends Message> implements ReplyStream {
   abstract boolean deliverNext(CallHandler<Q> to);
 
   final void pass(Q request, CallHandler<Q> to) {
+    String invalid = InvalidRequests.check(request);
+    if (invalid != null) {
+      end(GrpcStatus.invalid(invalid));
+      return;
+    }
     long bytes = CALL_BYTES + request.getSerializedSize();
     if (!memory.take(bytes)) {
       end(GrpcStatus.of(UnavailableException.Reason.TOO_MANY_REQUESTS));

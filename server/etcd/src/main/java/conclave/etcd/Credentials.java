@@ -1,6 +1,7 @@
 package conclave.etcd;
 
 import conclave.keyspace.Auth;
+import conclave.keyspace.BcryptSecret;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -8,11 +9,14 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Hashes of passwords, and tokens.
@@ -25,6 +29,16 @@ final class Credentials {
   private static final int ITERATIONS = 100_000;
   private static final int SALT_BYTES = 16;
   private static final int HASH_BYTES = 32;
+
+  /** Each step doubles the time of a login, which any client can cause. etcd uses 10. */
+  static final int MAX_BCRYPT_COST = 14;
+
+  private static final int MIN_BCRYPT_COST = 4;
+
+  /** bcrypt ignores the rest of a password. */
+  private static final int BCRYPT_PASSWORD_BYTES = 72;
+
+  private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
 
   /**
    * No password has this hash. It is compared for unknown users, so that the time doesn't show
@@ -69,7 +83,38 @@ final class Credentials {
     }
   }
 
+  /**
+   * Returns the stored form of {@code hashedPassword}, which is a bcrypt hash in base64. Returns
+   * null if it is anything else, or its cost is too high.
+   */
+  static byte @Nullable [] fromHashedPassword(String base64) {
+    try {
+      String hash = new String(Base64.getDecoder().decode(base64), StandardCharsets.US_ASCII);
+      Matcher parts = BCRYPT.matcher(hash);
+      int cost = parts.matches() ? Integer.parseInt(parts.group(1)) : 0;
+      return cost >= MIN_BCRYPT_COST && cost <= MAX_BCRYPT_COST ? BcryptSecret.of(hash) : null;
+    } catch (IllegalArgumentException notBase64) {
+      return null;
+    }
+  }
+
+  /** Whether a password logs in. An empty one never does, although a user may have its hash. */
   static boolean matches(String password, byte[] hash) {
+    byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
+    String bcrypt = BcryptSecret.hashIn(hash);
+    if (bcrypt != null) {
+      byte[] used = Arrays.copyOf(bytes, Math.min(bytes.length, BCRYPT_PASSWORD_BYTES));
+      return !isEmpty(used) && BCrypt.checkpw(used, bcrypt);
+    }
+    return !isEmpty(bytes) && matchesPbkdf2(password, hash);
+  }
+
+  /** Both algorithms give zero bytes the hash of the empty password. */
+  private static boolean isEmpty(byte[] password) {
+    return Arrays.equals(password, new byte[password.length]);
+  }
+
+  private static boolean matchesPbkdf2(String password, byte[] hash) {
     int iterations = ByteBuffer.wrap(hash).getInt();
     byte[] salt = Arrays.copyOfRange(hash, Integer.BYTES, Integer.BYTES + SALT_BYTES);
     return MessageDigest.isEqual(hash, hash(password, iterations, salt));
@@ -109,7 +154,7 @@ final class Credentials {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(auth.secret(), "HmacSHA256"));
       byte[] password = auth.password(user);
-      // The hash of a password has a fixed length, so the parts can't be confused.
+      // A hash's first bytes determine its length, so the parts can't be confused.
       mac.update(password == null ? new byte[0] : password);
       return mac.doFinal(name);
     } catch (GeneralSecurityException e) {

@@ -16,6 +16,11 @@ record GrpcStatus(int code, String message) {
 
   static final GrpcStatus OK = new GrpcStatus(0, "");
 
+  /** Refuses a request that no state of the keyspace could make valid. */
+  static GrpcStatus invalid(String why) {
+    return new GrpcStatus(INVALID_ARGUMENT, "etcdserver: " + why);
+  }
+
   static GrpcStatus of(Refusal refusal) {
     return new GrpcStatus(refusal.grpcCode(), refusal.text());
   }

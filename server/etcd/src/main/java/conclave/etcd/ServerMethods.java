@@ -56,6 +56,15 @@ final class ServerMethods {
   }
 
   private void memberList(MemberListRequest request, ReplyStream replies) {
+    if (request.getLinearizable()) {
+      // Changes of the members are in the same log as the keys.
+      replies.await(service.latest(), keyspace -> listMembers(replies));
+    } else {
+      listMembers(replies);
+    }
+  }
+
+  private void listMembers(ReplyStream replies) {
     // As in etcd, this header has no revision.
     MemberListResponse.Builder response =
         MemberListResponse.newBuilder().setHeader(Responses.header(service.status(), 0));

@@ -145,6 +145,9 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
         && Arrays.compareUnsigned(range.key(), end) >= 0) {
       return "mvcc: watcher range is empty";
     }
+    if (request.getFiltersList().contains(WatchCreateRequest.FilterType.UNRECOGNIZED)) {
+      return "etcdserver: invalid watch filter";
+    }
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }

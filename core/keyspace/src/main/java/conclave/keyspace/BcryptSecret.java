@@ -1,0 +1,39 @@
+package conclave.keyspace;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored form of a bcrypt hash: the int 1, then the hash as text.
+ *
+ * <p>Other hashes begin with their number of PBKDF2 iterations, and version 0.2.0 reads every hash
+ * that way. It would take {@code $2a$} for 607 million iterations. For this form it runs one
+ * iteration and refuses the login, because the length differs. So a member can be downgraded.
+ */
+public final class BcryptSecret {
+  private static final int MARK = 1;
+
+  private BcryptSecret() {}
+
+  /** Returns the stored form of a hash such as {@code $2a$10$...}. */
+  public static byte[] of(String hash) {
+    byte[] text = hash.getBytes(StandardCharsets.US_ASCII);
+    return ByteBuffer.allocate(Integer.BYTES + text.length).putInt(MARK).put(text).array();
+  }
+
+  /** Returns the bcrypt hash in a user's secret, or null if it has another form. */
+  public static @Nullable String hashIn(byte[] secret) {
+    return secret.length > Integer.BYTES && ByteBuffer.wrap(secret).getInt() == MARK
+        ? new String(
+            secret, Integer.BYTES, secret.length - Integer.BYTES, StandardCharsets.US_ASCII)
+        : null;
+  }
+
+  /** Whether a request stores a bcrypt hash. */
+  public static boolean isSetBy(Request request) {
+    return request.plain() instanceof Request.ChangeAuth auth
+        && auth.change().kind() != AuthChange.Kind.ENABLE
+        && hashIn(auth.change().secret()) != null;
+  }
+}
