@@ -94,7 +94,7 @@
                 <configuration>
                   <outputDirectory>${dist.directory}/bench</outputDirectory>
                   <includeScope>runtime</includeScope>
-                  <excludeGroupIds>conclave,com.fasterxml.jackson.core,com.google.protobuf,info.picocli,io.netty,org.slf4j,org.jspecify</excludeGroupIds>
+                  <excludeGroupIds>conclave,com.fasterxml.jackson.core,com.google.protobuf,info.picocli,io.netty,org.slf4j,org.springframework.security,org.jspecify</excludeGroupIds>
                 </configuration>
               </execution>
               <execution>
