@@ -20,6 +20,7 @@ final class Conflicts {
   private final Map<Long, Seen> byServer = new TreeMap<>();
   private volatile List<Conflict> view = List.of();
   private int retryTicks = 1;
+  private long doubtsSinceMs = Long.MAX_VALUE;
 
   Conflicts(ReplicaContext context) {
     this.context = context;
@@ -47,6 +48,7 @@ final class Conflicts {
   /** This member belongs to a quorum. Its leader reports the servers that don't fit. */
   void endAll() {
     retrySoon();
+    doubtsSinceMs = Long.MAX_VALUE;
     byServer.values().removeIf(seen -> seen.conflict.kind() != Conflict.Kind.ENSEMBLE);
     publish();
   }
@@ -74,6 +76,13 @@ final class Conflicts {
   /** How long this member ignores the candidates that it has refused, if it finds no leader. */
   long retryDelayMs() {
     return (long) retryTicks * context.config.tickTimeMs();
+  }
+
+  /** Whether to wait for other candidates: for initLimit after the first call without a leader. */
+  boolean doubts() {
+    doubtsSinceMs = Math.min(doubtsSinceMs, context.nowMs());
+    long limitMs = (long) context.ensemble().initLimitTicks() * context.config.tickTimeMs();
+    return context.nowMs() - doubtsSinceMs < limitMs;
   }
 
   void retried() {

@@ -145,6 +145,11 @@ final class LeaderCheck {
       return lacksCommit(outline.lineage(), outline.lastAppliedZxid());
     }
     boolean isRoutine = admittance == null && record.hasFollowed(epoch) || isLossless(answer);
+    if (!isRoutine && mayBeCopy(answer, outline.lastAppliedZxid()) && context.conflicts.doubts()) {
+      return ignore(
+          "server %d can't prove that it has this server's commits; waiting for other candidates"
+              .formatted(leader));
+    }
     if (answer.decision() == Decision.REPLACE) {
       context.host.keepFiles(0, "They differ from the data of the leader and its quorum.");
     } else if (!isRoutine) {
@@ -154,6 +159,19 @@ final class LeaderCheck {
       record.forget();
     }
     return null;
+  }
+
+  /**
+   * Whether the leader depends on this member's vote, and has continued its history in epochs
+   * without terms. A copy that older versions have used looks the same.
+   */
+  private boolean mayBeCopy(Admittance answer, long snapshotZxid) {
+    Lineage.Position committed = record.committed();
+    return answer.committed() == Relation.UNKNOWN
+        && committed.ensembleId() != 0
+        && Zxid.epoch(snapshotZxid) > Zxid.epoch(committed.zxid())
+        && Zxid.counter(snapshotZxid) != 0
+        && election.hasElected(context.ensemble().sid());
   }
 
   /** Compares as the leader would have, if it were of this version. */

@@ -49,7 +49,7 @@ record LearnerCheck(
 
   private boolean hasMismatch(Introduction.Mismatch mismatch) {
     return leadsQuorum
-        && mismatch.leader() == Objects.requireNonNull(context.config.ensemble()).sid()
+        && mismatch.leader() == context.ensemble().sid()
         && mismatch.epoch() == context.epochs.current();
   }
 }

@@ -1,5 +1,6 @@
 package conclave.replica;
 
+import java.util.Objects;
 import conclave.consensus.DiskLog;
 import conclave.consensus.Epochs;
 import conclave.consensus.History;
@@ -94,6 +95,11 @@ final class ReplicaContext {
     }
     Membership next = changes.next();
     return new Memberships(current, next == null ? current : next, host.peers());
+  }
+
+  /** This member's settings; not for a standalone server. */
+  ReplicaConfig.Ensemble ensemble() {
+    return Objects.requireNonNull(config.ensemble());
   }
 
   /** The other members; not for a standalone server. */

@@ -18,7 +18,8 @@ import java.util.SplittableRandom;
  * <ul>
  *   <li>A member of this version still has its last committed write in some file.
  *   <li>If a quorum has this version and knows a commit after the copy, then members of this
- *       version serve only the ensemble's data, and that quorum becomes available again.
+ *       version serve only the ensemble's data, and that quorum becomes available again. Both
+ *       sides of a copy must have had a leader of this version for that.
  * </ul>
  */
 final class LastMixUp {
@@ -49,10 +50,12 @@ final class LastMixUp {
     members.forEach(Member::uncheck);
     Map<Path, byte[]> copy = random.nextBoolean() ? members.get(0).disk().files() : Map.of();
     writeMarker();
-    boolean isKnown = quorums.isQuorum(member -> !MixUps.isIn(mask, member) && knowsMarker(member));
     List<Member> knowing =
         members.stream().filter(each -> !MixUps.isIn(mask, each) && knowsMarker(each)).toList();
-    mixUp(mask, copy, isKnown);
+    int twinFeatures = ensemble.options().anyVersion(random);
+    boolean hasTerms = copy.isEmpty() || twinFeatures == QuorumFeatures.ALL;
+    boolean isKnown = hasTerms && quorums.isQuorum(knowing::contains);
+    mixUp(mask, twinFeatures, copy, isKnown);
     Map<Member, String> markers = markersOnDisks();
     for (int i = random.nextInt(4); i > 0; i--) {
       scheduler.advance(random.nextLong(DURATION_MS / 3) * Scheduler.MS);
@@ -100,9 +103,8 @@ final class LastMixUp {
         && host.commitMark().committedZxid() >= host.replica().state().lastAppliedZxid();
   }
 
-  private void mixUp(int mask, Map<Path, byte[]> copy, boolean isKnown) {
+  private void mixUp(int mask, int twinFeatures, Map<Path, byte[]> copy, boolean isKnown) {
     Options options = ensemble.options();
-    int twinFeatures = options.anyVersion(random);
     List<SimulatedDisk> disks = Twin.run(random.nextLong(), ensemble, twinFeatures, copy);
     boolean isColdStart = random.nextBoolean();
     for (Member member : members) {

@@ -1,5 +1,6 @@
 package conclave.simulator;
 
+import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashSet;
@@ -34,16 +35,26 @@ class ReconfigsTest {
     assertThat(verdict.transactions()).as("seed %d", seed).isPositive();
   }
 
+  /** A designated leader that was paused finds the others in a new election. */
   @Test
   @Tag("full")
   void designatedLeaderMayStepDownInTheBatchOfItsElection() {
-    long seed = 122_000_072;
-    Options options = Options.of(seed, 20 * 60_000).withOverload();
+    assertThat(LongStream.rangeClosed(8, 200).filter(ReconfigsTest::stepsDownWhenDesignated).findFirst())
+        .isPresent();
+  }
+
+  private static boolean stepsDownWhenDesignated(long seed) {
+    Options options =
+        Options.plain(seed, DURATION_MS)
+            .withMembers(5, 0)
+            .withLoad(3, 1_000, 2)
+            .withFaults(2_000, EnumSet.of(Options.Kind.PAUSE))
+            .withReconfigs();
     Set<String> trace = new HashSet<>();
-    assertThat(Simulation.run(seed, options, 150_000, trace::add).violation()).isNull();
+    assertThat(Simulation.run(seed, options, trace::add).violation()).isNull();
     // A line begins with the time and the server.
-    assertThat(trace.stream().filter(line -> line.contains("Too few of the voters")))
-        .as("a leader steps down in the instant of its election; if not, choose another seed")
+    return trace.stream()
+        .filter(line -> line.contains("Too few of the voters"))
         .map(line -> line.replaceFirst("Too few.*", "This server was elected to lead."))
         .anyMatch(trace::contains);
   }
