@@ -36,6 +36,9 @@ public final class Simulation {
    */
   private static final long PARTIAL_ELECTION_MS = 15_000;
 
+  /** For how long a member ignores a candidate at most. */
+  private static final int LONGEST_RETRY_TICKS = 8;
+
   private static final long STEP_MS = 100;
   private static final long MAX_SESSION_TIMEOUT_MS = 32_000;
 
@@ -266,7 +269,7 @@ public final class Simulation {
         }
       }
     }
-    int ticks = Math.max(options.initLimitTicks, options.syncLimitTicks);
+    int ticks = Math.max(options.initLimitTicks, options.syncLimitTicks) + doubtTicks();
     await(
         "a connected quorum is available within a bounded time",
         electionMs((long) ticks * options.tickTimeMs + PARTIAL_ELECTION_MS),
@@ -291,9 +294,14 @@ public final class Simulation {
     }
     await(
         "the ensemble is available within a bounded time after faults",
-        electionMs((long) ticks * options.tickTimeMs + ELECTION_MS),
+        electionMs((long) (ticks + doubtTicks()) * options.tickTimeMs + ELECTION_MS),
         () -> isAvailable(members),
         this::roles);
+  }
+
+  /** A member waits for other candidates before it takes a snapshot of epochs without terms. */
+  private int doubtTicks() {
+    return options.isOneVersion() ? 0 : options.initLimitTicks + LONGEST_RETRY_TICKS;
   }
 
   /** A member that isn't in the configuration asks for a leader at ever longer intervals. */

@@ -1,5 +1,6 @@
 package conclave.server.http;
 
+import conclave.server.loop.Tokens;
 import conclave.http.Page;
 import conclave.http.RequestHead;
 import conclave.http.Upload;
@@ -299,16 +300,20 @@ public final class AdminRestore {
   }
 
   /**
-   * Raises the state's zxid to the beginning of an epoch and closes all sessions.
+   * Raises the state's zxid to the beginning of an epoch, gives it a new ensemble id, and closes all
+   * sessions. Members with the files from before the restore can't return then.
    *
    * @return the number of closed sessions
    */
   private int startNewEpoch(StateMachine made, long epoch) {
     long nowMs = parts.clock().wallMs();
     long next = Zxid.beginOf(epoch);
-    // Changes only the zxid.
-    TxnHeader header = new TxnHeader(0, 0, next, nowMs);
-    made.apply(new LoggedTxn(header, new Txn.Error(ErrorCode.OK), null), EventSink.NONE);
+    LoggedTxn first = made.prepareNewEnsemble(Tokens.next(), next, nowMs);
+    if (first == null) {
+      // An application uses /zookeeper. This changes only the zxid.
+      first = new LoggedTxn(new TxnHeader(0, 0, next, nowMs), new Txn.Error(ErrorCode.OK), null);
+    }
+    made.apply(first, EventSink.NONE);
     // ZooKeeper's fuzzy snapshots may have ephemerals of sessions that they don't contain.
     Set<Long> sessions = new TreeSet<>(made.sessions().keySet());
     sessions.addAll(made.ephemerals().keySet());
