@@ -12,6 +12,15 @@ public interface DiskLog {
    */
   @Nullable Transactions read(long afterZxid, long upToZxid);
 
+  /**
+   * Whether the log proves that this history has no such transaction: its epoch ends earlier.
+   *
+   * @param upToZxid a later transaction that is durable
+   */
+  default boolean skips(long zxid, long upToZxid) {
+    return false;
+  }
+
   /** Transactions in order, with null payloads. Must be closed. */
   interface Transactions extends AutoCloseable {
     /** Returns null at the end. */

@@ -67,7 +67,7 @@ final class LeaderCheck {
       case LEADERINFO -> leaderInfo(packet);
       case DIFF -> begin(packet);
       case TRUNC ->
-          admittance == null && packet.zxid() < record.committed().zxid()
+          packet.zxid() < record.committed().zxid()
               ? lacksCommit(Lineage.NONE, packet.zxid())
               : begin(packet);
       case NEWLEADER -> compareDigests();
@@ -191,7 +191,7 @@ final class LeaderCheck {
         || answer.committed() == Relation.CONTAINED && record.knowsTail();
   }
 
-  /** A leader of another version has sent a history without this member's last commit. */
+  /** The leader has sent a history without this member's last commit. */
   private String lacksCommit(Lineage lineage, long lastZxid) {
     HistorySummary own = record.summary(false);
     long committedZxid = own.committed().zxid();
@@ -202,7 +202,9 @@ final class LeaderCheck {
       return "server " + leader + " hasn't applied " + Zxid.hex(committedZxid) + " yet";
     }
     Lineage.Position last = lineage.at(lastZxid);
-    return refuse(Conflict.ofHistories(leader, new HistorySummary(last, last, epoch, true), own));
+    HistorySummary other =
+        admittance == null ? new HistorySummary(last, last, epoch, true) : admittance.leader();
+    return refuse(Conflict.ofHistories(leader, other, own));
   }
 
   /** Checks a transaction before it is logged. */

@@ -1,10 +1,10 @@
 package conclave.replica;
 
 import conclave.consensus.LearnerMasterPort.Answer;
+import conclave.protocol.Zxid;
 import conclave.replica.Admittance.Decision;
 import conclave.state.Lineage;
 import conclave.state.Lineage.Relation;
-import java.util.Objects;
 import java.util.function.LongPredicate;
 
 /**
@@ -29,6 +29,9 @@ record LearnerCheck(
     HistorySummary learner = introduction.history();
     HistorySummary own = context.commitRecord.summary(leadsQuorum);
     Relation committed = lineage.find(learner.committed(), lastZxid);
+    if (committed == Relation.UNKNOWN && isSkippedByLog(learner.committed().zxid())) {
+      committed = Relation.MISSING;
+    }
     Relation last = lineage.find(learner.last(), lastZxid);
     Decision decision = Decision.FOLLOW;
     if (committed.isLacking()) {
@@ -45,6 +48,14 @@ record LearnerCheck(
       context.conflicts.end(sid);
     }
     return new Admittance(decision, committed, last, own).toAnswer();
+  }
+
+  /** For epochs without terms. Among the transactions in memory, a TRUNC shows the same. */
+  private boolean isSkippedByLog(long zxid) {
+    long upToZxid = Math.min(context.history.beforeWindow(), context.history.durableZxid());
+    return Zxid.counter(zxid) != 0
+        && zxid < upToZxid
+        && context.host.diskLog().skips(zxid, upToZxid);
   }
 
   private boolean hasMismatch(Introduction.Mismatch mismatch) {

@@ -1,6 +1,5 @@
 package conclave.replica;
 
-import java.util.Objects;
 import conclave.consensus.DiskLog;
 import conclave.consensus.Epochs;
 import conclave.consensus.History;
@@ -11,6 +10,7 @@ import conclave.protocol.MembershipText;
 import conclave.protocol.QuorumFeatures;
 import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -122,6 +122,11 @@ public final class LogHistory implements AutoCloseable {
     return previous == after;
   }
 
+  /** Whether the log continues from a transaction before {@code after} to one behind it. */
+  public boolean skipsStart() {
+    return previous >= 0 && previous != after && ahead;
+  }
+
   /** The last transaction in the log up to {@code after}; &minus;1 if there is none. */
   public long previous() {
     return previous;

@@ -12,6 +12,7 @@ import conclave.protocol.JuteReader;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.server.ConclaveServer;
+import conclave.state.Lineage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -104,6 +105,29 @@ class RestoreTest {
   private static boolean isClean(TestServer server) throws IOException {
     try (Stream<Path> files = Files.list(server.dataDir().resolve("version-2"))) {
       return files.noneMatch(file -> file.toString().endsWith("-tmp"));
+    }
+  }
+
+  @Test
+  void everyRestoreGivesANewEnsembleIdThatRestartsKeep() throws Exception {
+    try (TestServer server = start()) {
+      assertThat(lineage(server).exists()).isFalse();
+      lastZxid(restore(server, snapshot(server)));
+      Lineage first = lineage(server);
+      assertThat(first.terms()).hasSize(1);
+
+      server.restart();
+      assertThat(lineage(server).ensembleId()).isEqualTo(first.ensembleId());
+      assertThat(lineage(server).terms()).as("each run is a term").hasSize(2);
+
+      lastZxid(restore(server, snapshot(server)));
+      assertThat(lineage(server).ensembleId()).isNotIn(0L, first.ensembleId());
+    }
+  }
+
+  private static Lineage lineage(TestServer server) throws IOException {
+    try (RawClient client = RawClient.connect(server.port())) {
+      return Lineage.parse(data(client, "/zookeeper").getBytes(UTF_8));
     }
   }
 

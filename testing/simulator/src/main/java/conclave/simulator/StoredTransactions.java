@@ -24,6 +24,15 @@ record StoredTransactions(SimulatedHost host) implements DiskLog {
     return null;
   }
 
+  @Override
+  public boolean skips(long zxid, long upToZxid) {
+    try (LogHistory history = host.storage().history(zxid, upToZxid)) {
+      return history.skipsStart();
+    } catch (IOException hasAGap) {
+      return false;
+    }
+  }
+
   /** Simulated trees are small, so the log may be as long as the snapshot, not only a third. */
   private boolean isAffordable(LogHistory history) throws IOException {
     return history.bytes() <= host.storage().newestSnapshotBytes();

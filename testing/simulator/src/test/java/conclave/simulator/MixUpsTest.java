@@ -1,11 +1,11 @@
 package conclave.simulator;
 
-import java.util.function.LongFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.simulator.Fault.Timed;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,11 @@ class MixUpsTest {
     List<String> trace = new ArrayList<>();
     Verdict verdict =
         Simulation.run(
-            kind, options(kind, 40_000), List.of(new Timed(8_000, mixUp)), Mutation.NONE, trace::add);
+            kind,
+            options(kind, 40_000),
+            List.of(new Timed(8_000, mixUp)),
+            Mutation.NONE,
+            trace::add);
 
     assertThat(verdict.violation()).isNull();
     String refusal = kind % 2 == 0 ? "belongs to another ensemble" : "have different histories";
@@ -83,7 +87,8 @@ class MixUpsTest {
                 })
             .findFirst()
             .orElseThrow(() -> new AssertionError("no seed breaks: " + guarantee));
-    assertThat(Simulation.run(seed, options.apply(seed), List.of(), Mutation.NONE, null).violation())
+    assertThat(
+            Simulation.run(seed, options.apply(seed), List.of(), Mutation.NONE, null).violation())
         .isNull();
   }
 }

@@ -1,8 +1,8 @@
 package conclave.simulator;
 
-import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -39,7 +39,10 @@ class ReconfigsTest {
   @Test
   @Tag("full")
   void designatedLeaderMayStepDownInTheBatchOfItsElection() {
-    assertThat(LongStream.rangeClosed(8, 200).filter(ReconfigsTest::stepsDownWhenDesignated).findFirst())
+    assertThat(
+            LongStream.rangeClosed(8, 200)
+                .filter(ReconfigsTest::stepsDownWhenDesignated)
+                .findFirst())
         .isPresent();
   }
 

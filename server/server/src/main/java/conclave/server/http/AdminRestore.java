@@ -1,6 +1,5 @@
 package conclave.server.http;
 
-import conclave.server.loop.Tokens;
 import conclave.http.Page;
 import conclave.http.RequestHead;
 import conclave.http.Upload;
@@ -16,6 +15,7 @@ import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
+import conclave.server.loop.Tokens;
 import conclave.state.Caller;
 import conclave.state.EventSink;
 import conclave.state.StateMachine;
@@ -300,8 +300,8 @@ public final class AdminRestore {
   }
 
   /**
-   * Raises the state's zxid to the beginning of an epoch, gives it a new ensemble id, and closes all
-   * sessions. Members with the files from before the restore can't return then.
+   * Raises the state's zxid to the beginning of an epoch, gives it a new ensemble id, and closes
+   * all sessions. Members with the files from before the restore can't return then.
    *
    * @return the number of closed sessions
    */

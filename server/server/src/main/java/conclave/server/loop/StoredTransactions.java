@@ -41,6 +41,15 @@ record StoredTransactions(Storage storage, double snapshotSizeFactor) implements
     return null;
   }
 
+  @Override
+  public boolean skips(long zxid, long upToZxid) {
+    try (LogHistory history = storage.history(zxid, upToZxid)) {
+      return history.skipsStart();
+    } catch (IOException hasAGap) {
+      return false;
+    }
+  }
+
   private long affordableBytes() throws IOException {
     return snapshotSizeFactor == 0
         ? MOST_BYTES
