@@ -195,7 +195,7 @@ public class ClientSession implements Client {
   }
 
   /** Extends the session by its timeout. */
-  void touch() {
+  public void touch() {
     if (session != null) {
       session.touch(loop.nowNanos() / 1_000_000);
     }
