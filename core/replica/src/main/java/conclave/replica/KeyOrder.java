@@ -131,7 +131,9 @@ final class KeyOrder {
 
   private LoggedTxn prepare(
       Request request, Caller caller, KeyCalls.@Nullable Pending own, long zxid) {
-    if (!isSupported(request)) {
+    // An advertisement can arrive after a restore has removed the keys. It must not create them.
+    boolean isOutdated = request.plain() instanceof Request.Advertise && !keys().areUsed();
+    if (isOutdated || !isSupported(request)) {
       return refusal(caller, zxid);
     }
     ReplicatedKeys.Prepared prepared = keys().prepare(request, caller, zxid, context.wallMs());

@@ -125,6 +125,13 @@ class KeysTest extends OneMember {
   }
 
   @Test
+  void advertisementIsNeverTheFirstChange() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    execute(leader, new Request.As(null, new Request.Advertise(1, 3, "http://127.0.0.1:2379")));
+    assertThat(leader.state().keys().areUsed()).isFalse();
+  }
+
+  @Test
   void olderServersAreRefusedAfterTheFirstChange() {
     Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
     execute(leader, PUT);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.Await;
 import conclave.harness.RawClient;
+import conclave.protocol.Paths;
 import conclave.protocol.Request;
 import conclave.server.ConclaveServer;
 import java.io.IOException;
@@ -200,6 +201,8 @@ class BackupWithKeysTest {
       restore(server, "restore?keys=false", ANYONE, znodes);
 
       assertThat(exists(server, "/app")).isTrue();
+      assertThat(exists(server, Paths.KEYS)).isFalse();
+      assertThat(files(test.dataDir())).noneMatch(name -> name.startsWith("keys."));
       assertThat(etcd(server, "kv/range", "{" + KEY + "}")).doesNotContain(VALUE);
       change(server, "kv/put", "{" + KEY + "," + VALUE + "}");
       test.restart();

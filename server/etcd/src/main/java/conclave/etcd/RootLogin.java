@@ -17,6 +17,6 @@ public final class RootLogin {
       Credentials.matches(password, Credentials.NO_PASSWORD);
       return false;
     }
-    return !password.isEmpty() && Credentials.matches(password, known);
+    return Credentials.matches(password, known);
   }
 }
