@@ -2,6 +2,7 @@ package conclave.compat;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -19,7 +20,11 @@ abstract class EnsembleTests implements EnsembleLogsOnFailure.Owner {
   }
 
   Ensemble start(Mix mix, ServerSpec spec) {
-    Ensemble ensemble = Ensemble.start(mix, spec);
+    return start(mix, sid -> spec);
+  }
+
+  Ensemble start(Mix mix, IntFunction<ServerSpec> specs) {
+    Ensemble ensemble = Ensemble.start(mix, specs);
     started.push(ensemble);
     return ensemble;
   }

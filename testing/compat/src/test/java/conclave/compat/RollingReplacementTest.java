@@ -1,11 +1,12 @@
 package conclave.compat;
 
-import java.io.IOException;
+import conclave.harness.FreePorts;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -50,33 +51,78 @@ final class RollingReplacementTest extends EnsembleTests {
     thereAndBack(route);
   }
 
-  /** An upgrade from version 0.1.0 and a downgrade need no interruption. */
-  @Test
+  /** An upgrade from a release and a downgrade need no interruption. */
+  @ParameterizedTest
+  @CsvSource({"V0_1_0, 111", "V0_2_0, 222"})
   @Timeout(1_200)
   @Tag("slow")
-  void firstVersionIsReplacedUnderLoad() throws Exception {
-    FirstVersion.assumeBuilt();
-    thereAndBack(new Route(Mix.of("111"), Mix.of("CCC")));
+  void releaseIsReplacedUnderLoad(ReleaseBuild release, String letters) throws Exception {
+    release.ensureBuilt();
+    thereAndBack(new Route(Mix.of(letters), Mix.of("CCC")), sid -> withManySnapshots());
+  }
+
+  @ParameterizedTest
+  @CsvSource("V0_2_0, 222")
+  @Timeout(1_200)
+  @Tag("slow")
+  void releaseWithKeysIsReplacedUnderLoad(ReleaseBuild release, String letters) throws Exception {
+    thereAndBackWithKeys(release, letters, false);
+  }
+
+  /** Each replaced member gets the leader's whole data instead of the missing transactions. */
+  @ParameterizedTest
+  @CsvSource("V0_2_0, 222")
+  @Timeout(1_200)
+  @Tag("slow")
+  void releaseExchangesSnapshotsWithKeysUnderLoad(ReleaseBuild release, String letters)
+      throws Exception {
+    thereAndBackWithKeys(release, letters, true);
+  }
+
+  private void thereAndBackWithKeys(ReleaseBuild release, String letters, boolean bySnapshot)
+      throws Exception {
+    release.ensureBuilt();
+    thereAndBack(
+        new Route(Mix.of(letters), Mix.of("CCC")),
+        sid ->
+            withManySnapshots()
+                .with("forceSnapshotSync", Boolean.toString(bySnapshot))
+                .with("etcdClientPortAddress", "127.0.0.1")
+                .with(KeyLoad.PORT, Integer.toString(FreePorts.next())));
+  }
+
+  /** Each version starts from snapshots that the other has written. */
+  private static ServerSpec withManySnapshots() {
+    return Ensemble.spec().with("snapCount", "100");
   }
 
   private void thereAndBack(Route route) throws Exception {
-    Ensemble ensemble = start(route.first());
-    try (Load load = Load.start(ensemble, CLIENTS)) {
-      replaceAll(ensemble, load, route.second());
-      replaceAll(ensemble, load, route.first());
+    thereAndBack(route, sid -> Ensemble.spec());
+  }
+
+  private void thereAndBack(Route route, IntFunction<ServerSpec> specs) throws Exception {
+    Ensemble ensemble = start(route.first(), specs);
+    try (Load load = Load.start(ensemble, CLIENTS);
+        KeyLoad keys = KeyLoad.start(ensemble)) {
+      keys.awaitProgress();
+      for (Mix kinds : List.of(route.second(), route.first())) {
+        for (int sid : ensemble.sids()) {
+          replace(ensemble, sid, kinds.kind(sid));
+          load.awaitProgress();
+          keys.awaitProgress();
+        }
+      }
       load.end();
+      keys.endAndCheck();
       load.check(EqualServers.check(ensemble));
     }
   }
 
-  private static void replaceAll(Ensemble ensemble, Load load, Mix kinds) throws IOException {
-    for (int sid : ensemble.sids()) {
-      ServerProcess server = ensemble.server(sid);
-      server.stop();
-      server.launchAs(kinds.kind(sid), server.spec());
-      ensemble.awaitServing();
-      ensemble.awaitFollowers(2);
-      load.awaitProgress();
-    }
+  private static void replace(Ensemble ensemble, int sid, Target kind) {
+    ServerProcess server = ensemble.server(sid);
+    server.stop();
+    server.launchAs(kind, server.spec());
+    ensemble.awaitServing();
+    ensemble.awaitFollowers(2);
   }
 }

@@ -74,7 +74,7 @@ public enum Target {
     }
   },
 
-  /** The first version, which {@link FirstVersion} builds. */
+  /** Release 0.1.0, which {@link ReleaseBuild} builds. */
   CONCLAVE_0_1 {
     @Override
     List<String> command(Path config) {
@@ -88,7 +88,25 @@ public enum Target {
 
     @Override
     String classPath() {
-      return FirstVersion.classPath();
+      return ReleaseBuild.V0_1_0.classPath();
+    }
+  },
+
+  /** Release 0.2.0, which {@link ReleaseBuild} builds. */
+  CONCLAVE_0_2 {
+    @Override
+    List<String> command(Path config) {
+      return CONCLAVE.command(config);
+    }
+
+    @Override
+    boolean takes(String classPathEntry) {
+      return false;
+    }
+
+    @Override
+    String classPath() {
+      return ReleaseBuild.V0_2_0.classPath();
     }
   };
 
@@ -98,7 +116,7 @@ public enum Target {
   abstract boolean takes(String classPathEntry);
 
   public boolean isApache() {
-    return this != CONCLAVE && this != CONCLAVE_0_1;
+    return name().startsWith("APACHE");
   }
 
   /** Uses the newest version's libraries; only ZooKeeper's own jars are old. */

@@ -19,6 +19,9 @@ final class TreeDump {
   }
 
   private static void add(Wire wire, String path, Map<String, String> nodes) throws IOException {
+    if (path.equals("/zookeeper/keys")) {
+      return; // No client can read it.
+    }
     wire.send(Requests.getData(path, false));
     wire.send(Requests.getAcl(path));
     wire.send(Requests.getChildren(path, false));

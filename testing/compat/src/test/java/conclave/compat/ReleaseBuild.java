@@ -1,0 +1,85 @@
+package conclave.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * A release of Conclave, built from its commit in this Git clone. The build stays in {@code
+ * target/releases} for later runs. The property {@code conclave.compat.releases} names another
+ * directory; a release that has its jars in {@code VERSION/lib} there isn't built.
+ */
+enum ReleaseBuild {
+  V0_1_0("0.1.0", "17411df078a3a2175591a517afb98ede1ed89443"),
+  V0_2_0("0.2.0", "1e90d5b46908aec84693b9678a9d6feeb3b9f251");
+
+  private static final String PROPERTY = "conclave.compat.releases";
+  private static final int BUILD_MINUTES = 10;
+
+  private final String version;
+  private final String commit;
+
+  ReleaseBuild(String version, String commit) {
+    this.version = version;
+    this.commit = commit;
+  }
+
+  private Path home() {
+    return Path.of(System.getProperty(PROPERTY, "target/releases"), version).toAbsolutePath();
+  }
+
+  /** Builds the release unless its jars exist. */
+  void ensureBuilt() throws IOException, InterruptedException {
+    if (Files.exists(home().resolve("lib"))) {
+      return;
+    }
+    assertThat(run("git cat-file -e \"$2^{commit}\""))
+        .withFailMessage(
+            "Release %s can't be built: this isn't a Git clone with the commit %s. Fetch it, or set"
+                + " %s to a directory with %1$s/lib.",
+            version, commit, PROPERTY)
+        .isZero();
+    // The jars are moved to their place when they are complete.
+    String build =
+        """
+        set -euo pipefail
+        rm -rf "$1/source" && mkdir -p "$1/source"
+        (cd "$(git rev-parse --show-toplevel)" && git archive "$2") | tar x -C "$1/source"
+        cd "$1/source"
+        mvn -B -ntp -q -Pdist -Dmaven.test.skip=true -Dmaven.javadoc.skip=true \\
+          -Ddist.directory="$1/source/dist" -pl :conclave-cli -am package
+        mv dist/lib "$1/lib"
+        rm -rf "$1/source"
+        """;
+    assertThat(run(build)).as("exit code of the build of %s", version).isZero();
+  }
+
+  /** Runs a script with the directory and the commit as arguments, and this process's output. */
+  private int run(String script) throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-c", script, "bash", home().toString(), commit).inheritIO();
+    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    Process process = builder.start();
+    if (!process.waitFor(BUILD_MINUTES, TimeUnit.MINUTES)) {
+      process.destroyForcibly();
+      throw new IllegalStateException("not within " + BUILD_MINUTES + " minutes: " + script);
+    }
+    return process.exitValue();
+  }
+
+  /** The jars of the {@code conclave} command. */
+  String classPath() {
+    File[] jars = home().resolve("lib").toFile().listFiles();
+    return Arrays.stream(Objects.requireNonNull(jars, "not built"))
+        .map(File::toString)
+        .sorted()
+        .collect(Collectors.joining(File.pathSeparator));
+  }
+}
