@@ -12,6 +12,11 @@ public interface DiskLog {
    */
   @Nullable Transactions read(long afterZxid, long upToZxid);
 
+  /** Returns the body of a durable transaction, or null if the log doesn't have it. */
+  default byte @Nullable [] entry(long zxid) {
+    return null;
+  }
+
   /**
    * Whether the log proves that this history has no such transaction: its epoch ends earlier.
    *

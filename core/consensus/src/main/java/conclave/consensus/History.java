@@ -2,6 +2,7 @@ package conclave.consensus;
 
 import conclave.protocol.Zxid;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +126,18 @@ public final class History {
   /** Whether the log on disk has no known gap after this transaction. */
   boolean isLoggedAfter(long zxid) {
     return zxid >= logGapEnd;
+  }
+
+  /** Returns a transaction of the window or the tail, or null. The newest are found first. */
+  public @Nullable Proposal find(long zxid) {
+    Iterator<Proposal> newestFirst = (zxid > committedZxid ? tail : window).descendingIterator();
+    while (newestFirst.hasNext()) {
+      Proposal next = newestFirst.next();
+      if (next.zxid() <= zxid) {
+        return next.zxid() == zxid ? next : null;
+      }
+    }
+    return null;
   }
 
   /** The newest committed transactions, in order. */

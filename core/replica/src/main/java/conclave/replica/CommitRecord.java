@@ -1,6 +1,7 @@
 package conclave.replica;
 
 import conclave.consensus.Membership;
+import conclave.consensus.Proposal;
 import conclave.protocol.Zxid;
 import conclave.state.CommitMark;
 import conclave.state.Lineage;
@@ -15,6 +16,7 @@ final class CommitRecord {
   private final ReplicaContext context;
   private CommitMark stored = CommitMark.NONE;
   private long committedZxid;
+  private long fingerprint;
   private long leaderHash;
 
   /** What {@link #leaderHash} was computed from. */
@@ -47,6 +49,7 @@ final class CommitRecord {
             && !lineage.find(marked, lastZxid).isLacking();
     if (fits) {
       advanceTo(marked.zxid());
+      fingerprint = committedZxid == stored.committedZxid() ? stored.fingerprint() : 0;
       leaderHash = stored.leaderHash();
     }
     knowsTail = lastZxid == 0 || fits && lastZxid <= stored.loggedZxid();
@@ -56,6 +59,8 @@ final class CommitRecord {
   private void advanceTo(long zxid) {
     if (zxid > committedZxid && Zxid.counter(zxid) != 0) {
       committedZxid = zxid;
+      Proposal txn = context.history.find(zxid);
+      fingerprint = txn == null ? 0 : CommitMark.fingerprint(txn.body());
     }
   }
 
@@ -74,6 +79,7 @@ final class CommitRecord {
   /** A leader's snapshot has replaced the data, and may lack what this member had recorded. */
   void forget() {
     committedZxid = 0;
+    fingerprint = 0;
     leaderHash = 0;
     hashedMembers = null;
   }
@@ -81,21 +87,27 @@ final class CommitRecord {
   /** The log was truncated, or a snapshot installed. */
   void stateReplaced(boolean bySnapshot) {
     knowsTail |= bySnapshot;
-    long zxid = Math.min(committedZxid, context.history.lastZxid());
-    committedZxid = 0;
-    advanceTo(zxid);
+    if (committedZxid > context.history.lastZxid()) {
+      committedZxid = 0;
+      fingerprint = 0;
+      advanceTo(context.history.lastZxid());
+    }
   }
 
   /** Writes the mark if it has changed. Must precede the log's write of new transactions. */
   void store() {
-    long loggedZxid = context.history.lastZxid();
+    store(context.history.lastZxid());
+  }
+
+  /** The same before a routine snapshot, so that a restart during it finds no unknown tail. */
+  void store(long loggedZxid) {
     boolean hasChanged =
         committedZxid != stored.committedZxid()
             || loggedZxid != stored.loggedZxid()
             || leaderHash != stored.leaderHash();
     if (hasChanged && knowsTail && isWritten && !context.isReplacingState()) {
       long token = context.state().lineage().at(committedZxid).term().token();
-      stored = new CommitMark(committedZxid, token, loggedZxid, leaderHash);
+      stored = new CommitMark(committedZxid, token, fingerprint, loggedZxid, leaderHash);
       context.host.writeCommitMark(stored);
     }
   }
@@ -131,8 +143,10 @@ final class CommitRecord {
   }
 
   HistorySummary summary(boolean isEstablished) {
+    Position committed = committed();
     return new HistorySummary(
-        committed(),
+        committed,
+        committed.zxid() == committedZxid ? fingerprint : 0,
         context.state().lineage().at(context.state().lastAppliedZxid()),
         context.epochs.current(),
         isEstablished);

@@ -84,8 +84,8 @@ public record Conflict(long server, Kind kind, String description) {
               + reset;
       case DIGEST ->
           """
-          This server is resynchronised when a quorum confirms the leader's data. Otherwise \
-          nothing is replaced. \
+          The learner is resynchronised when a quorum of servers of this version has the leader's \
+          digest. Otherwise nothing is replaced. \
           """
               + reset;
       case VERSION -> "Upgrade that server, or start enough of the others for a quorum.";

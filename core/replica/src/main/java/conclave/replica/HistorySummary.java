@@ -11,10 +11,12 @@ import conclave.state.Lineage.Term;
  *
  * @param committed the last transaction that it knows to be committed. Its ensemble id is the one
  *     that binds the member
+ * @param fingerprint of that transaction, or 0
  * @param last the last transaction that it has applied
  * @param isEstablished whether it leads a quorum
  */
-record HistorySummary(Position committed, Position last, long currentEpoch, boolean isEstablished) {
+record HistorySummary(
+    Position committed, long fingerprint, Position last, long currentEpoch, boolean isEstablished) {
 
   long ensembleId() {
     return committed.ensembleId();
@@ -32,6 +34,7 @@ record HistorySummary(Position committed, Position last, long currentEpoch, bool
 
   void write(JuteWriter out) {
     write(out, committed);
+    out.writeLong(fingerprint);
     write(out, last);
     out.writeLong(currentEpoch);
     out.writeBool(isEstablished);
@@ -46,7 +49,8 @@ record HistorySummary(Position committed, Position last, long currentEpoch, bool
   }
 
   static HistorySummary read(JuteReader in) {
-    return new HistorySummary(readPosition(in), readPosition(in), in.readLong(), in.readBool());
+    return new HistorySummary(
+        readPosition(in), in.readLong(), readPosition(in), in.readLong(), in.readBool());
   }
 
   private static Position readPosition(JuteReader in) {

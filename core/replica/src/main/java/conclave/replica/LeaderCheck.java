@@ -97,9 +97,18 @@ final class LeaderCheck {
     isPreviewDue = answer.committed() == Relation.UNKNOWN || !isLossless(answer);
     return switch (answer.decision()) {
       case FOLLOW, REPLACE -> null;
-      case WAIT -> ignore("no quorum has confirmed the data of server " + leader + " yet");
+      case WAIT -> refuse(awaited(answer.leader()));
       case REFUSE -> refused(answer.leader());
     };
+  }
+
+  /** The conflict that a quorum of the leader would decide. */
+  private Conflict awaited(HistorySummary other) {
+    Mismatch mismatch = context.mismatch();
+    if (mismatch.leader() != leader || !other.isEstablished()) {
+      return Conflict.ofHistories(leader, other, record.summary(false));
+    }
+    return Conflict.ofDigests(leader, mismatch.zxid(), "no quorum has confirmed its digest");
   }
 
   private String refused(HistorySummary other) {
@@ -124,11 +133,7 @@ final class LeaderCheck {
 
   /** The log is about to be truncated. */
   void truncating(long zxid) {
-    boolean isRoutine =
-        record.knowsTail()
-            || (admittance == null
-                ? record.hasFollowed(epoch)
-                : admittance.last() == Relation.CONTAINED);
+    boolean isRoutine = record.knowsTail() || admittance == null && record.hasFollowed(epoch);
     if (context.checksIdentity() && !isRoutine) {
       context.host.keepFiles(zxid, "This server can't prove that they weren't committed.");
     }
@@ -144,7 +149,11 @@ final class LeaderCheck {
     if (admittance == null && answer.committed().isLacking()) {
       return lacksCommit(outline.lineage(), outline.lastAppliedZxid());
     }
-    boolean isRoutine = admittance == null && record.hasFollowed(epoch) || isLossless(answer);
+    // The terms in another version's snapshot don't show what its standalone server has added.
+    boolean isRoutine =
+        admittance == null
+            ? record.hasFollowed(epoch) || record.knowsTail() && record.committed().zxid() == 0
+            : isLossless(answer);
     if (!isRoutine && mayBeCopy(answer, outline.lastAppliedZxid()) && context.conflicts.doubts()) {
       return ignore(
           "server %d can't prove that it has this server's commits; waiting for other candidates"
@@ -157,6 +166,9 @@ final class LeaderCheck {
     }
     if (admittance == null || needsSnapshot() || answer.committed() != Relation.CONTAINED) {
       record.forget();
+    }
+    if (isRoutine && answer.decision() != Decision.REPLACE) {
+      record.store(Math.max(context.history.lastZxid(), outline.lastAppliedZxid()));
     }
     return null;
   }
@@ -187,8 +199,8 @@ final class LeaderCheck {
 
   /** Whether the leader is known to have every committed transaction of this member. */
   private boolean isLossless(Admittance answer) {
-    return answer.last() == Relation.CONTAINED
-        || answer.committed() == Relation.CONTAINED && record.knowsTail();
+    return (record.knowsTail() || context.history.lastZxid() == record.committed().zxid())
+        && (answer.committed() == Relation.CONTAINED || answer.last() == Relation.CONTAINED);
   }
 
   /** The leader has sent a history without this member's last commit. */
@@ -203,7 +215,7 @@ final class LeaderCheck {
     }
     Lineage.Position last = lineage.at(lastZxid);
     HistorySummary other =
-        admittance == null ? new HistorySummary(last, last, epoch, true) : admittance.leader();
+        admittance == null ? new HistorySummary(last, 0, last, epoch, true) : admittance.leader();
     return refuse(Conflict.ofHistories(leader, other, own));
   }
 
@@ -219,9 +231,15 @@ final class LeaderCheck {
         return null;
       }
     }
-    return context.state().isContradictedBy(txn)
-        ? mismatch(txn.zxid(), "its transaction doesn't fit this server's tree")
-        : null;
+    if (!context.state().isContradictedBy(txn)) {
+      return null;
+    }
+    if (admittance == null) {
+      return mismatch(txn.zxid(), "its transaction doesn't fit this server's tree");
+    }
+    // An earlier leader may have ordered it, so the digests at NEWLEADER decide.
+    context.host.keepFiles(0, "The leader's next transaction doesn't fit them.");
+    return null;
   }
 
   /**
@@ -260,7 +278,7 @@ final class LeaderCheck {
   long verifiedZxid() {
     StateMachine state = context.state();
     boolean isVerified =
-        state.hasDigest()
+        (state.hasDigest() || leaderDigest == null || leaderDigest.tree() == 0)
             && state.digestMismatches() == knownMismatches
             && !context.haveKeysDiverged();
     return isVerified ? state.lastAppliedZxid() : 0;

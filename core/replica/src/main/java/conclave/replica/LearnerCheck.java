@@ -1,8 +1,10 @@
 package conclave.replica;
 
 import conclave.consensus.LearnerMasterPort.Answer;
+import conclave.consensus.Proposal;
 import conclave.protocol.Zxid;
 import conclave.replica.Admittance.Decision;
+import conclave.state.CommitMark;
 import conclave.state.Lineage;
 import conclave.state.Lineage.Relation;
 import java.util.function.LongPredicate;
@@ -28,26 +30,66 @@ record LearnerCheck(
   Answer answer(long sid, Introduction introduction, LongPredicate isShared) {
     HistorySummary learner = introduction.history();
     HistorySummary own = context.commitRecord.summary(leadsQuorum);
-    Relation committed = lineage.find(learner.committed(), lastZxid);
-    if (committed == Relation.UNKNOWN && isSkippedByLog(learner.committed().zxid())) {
-      committed = Relation.MISSING;
-    }
+    Relation committed = findCommit(learner, own);
     Relation last = lineage.find(learner.last(), lastZxid);
     Decision decision = Decision.FOLLOW;
+    Conflict conflict = Conflict.ofHistories(sid, learner, own);
     if (committed.isLacking()) {
       decision = Decision.REFUSE;
     } else if (hasMismatch(introduction.mismatch())) {
-      decision = isShared.test(introduction.mismatch().zxid()) ? Decision.REPLACE : Decision.WAIT;
-    } else if (last == Relation.CONTRADICTED) {
+      long zxid = introduction.mismatch().zxid();
+      decision = isShared.test(zxid) ? Decision.REPLACE : Decision.WAIT;
+      conflict = Conflict.ofDigests(sid, zxid, "it waits until a quorum has this server's digest");
+    } else if (last == Relation.CONTRADICTED && isCommitted(learner.last().zxid(), own)) {
       // Its zxids mean other transactions, so it must not help to elect a leader either.
       decision = isInQuorum ? Decision.REPLACE : Decision.WAIT;
     }
-    if (decision == Decision.REFUSE && own.mustHave(learner.committed())) {
-      context.conflicts.report(Conflict.ofHistories(sid, learner, own));
+    if (decision == Decision.WAIT
+        || decision == Decision.REFUSE && own.mustHave(learner.committed())) {
+      context.conflicts.report(conflict);
     } else {
       context.conflicts.end(sid);
     }
     return new Admittance(decision, committed, last, own).toAnswer();
+  }
+
+  /** Whether this member's term at that zxid is committed. A candidate's last one may not be. */
+  private boolean isCommitted(long zxid, HistorySummary own) {
+    return isInQuorum || lineage.at(zxid).term().zxid() <= own.committed().zxid();
+  }
+
+  /**
+   * Compares the transaction itself where that is possible. Other versions write no terms, and
+   * their standalone servers even continue the epoch of a term.
+   */
+  private Relation findCommit(HistorySummary learner, HistorySummary own) {
+    long zxid = learner.committed().zxid();
+    Relation byTerms = lineage.find(learner.committed(), lastZxid);
+    if (byTerms.isLacking() || zxid == 0) {
+      return byTerms;
+    }
+    long fingerprint = learner.fingerprint() == 0 ? 0 : fingerprintAt(zxid, own);
+    if (fingerprint != 0) {
+      return fingerprint == learner.fingerprint() ? Relation.CONTAINED : Relation.CONTRADICTED;
+    }
+    if (byTerms == Relation.UNKNOWN && isSkippedByLog(zxid)) {
+      return Relation.MISSING;
+    }
+    boolean isInUnknownTail = zxid > own.committed().zxid() && !context.commitRecord.knowsTail();
+    return isInUnknownTail ? Relation.UNKNOWN : byTerms;
+  }
+
+  /** Returns 0 if neither the memory nor the log has the transaction. */
+  private long fingerprintAt(long zxid, HistorySummary own) {
+    if (zxid == own.committed().zxid() && own.fingerprint() != 0) {
+      return own.fingerprint();
+    }
+    Proposal inMemory = context.history.find(zxid);
+    byte[] body = inMemory == null ? null : inMemory.body();
+    if (zxid <= Math.min(context.history.beforeWindow(), context.history.durableZxid())) {
+      body = context.host.diskLog().entry(zxid);
+    }
+    return body == null ? 0 : CommitMark.fingerprint(body);
   }
 
   /** For epochs without terms. Among the transactions in memory, a TRUNC shows the same. */

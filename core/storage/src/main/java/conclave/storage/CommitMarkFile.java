@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * twice: "CCMT" int, version 1 int, number of the write long, committedZxid long, token long,
- * loggedZxid long, leaderHash long, Adler32 of all of that long
+ * fingerprint long, loggedZxid long, leaderHash long, Adler32 of all of that long
  * </pre>
  */
 public final class CommitMarkFile {
   private static final int MAGIC = 0x43434d54;
   private static final int VERSION = 1;
-  private static final int CHECKED_LENGTH = 48;
+  private static final int CHECKED_LENGTH = 56;
   private static final int LENGTH = CHECKED_LENGTH + 8;
 
   private final Disk disk;
@@ -54,7 +54,8 @@ public final class CommitMarkFile {
                 BigEndian.getLong(both, at + 16),
                 BigEndian.getLong(both, at + 24),
                 BigEndian.getLong(both, at + 32),
-                BigEndian.getLong(both, at + 40));
+                BigEndian.getLong(both, at + 40),
+                BigEndian.getLong(both, at + 48));
       }
     }
     return newest;
@@ -66,8 +67,9 @@ public final class CommitMarkFile {
     BigEndian.putLong(bytes, 8, writes++);
     BigEndian.putLong(bytes, 16, mark.committedZxid());
     BigEndian.putLong(bytes, 24, mark.token());
-    BigEndian.putLong(bytes, 32, mark.loggedZxid());
-    BigEndian.putLong(bytes, 40, mark.leaderHash());
+    BigEndian.putLong(bytes, 32, mark.fingerprint());
+    BigEndian.putLong(bytes, 40, mark.loggedZxid());
+    BigEndian.putLong(bytes, 48, mark.leaderHash());
     BigEndian.putLong(bytes, CHECKED_LENGTH, checksum(bytes, 0));
     try {
       if (slots == null) {

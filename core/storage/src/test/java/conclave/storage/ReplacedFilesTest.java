@@ -136,8 +136,8 @@ class ReplacedFilesTest {
     Storage storage = Storage.open(OPTIONS, disk);
     assertThat(storage.commitMark().read()).isEqualTo(CommitMark.NONE);
     // After a truncation, the newer mark has lower zxids.
-    CommitMark older = new CommitMark(9, 1, 12, 5);
-    CommitMark newer = new CommitMark(8, 1, 8, 5);
+    CommitMark older = new CommitMark(9, 1, 3, 12, 5);
+    CommitMark newer = new CommitMark(8, 1, 4, 8, 5);
     storage.commitMark().write(older);
     int syncs = disk.calls();
     storage.commitMark().write(newer);

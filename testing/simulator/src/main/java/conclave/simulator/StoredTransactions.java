@@ -25,6 +25,15 @@ record StoredTransactions(SimulatedHost host) implements DiskLog {
   }
 
   @Override
+  public byte @Nullable [] entry(long zxid) {
+    try (LogHistory history = host.storage().history(zxid - 1, zxid)) {
+      return history.next() ? history.entry() : null;
+    } catch (IOException isMissing) {
+      return null;
+    }
+  }
+
+  @Override
   public boolean skips(long zxid, long upToZxid) {
     try (LogHistory history = host.storage().history(zxid, upToZxid)) {
       return history.skipsStart();

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.cli.common.Captured;
 import conclave.harness.Await;
 import conclave.harness.Directories;
+import conclave.protocol.Acl;
+import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
+import conclave.protocol.Request;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.replica.Serving;
+import conclave.state.Caller;
+import conclave.state.CommitMark;
 import conclave.state.EventSink;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
@@ -177,6 +182,48 @@ class MixedUpMembersTest {
     assertThat(read(1, "ls", "/")).contains("production").doesNotContain("foreign");
     assertThat(ensemble.server(3).role().serving()).isEqualTo(Serving.NONE);
     assertThat(run("log", "dump", ensemble.dataDir(3).toString())).contains("/foreign", "/later");
+  }
+
+  /** Standalone servers of ZooKeeper and older versions continue the epoch without a term. */
+  @Test
+  void aCopyThatAnOlderStandaloneServerHasUsedDoesNotLead() throws Exception {
+    stopLevel();
+    // Continues the epoch, as the ensemble would have without the stop.
+    for (long member : List.of(1L, 2L)) {
+      append(member, "/production", 2, true);
+    }
+    append(3, "/staging", 9, false);
+    startAll(ensemble);
+
+    awaitStatus("2 of 3 voters are up", "have different histories");
+    assertThat(read(1, "ls", "/")).contains("production-1").doesNotContain("staging");
+  }
+
+  /**
+   * Logs creates in the files of a stopped member, and records the last one as committed or not.
+   */
+  private void append(long member, String prefix, int count, boolean isRecorded) {
+    try (Storage storage =
+        Storage.open(StorageOptions.in(ensemble.dataDir(member)), new RealDisk())) {
+      StateMachine state =
+          storage.recoverMember(StateConfig.DEFAULT, Notices.NONE).recovered().state();
+      JuteWriter body = new JuteWriter();
+      for (int i = 0; i < count; i++) {
+        Request create = new Request.Create(OpCode.CREATE, prefix + "-" + i, null, Acl.OPEN, 0, 0);
+        LoggedTxn txn =
+            state.prepare(create, new Caller(0, 0, List.of()), state.lastAppliedZxid() + 1, count);
+        storage.log().append(txn);
+        state.apply(txn, EventSink.NONE);
+        body.reset();
+        txn.write(body);
+      }
+      long zxid = storage.log().sync();
+      if (isRecorded) {
+        long token = state.lineage().at(zxid).term().token();
+        long fingerprint = CommitMark.fingerprint(body.toByteArray());
+        storage.commitMark().write(new CommitMark(zxid, token, fingerprint, zxid, 0));
+      }
+    }
   }
 
   /** Changes a znode in the files of a stopped member, without a transaction. */

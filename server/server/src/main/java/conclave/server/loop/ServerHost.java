@@ -157,7 +157,7 @@ final class ServerHost implements Host {
           List<Path> places = storage.keepFiles(afterZxid);
           if (!places.isEmpty()) {
             LOG.warn(
-                "The leader's data replaces this server's transactions{}. {} Their files are kept"
+                "The leader's data may replace this server's transactions{}. {} Their files are kept"
                     + " in {}; delete that when you don't need it.",
                 afterZxid == 0 ? "" : " after " + Zxid.hex(afterZxid),
                 why,

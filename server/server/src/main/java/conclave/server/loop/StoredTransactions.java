@@ -42,6 +42,15 @@ record StoredTransactions(Storage storage, double snapshotSizeFactor) implements
   }
 
   @Override
+  public byte @Nullable [] entry(long zxid) {
+    try (LogHistory history = storage.history(zxid - 1, zxid)) {
+      return history.next() ? history.entry() : null;
+    } catch (IOException isMissing) {
+      return null;
+    }
+  }
+
+  @Override
   public boolean skips(long zxid, long upToZxid) {
     try (LogHistory history = storage.history(zxid, upToZxid)) {
       return history.skipsStart();
