@@ -43,6 +43,7 @@ class TreeBytesTest {
         .isBetween(counted * 8 / 10 - noise, counted * 11 / 10 + noise);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void ofEachShapeAlsoAfterLoading(TreeWrites writes) {
@@ -107,6 +108,7 @@ class TreeBytesTest {
     ((ArrayList<?>) client.log).trimToSize();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"PAIRS", "OWN_ACLS", "EPHEMERALS", "CONTAINERS"})
   void releasedStateFreesItsMemoryAlthoughASnapshotIsOpen(TreeWrites writes) {

@@ -1,5 +1,6 @@
 package conclave.testkit;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -373,6 +374,31 @@ class RestoreTest {
                 "/", List.of(new Acl(Acl.ALL, new conclave.protocol.Id("ip", "10.1.1.1"))), -1));
       }
       assertThat(restore(server, snapshot).statusCode()).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void snapshotThatCannotBeLoadedLeavesTheOldTreeAndItsSessions() throws Exception {
+    try (TestServer server = start();
+        RawClient client = RawClient.connect(server.port())) {
+      client.ok(new Request.Create(OpCode.CREATE, "/bdb", new byte[0], Acl.OPEN, 0, 0));
+      client.ok(ephemeral("/bdb/child"));
+      // The child loses its parent, and the Adler-32 checksums stay valid.
+      byte[] orphan =
+          new String(snapshot(server), ISO_8859_1)
+              .replace("/bdb/child", "/cbc/child")
+              .getBytes(ISO_8859_1);
+      client.ok(ephemeral("/later"));
+
+      HttpResponse<String> answer = restore(server, orphan);
+
+      assertThat(answer.statusCode()).isEqualTo(500);
+      assertThat(answer.body()).contains("missing parent", "Nothing was changed");
+      try (RawClient again = RawClient.open(server.port()).withSession(client.sessionId())) {
+        assertThat(exists(again, "/bdb/child")).isZero();
+        assertThat(exists(again, "/later")).isZero();
+        again.ok(ephemeral("/afterwards"));
+      }
     }
   }
 

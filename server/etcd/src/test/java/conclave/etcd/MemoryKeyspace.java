@@ -80,6 +80,16 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
         .join();
   }
 
+  /** Releases the keys until the next change, as a server does that loads another state. */
+  void release() {
+    ask(() -> {
+          listeners.forEach(listener -> listener.accept(keyspace.released()));
+          return keyspace;
+        })
+        .toCompletableFuture()
+        .join();
+  }
+
   /** Hides all later changes from {@link #applied}. */
   void lag() {
     lagging = keyspace;
