@@ -21,7 +21,7 @@ public final class Signals {
   /** Like {@link #send}, but returns false if the process has ended. */
   public static boolean sendIfAlive(String signal, long pid) {
     try {
-      return new ProcessBuilder("kill", "-s", signal, "--", Long.toString(pid)).start().waitFor()
+      return new ProcessBuilder("sh", "-c", "kill -s " + signal + " -- " + pid).start().waitFor()
           == 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);

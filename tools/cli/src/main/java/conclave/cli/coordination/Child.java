@@ -63,7 +63,8 @@ final class Child {
       return;
     }
     try {
-      new ProcessBuilder("kill", "-s", name, Long.toString(process.pid()))
+      // The shell's own kill, because small systems lack the program.
+      new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid())
           .redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)
           .start()
