@@ -52,7 +52,8 @@ final class CommitRecord {
       fingerprint = committedZxid == stored.committedZxid() ? stored.fingerprint() : 0;
       leaderHash = stored.leaderHash();
     }
-    knowsTail = lastZxid == 0 || fits && lastZxid <= stored.loggedZxid();
+    // An observer without a log starts with a snapshot from before its last commit.
+    knowsTail = lastZxid <= stored.committedZxid() || fits && lastZxid <= stored.loggedZxid();
   }
 
   /** A zxid with the counter 0 names a snapshot, which other members may not have. */
