@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class FullEnsembleTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
+
+  private static final int WATCHES = 30_000;
 
   @TempDir Path dir;
 
@@ -141,6 +145,58 @@ class FullEnsembleTest {
     write(count, i -> new Request.SetData(name(i), new byte[1_000_000], -1));
 
     survivesRestarts();
+  }
+
+  @Test
+  void watchesSurviveTheLossOfAMember() throws Exception {
+    List<ZooKeeper> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < 9; i++) {
+        clients.add(connectFirstTo(servers.get(i % 3)));
+        watch(clients.get(i), i);
+      }
+      ChildServer lost = servers.stream().filter(server -> !server.isLeader()).findAny().get();
+      lost.kill();
+
+      List<ChildServer> others = servers.stream().filter(server -> server != lost).toList();
+      Ensemble.await("all watches are renewed", LIMIT, () -> watchCount(others) == 9 * WATCHES);
+      for (ZooKeeper client : clients) {
+        assertThat(client.getChildren("/app", false)).hasSize(9);
+      }
+    } finally {
+      for (ZooKeeper client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  /** The client chooses one of its servers at random. */
+  private ZooKeeper connectFirstTo(ChildServer wanted) throws Exception {
+    String all = servers.stream().map(ChildServer::connectString).collect(Collectors.joining(","));
+    while (true) {
+      ZooKeeper client = OfficialClients.connect(all);
+      if (wanted.word("cons").contains("sid=0x" + Long.toHexString(client.getSessionId()))) {
+        return client;
+      }
+      client.close();
+    }
+  }
+
+  private static void watch(ZooKeeper client, int number) throws Exception {
+    client.create(
+        name(number), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, org.apache.zookeeper.CreateMode.EPHEMERAL);
+    for (int i = 0; i < WATCHES; i++) {
+      client.exists("/app/watched/%d/%026d".formatted(number, i), true, (c, p, x, s) -> {}, null);
+    }
+    client.exists("/app", false);
+  }
+
+  private static long watchCount(List<ChildServer> some) throws IOException {
+    long count = 0;
+    for (ChildServer server : some) {
+      count += Long.parseLong(server.word("wchs").replaceAll("(?s).*watches:(\\d+).*", "$1"));
+    }
+    return count;
   }
 
   private static String name(int number) {

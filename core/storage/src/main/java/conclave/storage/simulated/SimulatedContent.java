@@ -150,12 +150,7 @@ final class SimulatedContent {
   }
 
   private static boolean isZeros(ByteBuffer from, int count) {
-    for (int i = 0; i < count; i++) {
-      if (from.get(from.position() + i) != 0) {
-        return false;
-      }
-    }
-    return true;
+    return from.slice(from.position(), count).equals(ByteBuffer.wrap(ZEROS, 0, count));
   }
 
   private void replace(int number, byte @Nullable [] bytes) {
