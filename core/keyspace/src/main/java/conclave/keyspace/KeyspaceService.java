@@ -62,6 +62,11 @@ public interface KeyspaceService {
   /** What this server knows about itself and its leader. */
   Status status();
 
+  /** What the heap has room for beside the replicated state. */
+  default long roomBytes() {
+    return 0;
+  }
+
   /** Ends a subscription. The listener may still be running when {@link #close} returns. */
   interface Subscription extends AutoCloseable {
     @Override

@@ -81,10 +81,14 @@ final class ObserverMaster implements LearnerMasterPort {
 
   @Override
   public Answer admit(long sid, byte[] introduction) {
-    // An observer may have later transactions of this epoch, and waits for this member then.
-    long endOfEpoch = Zxid.beginOf(context.epochs.current()) + Zxid.LAST_COUNTER;
-    return new LearnerCheck(context, context.state().lineage(), endOfEpoch, true, false)
-        .answer(sid, Introduction.read(introduction), zxid -> false);
+    Introduction observer = Introduction.read(introduction);
+    long lastZxid = context.state().lastAppliedZxid();
+    if (observer.history().last().zxid() > lastZxid) {
+      // An observer may have later transactions of this epoch, and waits for this member then.
+      lastZxid = Zxid.beginOf(context.epochs.current()) + Zxid.LAST_COUNTER;
+    }
+    return new LearnerCheck(context, context.state().lineage(), lastZxid, true, false)
+        .answer(sid, observer, zxid -> false);
   }
 
   @Override

@@ -153,6 +153,9 @@ final class Applier {
     }
     List<Acl> acl = tree.acl(node);
     remove(path, node);
+    if (ReplicatedKeys.isStoredIn(path, acl)) {
+      keys.deleted(header.zxid());
+    }
     if (isWatched()) {
       fire(EventType.NODE_DELETED, path, header.zxid(), acl, events);
       fire(EventType.NODE_CHILDREN_CHANGED, parentPath, header.zxid(), tree.acl(parent), events);

@@ -168,6 +168,16 @@ public final class ReplicatedKeys {
     listener.accept(keyspace);
   }
 
+  /** ZooKeeper has let a client delete the znode, which gives up the keys. */
+  void deleted(long deleteZxid) {
+    exist = false;
+    // A later image has the keys of a later znode.
+    if (deleteZxid > zxid) {
+      restore(Keyspace.EMPTY, deleteZxid);
+      listener.accept(keyspace);
+    }
+  }
+
   // --- recovery
 
   /**

@@ -72,8 +72,8 @@ public final class Backup {
       throw new DamagedException(
           path,
           "the snapshot doesn't contain the keys of the etcd API that belong to it: it was"
-              + " downloaded from release 0.2.0, or taken from version-2 without its file"
-              + " keys.ZXID. To restore only its znodes, send it to /commands/restore?keys=false");
+              + " downloaded from release 0.2.0 or with keys=false, or taken from version-2 without"
+              + " its file keys.ZXID. To restore only its znodes, send it to /commands/restore?keys=false");
     }
     return state;
   }

@@ -157,6 +157,13 @@ public final class EpochFiles {
     return List.of(current(), directory.resolve(CURRENT + UNFINISHED));
   }
 
+  /** The first half of {@link #follow}, while the new state may still be refused. */
+  public void promise(long epoch) throws IOException {
+    if (exist()) {
+      writeAccepted(Math.max(epoch, orZero(accepted())));
+    }
+  }
+
   /**
    * Raises the epochs for a new state that begins with {@code epoch}. A standalone server doesn't
    * use them, but if it joins an ensemble again, they must not be behind its history.

@@ -450,6 +450,31 @@ class RestoreTest {
     }
   }
 
+  @Test
+  void memberWithoutAQuorumSendsItsDataOnlyAsStale() throws Exception {
+    String[] settings =
+        Stream.concat(Stream.of(OFTEN), Stream.of("admin.enableServer=true"))
+            .toArray(String[]::new);
+    try (TestEnsemble ensemble = TestEnsemble.start(3, settings)) {
+      ensemble.members().forEach(ensemble::stopMember);
+      ensemble.startMember(1);
+      int port = ensemble.server(1).adminPort();
+
+      HttpResponse<String> refused =
+          CLIENT.send(
+              request(port, "snapshot", "digest ann:secret").build(),
+              HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> stale =
+          CLIENT.send(
+              request(port, "snapshot?stale=true", "digest ann:secret").build(),
+              HttpResponse.BodyHandlers.ofString(ISO_8859_1));
+
+      assertThat(refused.statusCode()).isEqualTo(503);
+      assertThat(refused.body()).contains("no quorum");
+      assertThat(stale.body()).startsWith("ZKSN");
+    }
+  }
+
   /** Follows the manual: restores a standalone server, then the whole ensemble from its data. */
   @Test
   void ensembleIsRestoredThroughAStandaloneServer(@TempDir Path home) throws Exception {

@@ -219,13 +219,6 @@ final class AuthMethods {
   }
 
   private void changePassword(AuthUserChangePasswordRequest request, ReplyStream replies) {
-    if (request.getName().equals("root")
-        && request.getPassword().isEmpty()
-        && request.getHashedPassword().isEmpty()) {
-      // A script with an unset variable must not lock out the administrator.
-      refuse("the password of root must not be empty", replies);
-      return;
-    }
     setPassword(
         Kind.SET_PASSWORD,
         request.getName(),
@@ -248,6 +241,9 @@ final class AuthMethods {
       refuse("set either password or hashedPassword, not both", replies);
     } else if (!password.isEmpty()) {
       hash(() -> Credentials.hash(password), store, replies);
+    } else if (hashedPassword.isEmpty() && user.equals("root")) {
+      // A script with an unset variable must not lock out the administrator.
+      refuse("the password of root must not be empty", replies);
     } else if (hashedPassword.isEmpty()) {
       // No hash, because members of version 0.2.0 would accept the empty password.
       store.accept(new byte[0]);

@@ -4,6 +4,7 @@ import conclave.etcd.wire.WatchCreateRequest;
 import conclave.keyspace.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A range of keys that a client watches. Belongs to one event loop. */
 final class KeyWatcher {
@@ -13,6 +14,9 @@ final class KeyWatcher {
   final boolean hasPrevious;
   final boolean hasFragments;
   final boolean hasProgress;
+
+  /** What pays for its memory; null for the watcher of a lock. */
+  @Nullable Budget budget;
 
   /** The first revision whose events the client doesn't have yet, or an older one. */
   long nextRevision;

@@ -75,6 +75,7 @@ final class RpcMethods {
   private final KeyspaceService service;
   private final EtcdOptions options;
   private final Budget memory;
+  private final WatcherMemory watcherMemory;
   private final Budget watchers = new Budget(Long.MAX_VALUE);
   private final Map<String, RpcMethod<?>> byPath = new HashMap<>();
   private final Map<EventExecutor, WatchHub> hubs = new ConcurrentHashMap<>();
@@ -83,6 +84,7 @@ final class RpcMethods {
     this.service = service;
     this.options = options;
     this.memory = new Budget(options.maxBytes());
+    this.watcherMemory = new WatcherMemory(memory, options.maxBytes(), service::roomBytes);
     add(new KeyValueMethods(service, options).all());
     add(new LeaseMethods(service, options, memory).all());
     add(new ServerMethods(service).all());
@@ -103,7 +105,7 @@ final class RpcMethods {
   }
 
   private WatchStream watch(ReplyStream replies) {
-    return new WatchStream(service, options, hub(replies.eventLoop()), memory, replies);
+    return new WatchStream(service, options, hub(replies.eventLoop()), watcherMemory, replies);
   }
 
   private WatchHub hub(EventExecutor eventLoop) {

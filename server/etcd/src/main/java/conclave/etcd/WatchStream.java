@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
   private final KeyspaceService service;
   private final EtcdOptions options;
   private final WatchHub hub;
-  private final Budget memory;
+  private final WatcherMemory memory;
   private final ReplyStream replies;
   private final Map<Long, KeyWatcher> watchers = new HashMap<>();
   private final ArrayDeque<KeyWatcher> suspended = new ArrayDeque<>();
@@ -54,7 +55,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
       KeyspaceService service,
       EtcdOptions options,
       WatchHub hub,
-      Budget memory,
+      WatcherMemory memory,
       ReplyStream replies) {
     this.service = service;
     this.options = options;
@@ -85,7 +86,7 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     isEnded = true;
     for (KeyWatcher watcher : watchers.values()) {
       hub.remove(watcher);
-      memory.release(KeyWatcher.sizeBytes(watcher.range));
+      release(watcher);
     }
     replies.watchers().release(watchers.size());
     watchers.clear();
@@ -102,18 +103,21 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     long revision = hub.update().revision();
     KeyRange range = range(request);
     String refusal = refusal(request, range);
-    if (refusal != null) {
+    Budget budget = refusal == null ? take(range, request.getStartRevision() != 0) : null;
+    if (budget == null) {
       replies.send(
           response(revision, NO_WATCHER)
               .setCreated(true)
               .setCanceled(true)
-              .setCancelReason(refusal)
+              .setCancelReason(
+                  refusal == null ? UnavailableException.Reason.TOO_MANY_REQUESTS.text() : refusal)
               .build());
       return;
     }
     long start = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
     KeyWatcher watcher =
         new KeyWatcher(this, chooseId(request.getWatchId()), range, start, request);
+    watcher.budget = budget;
     watchers.put(watcher.id, watcher);
     replies.send(response(revision, watcher.id).setCreated(true).build());
     if (watcher.hasProgress && progressTimer == null) {
@@ -151,18 +155,19 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
       return "mvcc: duplicate watch ID provided on the WatchStream";
     }
-    String denial = denial(hub.update(), range);
-    if (denial != null) {
-      return denial;
+    return denial(hub.update(), range);
+  }
+
+  /** Returns the budget that has paid for a new watcher, or null if a limit is reached. */
+  private @Nullable Budget take(KeyRange range, boolean hasStartRevision) {
+    if (!replies.watchers().take(1)) {
+      return null;
     }
-    long bytes = KeyWatcher.sizeBytes(range);
-    if (memory.take(bytes)) {
-      if (replies.watchers().take(1)) {
-        return null;
-      }
-      memory.release(bytes);
+    Budget budget = memory.take(KeyWatcher.sizeBytes(range), hasStartRevision);
+    if (budget == null) {
+      replies.watchers().release(1);
     }
-    return UnavailableException.Reason.TOO_MANY_REQUESTS.text();
+    return budget;
   }
 
   /** Returns why the client may not watch a range, or null. */
@@ -200,8 +205,12 @@ final class WatchStream implements CallHandler<WatchRequest>, WatcherOwner {
     watchers.remove(watcher.id);
     suspended.remove(watcher);
     hub.remove(watcher);
-    memory.release(KeyWatcher.sizeBytes(watcher.range));
+    release(watcher);
     replies.watchers().release(1);
+  }
+
+  private void release(KeyWatcher watcher) {
+    Objects.requireNonNull(watcher.budget).release(KeyWatcher.sizeBytes(watcher.range));
   }
 
   // --- events

@@ -131,6 +131,7 @@ class PasswordsTest {
     }
     assertThatThrownBy(() -> change("root", "x", base64(LONG))).hasMessageContaining("not both");
     assertThatThrownBy(() -> change("root", "", "")).hasMessageContaining("must not be empty");
+    assertThatThrownBy(() -> add("root", "", "")).hasMessageContaining("must not be empty");
     assertThat(logsIn("root", "sesame")).isTrue();
   }
 

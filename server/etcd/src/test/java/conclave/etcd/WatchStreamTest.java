@@ -86,7 +86,8 @@ class WatchStreamTest {
       this.random = new Random(seed);
       this.seed = "seed=" + seed;
       EtcdOptions options = new EtcdOptions(Limits.DEFAULT, 100, 10, 10, 100, 1, 1_000_000, 1);
-      this.stream = new WatchStream(this, options, new WatchHub(this, eventLoop()), budget, this);
+      WatcherMemory memory = new WatcherMemory(budget, Long.MAX_VALUE, () -> 0);
+      this.stream = new WatchStream(this, options, new WatchHub(this, eventLoop()), memory, this);
     }
 
     void steps() {

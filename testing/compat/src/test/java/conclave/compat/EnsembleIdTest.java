@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,13 +85,6 @@ final class EnsembleIdTest {
     try (Ensemble ensemble = startWithKeys()) {
       stopAll(ensemble);
       for (int sid : ensemble.sids()) {
-        try (Stream<Path> files = Files.list(ensemble.dataDirectory(sid).resolve("version-2"))) {
-          for (Path file : files.toList()) {
-            if (file.getFileName().toString().startsWith("keys.")) {
-              Files.delete(file);
-            }
-          }
-        }
         ensemble.server(sid).relaunchAs(Target.APACHE);
       }
       ensemble.awaitServing();
@@ -102,10 +94,11 @@ final class EnsembleIdTest {
       }
       assertThat(exists(ensemble, 2, "/znode")).isTrue();
 
+      stopAll(ensemble);
+      ensemble.sids().forEach(sid -> ensemble.server(sid).relaunchAs(Target.CONCLAVE));
+      ensemble.awaitServing();
       for (int sid : ensemble.sids()) {
-        ensemble.server(sid).stop();
-        ensemble.server(sid).relaunchAs(Target.CONCLAVE);
-        ensemble.awaitServing();
+        assertThat(ensemble.server(sid).log()).doesNotContain("damaged-");
       }
       assertThat(exists(ensemble, 3, "/znode")).isTrue();
       assertThat(exists(ensemble, 3, "/zookeeper/keys")).isFalse();

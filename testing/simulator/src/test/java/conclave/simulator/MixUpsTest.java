@@ -50,6 +50,14 @@ class MixUpsTest {
     assertThat(Simulation.run(seed, upgrading(seed), null).violation()).isNull();
   }
 
+  /** An observer gets a snapshot from a follower that hasn't applied the leader's term yet. */
+  @Test
+  @Tag("full")
+  void aHostedObserverKeepsNoFilesAtTheBeginningOfATerm() {
+    assertThat(Simulation.run(7284, Options.of(7284, 600_000).withMixUps(), null).violation())
+        .isNull();
+  }
+
   @Test
   @Tag("full")
   void termsWithoutRandomTokensAreFound() {

@@ -132,7 +132,7 @@ public final class AdminRestore {
       if (keys == KeysParameter.WITHOUT_KEYS) {
         intake.discardKeys();
       }
-      Upload upload = new SnapshotUpload(intake, mostBytes);
+      Upload upload = new SnapshotUpload(request, intake, mostBytes);
       busy = true;
       return upload;
     } catch (IOException e) {
@@ -164,10 +164,12 @@ public final class AdminRestore {
 
   /** The body of a request, stored piece by piece. */
   private final class SnapshotUpload implements Upload {
+    private final RequestHead request;
     private final SnapshotIntake intake;
     private final long mostBytes;
 
-    private SnapshotUpload(SnapshotIntake intake, long mostBytes) {
+    private SnapshotUpload(RequestHead request, SnapshotIntake intake, long mostBytes) {
+      this.request = request;
       this.intake = intake;
       this.mostBytes = mostBytes;
     }
@@ -190,6 +192,11 @@ public final class AdminRestore {
     private Page install() {
       if (intake.length() == 0) {
         return refused(400, "Send the snapshot as the body of the request");
+      }
+      // The permission may have been withdrawn during the upload.
+      Page refusal = permission.refusalForAllData(COMMAND, request);
+      if (refusal != null) {
+        return refusal;
       }
       try {
         long zxid = restore(intake);
@@ -232,7 +239,8 @@ public final class AdminRestore {
     }
     startNewEpoch(outline, epoch);
     Restored made = new Restored(intake, outline, epoch);
-    parts.storage().epochs().follow(epoch);
+    // With a later currentEpoch, the old data would win elections if the restore fails.
+    parts.storage().epochs().promise(epoch);
     try {
       Optional<String> refusal = replica.restore(made).get();
       if (refusal.isPresent()) {
@@ -244,6 +252,7 @@ public final class AdminRestore {
       Thread.currentThread().interrupt();
       throw new IOException("the server is shutting down", e);
     }
+    parts.storage().epochs().follow(epoch);
     long tookMs = parts.clock().monotonicMs() - beganMs;
     recorder.record(Summary.RESTORE_TIME, tookMs);
     LOG.warn(

@@ -2,6 +2,8 @@ package conclave.server.http;
 
 import conclave.http.Page;
 import conclave.http.RequestHead;
+import conclave.replica.LeaderFigures;
+import conclave.replica.Serving;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerView.SnapshotFile;
@@ -72,6 +74,12 @@ public final class AdminSnapshot {
     if (keys == KeysParameter.INVALID) {
       return refused(400, KeysParameter.USAGE);
     }
+    if (!isInQuorum() && !"true".equalsIgnoreCase(request.parameters().get("stale"))) {
+      return refused(
+          503,
+          "This server has no quorum, so its data may be old or incomplete. Ask another server, or"
+              + " add ?stale=true.");
+    }
     long nowMs = clock.monotonicMs();
     // In milliseconds, as documented; ZooKeeper treats the interval as microseconds.
     int intervalMs = settings.rateLimiterIntervalMs();
@@ -85,6 +93,11 @@ public final class AdminSnapshot {
     taken = true;
     takenMs = nowMs;
     return take(request, streaming, streaming && keys == KeysParameter.WITH_KEYS);
+  }
+
+  private boolean isInQuorum() {
+    LeaderFigures leader = replica.leaderFigures();
+    return replica.role().serving() == Serving.ALL || leader != null && leader.isEstablished();
   }
 
   private Page take(RequestHead request, boolean streaming, boolean withKeys) {

@@ -6,6 +6,7 @@ import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.keyspace.UnavailableException;
 import conclave.replica.KeyCall;
+import conclave.server.config.HeapShares;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +44,11 @@ public final class ReplicatedKeyspace implements KeyspaceService {
     this.maxRequestBytes = maxRequestBytes;
     this.members = members;
     this.status = status;
+  }
+
+  @Override
+  public long roomBytes() {
+    return HeapShares.OF_THIS_JVM.roomBytes(tree.stateBytes());
   }
 
   @Override

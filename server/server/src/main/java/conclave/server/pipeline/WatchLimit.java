@@ -55,7 +55,11 @@ public final class WatchLimit {
     if (used.connectionBytes / 2 > maxConnectionBytes) {
       return ofConnection();
     }
-    return isFull(used)
+    // A lock's holder must not lose its session because of a large client at its address.
+    boolean isSpared =
+        MemoryLimit.isSmall(maxBytes, used.connectionBytes)
+            && excessBytes(used) <= MemoryLimit.reserveBytes(maxBytes) / 2;
+    return isFull(used) && !isSpared
         ? "too many watches: those of a reconnected client exceed maxWatchBytes="
             + maxBytes
             + " and the free heap"
@@ -64,9 +68,12 @@ public final class WatchLimit {
 
   /** Beyond the room, only small clients have a reserve. */
   private boolean isFull(Usage used) {
-    long mostBytes = Math.max(used.roomBytes, maxBytes);
-    return used.totalBytes - mostBytes > MemoryLimit.reserveBytes(maxBytes)
-        || used.totalBytes > mostBytes && !MemoryLimit.isSmall(maxBytes, used.tenantBytes);
+    return excessBytes(used) > MemoryLimit.reserveBytes(maxBytes)
+        || excessBytes(used) > 0 && !MemoryLimit.isSmall(maxBytes, used.tenantBytes);
+  }
+
+  private long excessBytes(Usage used) {
+    return used.totalBytes - Math.max(used.roomBytes, maxBytes);
   }
 
   private String ofConnection() {

@@ -15,7 +15,8 @@ class WatchLimitTest {
       new WatchLimit(new ServerConfig.ClientMemory(1, 16 * MIB, 32 * MIB, 1, 1, 1));
 
   private static WatchLimit.Usage usage(long totalMib, long tenantBytes, long treeMib) {
-    return new WatchLimit.Usage(0, tenantBytes, totalMib * MIB, 0, HEAP.roomBytes(treeMib * MIB));
+    return new WatchLimit.Usage(
+        tenantBytes, tenantBytes, totalMib * MIB, 0, HEAP.roomBytes(treeMib * MIB));
   }
 
   @Test
@@ -29,6 +30,13 @@ class WatchLimitTest {
   void smallClientsRenewTheirWatchesWhenLargeOnesAreRefused() {
     assertThat(limit.refusalOfRenewal(usage(33, 9 * MIB, 70))).isNotNull();
     assertThat(limit.refusalOfRenewal(usage(33, 1000, 70))).isNull();
+  }
+
+  @Test
+  void smallConnectionOfALargeTenantHasHalfOfTheReserve() {
+    assertThat(limit.refusalOfRenewal(new WatchLimit.Usage(200, 9 * MIB, 33 * MIB, 0, 0))).isNull();
+    assertThat(limit.refusalOfRenewal(new WatchLimit.Usage(200, 9 * MIB, 35 * MIB, 0, 0)))
+        .isNotNull();
   }
 
   @Test
