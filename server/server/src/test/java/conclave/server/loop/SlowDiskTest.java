@@ -142,7 +142,8 @@ class SlowDiskTest {
     follower.notified(2, vote(ServerState.FOLLOWING));
     follower.notified(3, vote(ServerState.LEADING));
     follower.leaderConnected(-1);
-    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, QuorumFeatures.ALL).toBytes();
+    int features = QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY;
+    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, features).toBytes();
     follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.LEADERINFO, Zxid.beginOf(1), info));
     follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.DIFF, 0));
     follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.NEWLEADER, Zxid.beginOf(1)));
