@@ -88,6 +88,9 @@ public final class Election {
   /** The candidates whose handshake has shown that this server can't follow them. */
   private final Set<Long> refused = new HashSet<>();
 
+  /** The voters that propose a refused candidate in this round, so they won't lead themselves. */
+  private final Set<Long> withdrawn = new HashSet<>();
+
   /** When the other one of two voters first reported in this round that it leads. */
   private long otherLeadsSinceMs = NEVER;
 
@@ -178,6 +181,7 @@ public final class Election {
     state = ServerState.LOOKING;
     round++;
     votes.clear();
+    withdrawn.clear();
     results.clear();
     otherLeadsSinceMs = NEVER;
     own = ownVote(lastLoggedZxid, currentEpoch);
@@ -250,6 +254,7 @@ public final class Election {
   /** Voters that haven't met a refused candidate keep voting for it, and may be needed. */
   public void forgetRefusals() {
     refused.clear();
+    withdrawn.clear();
   }
 
   /** Answers a server of another ensemble without counting its vote, so that it can report that. */
@@ -284,13 +289,17 @@ public final class Election {
   private void reportedHasChanged(long nowMs) {
     if (isLooking()) {
       own = ownVote(own.zxid(), own.peerEpoch());
-      Vote best = own;
-      for (Vote heard : votes.proposals()) {
-        best = beats(heard, best) ? heard : best;
-      }
-      propose(best);
-      finishIfQuorum(nowMs);
+      proposeBest(nowMs);
     }
+  }
+
+  private void proposeBest(long nowMs) {
+    Vote best = own;
+    for (Vote heard : votes.proposals()) {
+      best = !withdrawn.contains(heard.leader()) && beats(heard, best) ? heard : best;
+    }
+    propose(best);
+    finishIfQuorum(nowMs);
   }
 
   // --- events
@@ -362,7 +371,11 @@ public final class Election {
         sender.answer(from, notification, notification(), nowMs);
       }
     }
-    boolean isRefused = refused.contains(notification.leader());
+    boolean isRefused =
+        refused.contains(notification.leader())
+            || senderIsLooking
+                && notification.electionEpoch() == round
+                && withdrawn.contains(notification.leader());
     if (isRefused || !membership().canFollow(notification.leader())) {
       if (senderIsLooking && (isRefused || membership().isChanging())) {
         receivedUnusableVote(from, notification, nowMs);
@@ -390,11 +403,19 @@ public final class Election {
     } else {
       sender.answer(from, notification, notification(), nowMs);
     }
+    if (isLooking()
+        && notification.electionEpoch() == round
+        && refused.contains(notification.leader())
+        && withdrawn.add(from)
+        && vote.leader() == from) {
+      proposeBest(nowMs);
+    }
   }
 
   private void enterRound(long later, Vote proposal) {
     round = later;
     votes.clear();
+    withdrawn.clear();
     propose(proposal);
   }
 

@@ -93,6 +93,23 @@ class ElectionTest {
     assertThat(vote.beats(vote)).isFalse();
   }
 
+  /** Server 3 has the same files as server 4, so it waits for that one and never leads. */
+  @Test
+  void candidateThatVotesForARefusedOneIsGivenUp() {
+    Election election = election(2, FIVE);
+    election.refuse(4);
+    election.lookForLeader(5, 1, 0);
+    election.received(3, said(LOOKING, 3, 9, 1, 2), 10);
+    election.received(1, said(LOOKING, 3, 9, 1, 2), 10);
+    assertThat(election.vote().leader()).isEqualTo(3);
+
+    election.received(3, said(LOOKING, 4, 9, 1, 2), 20);
+    election.received(5, said(LOOKING, 3, 9, 1, 2), 20);
+
+    assertThat(election.vote().leader()).isEqualTo(2);
+    assertThat(election.state()).isEqualTo(LOOKING);
+  }
+
   @Test
   void betterVoteIsAdoptedAndSentToAll() {
     Election election = looking(1, FIVE);
