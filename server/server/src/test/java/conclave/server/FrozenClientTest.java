@@ -47,6 +47,8 @@ class FrozenClientTest {
     try (ConclaveServer server =
             Servers.start(dir, "tickTime=500", "nio.sessionlessCnxnTimeout=2000");
         RawClient admin = RawClient.connect(server.clientPort())) {
+      // The first path decides a client's quota, and this one must have none.
+      admin.ok(create("/admin", "", CreateMode.PERSISTENT));
       for (String root : new String[] {"/reads", "/writes", "/live"}) {
         String quota = "/zookeeper/quota" + root;
         admin.ok(create(root, "", CreateMode.PERSISTENT));
