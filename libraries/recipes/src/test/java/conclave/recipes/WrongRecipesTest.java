@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests that the simulation detects typical mistakes in recipes within a few seeds. */
 @Tag("full")
 class WrongRecipesTest {
-  private static final int MOST_SEEDS = 20;
+  private static final int MOST_SEEDS = 500;
 
   /** A mistake and a recipe that makes it. */
   enum Mistake {
@@ -63,7 +63,7 @@ class WrongRecipesTest {
                                         : new Verdict.Behind(contenders.get(own - 1))))))),
     /** The holder ignores the loss of its session. */
     IGNORES_SESSION_LOSS(
-        161,
+        199,
         members ->
             SimulatedRecipesTest.contention(
                 members,

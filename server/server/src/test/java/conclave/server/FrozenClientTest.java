@@ -47,8 +47,6 @@ class FrozenClientTest {
     try (ConclaveServer server =
             Servers.start(dir, "tickTime=500", "nio.sessionlessCnxnTimeout=2000");
         RawClient admin = RawClient.connect(server.clientPort())) {
-      // The first path decides a client's quota, and this one must have none.
-      admin.ok(create("/admin", "", CreateMode.PERSISTENT));
       for (String root : new String[] {"/reads", "/writes", "/live"}) {
         String quota = "/zookeeper/quota" + root;
         admin.ok(create(root, "", CreateMode.PERSISTENT));
@@ -57,9 +55,12 @@ class FrozenClientTest {
             create(quota + "/zookeeper_limits", "operationsPerSecond=100", CreateMode.PERSISTENT));
       }
       awaitQuotas(server);
-      try (RawClient live = RawClient.connect(server.clientPort(), TIMEOUT_MS);
+      try (RawClient judge = RawClient.connect(server.clientPort());
+          RawClient live = RawClient.connect(server.clientPort(), TIMEOUT_MS);
           RawClient reader = RawClient.connect(server.clientPort(), 2 * TIMEOUT_MS);
           RawClient writer = RawClient.connect(server.clientPort(), 2 * TIMEOUT_MS)) {
+        // The first path decides a client's quota, and this client must have none.
+        exists(judge, "/zookeeper");
         lockAndSend(live, "/live", new Request.GetData("/live", false), REQUESTS);
         lockAndSend(reader, "/reads", new Request.GetData("/reads", false), REQUESTS);
         lockAndSend(writer, "/writes", new Request.SetData("/writes", null, -1), REQUESTS);
@@ -70,12 +71,12 @@ class FrozenClientTest {
             () -> {
               live.ping();
               assertThat(live.readReply().xid()).isEqualTo(xid[0]++);
-              return !exists(admin, "/reads/lock") && !exists(admin, "/writes/lock");
+              return !exists(judge, "/reads/lock") && !exists(judge, "/writes/lock");
             });
-        assertThat(exists(admin, "/live/lock")).isTrue();
+        assertThat(exists(judge, "/live/lock")).isTrue();
 
         // The rest of the backlog is complete and in order.
-        admin.ok(
+        judge.ok(
             new Request.SetData(
                 "/zookeeper/quota/live/zookeeper_limits",
                 "operationsPerSecond=1000000".getBytes(StandardCharsets.UTF_8),
