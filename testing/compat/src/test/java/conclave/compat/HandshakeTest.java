@@ -4,6 +4,7 @@ import static conclave.compat.Jute.jute;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -264,29 +265,44 @@ final class HandshakeTest extends OneServer {
     wire.ok(Requests.exists(root, false));
   }
 
-  @Test
-  void pingReplyHasTheLastZxid() throws IOException {
+  /** Sessions of other tests expire on this server, and may take a zxid between two requests. */
+  private void inOneAttempt(String what, Attempt attempt) throws Exception {
     Wire wire = session();
-    long zxid = wire.ok(Requests.create(root + "/a")).zxid();
-    assertThat(wire.call(ping()).zxid()).isEqualTo(zxid);
+    wire.ok(Requests.create(root + "/a"));
+    Await.until(what, () -> attempt.holds(wire, write(wire)));
+  }
+
+  private interface Attempt {
+    boolean holds(Wire wire, long lastZxid) throws IOException;
+  }
+
+  private long write(Wire wire) throws IOException {
+    return wire.ok(Requests.setData(root + "/a", new byte[1], -1)).zxid();
   }
 
   @Test
-  void writeUsesUpOneZxid() throws IOException {
-    Wire wire = session();
-    long first = wire.ok(Requests.create(root + "/a")).zxid();
-    assertThat(wire.ok(Requests.setData(root + "/a", new byte[1], -1)).zxid()).isEqualTo(first + 1);
-    assertThat(wire.ok(Requests.getData(root + "/a", false)).zxid()).isEqualTo(first + 1);
+  void pingReplyHasTheLastZxid() throws Exception {
+    inOneAttempt("a ping has the last zxid", (wire, last) -> wire.call(ping()).zxid() == last);
   }
 
   @Test
-  void refusedWriteUsesUpOneZxid() throws IOException {
-    Wire wire = session();
-    long first = wire.ok(Requests.create(root + "/a")).zxid();
-    Incoming.Reply refused = wire.call(Requests.create(root + "/a"));
-    assertThat(refused.err()).isEqualTo(-110);
-    assertThat(refused.zxid()).isEqualTo(first + 1);
-    assertThat(wire.ok(Requests.setData(root + "/a", new byte[1], -1)).zxid()).isEqualTo(first + 2);
+  void writeUsesUpOneZxid() throws Exception {
+    inOneAttempt(
+        "a write has the next zxid, and a read none of its own",
+        (wire, last) ->
+            write(wire) == last + 1
+                && wire.ok(Requests.getData(root + "/a", false)).zxid() == last + 1);
+  }
+
+  @Test
+  void refusedWriteUsesUpOneZxid() throws Exception {
+    inOneAttempt(
+        "a refused write has the next zxid",
+        (wire, last) -> {
+          Incoming.Reply refused = wire.call(Requests.create(root + "/a"));
+          assertThat(refused.err()).isEqualTo(-110);
+          return refused.zxid() == last + 1 && write(wire) == last + 2;
+        });
   }
 
   @Test
