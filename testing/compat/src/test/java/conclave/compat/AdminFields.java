@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * stands for ids and paths in field names.
  *
  * <p>Ignores {@code system_properties}, which belong to the JVM, and the metrics of {@code monitor}
- * for each namespace and learner or for limits that ZooKeeper doesn't have.
+ * for each namespace and learner or for limits and checks that ZooKeeper lacks.
  */
 final class AdminFields {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
@@ -96,7 +96,7 @@ final class AdminFields {
   private static boolean isLeftOut(String path) {
     return path.matches(
         ".*(_per_namespace|_learner_handler_.*|_\\d+_ack_latency)"
-            + "|(max_)?(unread|request|tree)_bytes");
+            + "|(max_)?(unread|request|tree)_bytes|ensemble_conflicts");
   }
 
   /** Without items, their fields aren't visible. */

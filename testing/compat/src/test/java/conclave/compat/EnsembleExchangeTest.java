@@ -223,6 +223,8 @@ final class EnsembleExchangeTest extends ThreeOfFive {
     Map<String, String> tree = ensemble.trees().get(1);
     // Each server writes this znode at its start.
     tree.remove("/zookeeper/config");
+    // Each leader of Conclave adds its term.
+    tree.remove("/zookeeper");
     return tree;
   }
 

@@ -171,7 +171,8 @@ final class LearnerSyncTest extends EnsembleTests {
     }
     SyncMessages messages = new SyncMessages(ensemble, 3);
     ensemble.restoreAll();
-    if (!othersGoOn || ensemble.server(2).target().isApache()) {
+    // The epoch of a Conclave leader always has a transaction, its term.
+    if (ensemble.server(2).target().isApache()) {
       messages.atOnce(othersGoOn ? SNAP : TRUNC);
     }
     for (int sid : ensemble.sids()) {
