@@ -13,8 +13,8 @@ record Mix(List<Target> voters, List<Target> observers) {
 
   /**
    * Parses a letter for each server: {@code A} ZooKeeper 3.9, {@code 8} ZooKeeper 3.8, {@code 6}
-   * ZooKeeper 3.6, {@code C} Conclave, {@code 1} Conclave 0.1.0, {@code 2} Conclave 0.2.0.
-   * Observers follow after a plus sign: {@code AAC+A}.
+   * ZooKeeper 3.6, {@code C} Conclave, {@code 1} to {@code 3} Conclave 0.1.0 to 0.3.0. Observers
+   * follow after a plus sign: {@code AAC+A}.
    */
   static Mix of(String letters) {
     String[] parts = letters.split("\\+", 2);
@@ -70,6 +70,7 @@ record Mix(List<Target> voters, List<Target> observers) {
       case 'C' -> Target.CONCLAVE;
       case '1' -> Target.CONCLAVE_0_1;
       case '2' -> Target.CONCLAVE_0_2;
+      case '3' -> Target.CONCLAVE_0_3;
       default -> throw new IllegalArgumentException("no kind " + letter);
     };
   }
@@ -82,6 +83,7 @@ record Mix(List<Target> voters, List<Target> observers) {
       case CONCLAVE -> 'C';
       case CONCLAVE_0_1 -> '1';
       case CONCLAVE_0_2 -> '2';
+      case CONCLAVE_0_3 -> '3';
     };
   }
 

@@ -108,6 +108,24 @@ public enum Target {
     String classPath() {
       return ReleaseBuild.V0_2_0.classPath();
     }
+  },
+
+  /** Release 0.3.0, which {@link ReleaseBuild} builds. */
+  CONCLAVE_0_3 {
+    @Override
+    List<String> command(Path config) {
+      return CONCLAVE.command(config);
+    }
+
+    @Override
+    boolean takes(String classPathEntry) {
+      return false;
+    }
+
+    @Override
+    String classPath() {
+      return ReleaseBuild.V0_3_0.classPath();
+    }
   };
 
   /** The main class and its arguments. */
