@@ -1,5 +1,6 @@
 package conclave.state;
 
+import conclave.keyspace.Keyspace;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
@@ -12,17 +13,53 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Makes a restored state the beginning of a new ensemble. The transactions are not logged. */
-public final class NewEnsemble {
-  private NewEnsemble() {}
+/**
+ * The numbers with which a restored or recovered state begins a new ensemble.
+ *
+ * @param revision etcd's new revision; 0 if there never were keys
+ * @param timeMs the time of the transactions that begin the ensemble, which are not logged
+ */
+public record NewEnsemble(long ensembleId, long epoch, long revision, long timeMs) {
+  /** Covers the elections that the old ensemble may have had after the last known one. */
+  public static final long EPOCH_MARGIN = 1_000;
+
+  /** Covers the revisions that clients may have seen after the last known one. */
+  public static final long REVISION_MARGIN = 1_000_000_000;
+
+  /** Returns a state's revision; 0 if it never had keys. */
+  public static long revisionOf(StateMachine state) {
+    return state.keys().exist() ? state.keys().keyspace().revision() : 0;
+  }
 
   /**
-   * Raises the state's zxid to the beginning of an epoch, gives it a new ensemble id, and closes
-   * all sessions. Members with the files from before the restore can't return then.
+   * Returns the new revision. It stays 0 without keys, so that ZooKeeper can still read the data.
+   */
+  public static long revisionAfter(long highestRevision, long margin) {
+    return highestRevision == 0 ? 0 : highestRevision + margin;
+  }
+
+  /**
+   * Gives the state this id, epoch and revision, closes all sessions, and forgets the members.
+   * Members with older files can't return then, and older revisions count as compacted.
    *
+   * @param keys replace those of the state
    * @return the number of closed sessions
    */
-  public static int begin(StateMachine state, long ensembleId, long epoch, long timeMs) {
+  public int begin(StateMachine state, Keyspace keys) {
+    int sessions = beginEpoch(state);
+    forgetMembers(state);
+    if (revision != 0) {
+      state.apply(
+          state
+              .keys()
+              .prepareReplacement(keys.advancedTo(revision), state.lastAppliedZxid() + 1, timeMs),
+          EventSink.NONE);
+    }
+    state.recountQuotas();
+    return sessions;
+  }
+
+  private int beginEpoch(StateMachine state) {
     long next = Zxid.beginOf(epoch);
     LoggedTxn first = state.prepareNewEnsemble(ensembleId, next, timeMs);
     if (first == null) {
@@ -45,7 +82,7 @@ public final class NewEnsemble {
    * Empties {@code /zookeeper/config}. A standalone server would keep the old members there, and
    * clients that track this znode would move to them.
    */
-  public static void forgetMembers(StateMachine state, long timeMs) {
+  private void forgetMembers(StateMachine state) {
     TxnHeader header = new TxnHeader(0, 0, state.lastAppliedZxid() + 1, timeMs);
     state.apply(
         new LoggedTxn(header, new Txn.SetData(OpCode.SET_DATA, Paths.CONFIG, new byte[0], 0), null),

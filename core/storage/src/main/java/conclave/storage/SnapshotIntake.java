@@ -59,6 +59,10 @@ public final class SnapshotIntake implements AutoCloseable {
     discardsKeys = true;
   }
 
+  public boolean discardsKeys() {
+    return discardsKeys;
+  }
+
   Path path() {
     return path;
   }

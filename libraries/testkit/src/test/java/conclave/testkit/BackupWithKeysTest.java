@@ -147,6 +147,31 @@ class BackupWithKeysTest {
   }
 
   @Test
+  void revisionNeverGoesBack() throws Exception {
+    try (TestServer test = TestServer.start(SETTINGS)) {
+      byte[] beforeFirstKey = download(test.server(), "snapshot", ANYONE);
+      put(test.server());
+      byte[] backup = download(test.server(), "snapshot", ANYONE);
+      for (byte[] snapshot : List.of(backup, backup, beforeFirstKey)) {
+        long seen = put(test.server());
+        restore(test.server(), "restore", ANYONE, snapshot);
+        assertThat(put(test.server())).isGreaterThan(seen);
+        assertThat(etcd(test.server(), "kv/range", "{" + KEY + ",'revision':" + seen + "}"))
+            .contains("compacted");
+      }
+      long last = put(test.server());
+      test.restart();
+      assertThat(put(test.server())).isEqualTo(last + 1);
+    }
+  }
+
+  private static long put(ConclaveServer server) throws Exception {
+    return Long.parseLong(
+        etcd(server, "kv/put", "{" + KEY + "," + VALUE + "}")
+            .replaceAll("(?s).*'revision':'(\\d+)'.*", "$1"));
+  }
+
+  @Test
   @Tag("full")
   void restoredLeaseExpires() throws Exception {
     try (TestServer server = TestServer.start(SETTINGS)) {

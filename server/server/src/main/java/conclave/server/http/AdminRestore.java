@@ -4,6 +4,7 @@ import conclave.http.Page;
 import conclave.http.RequestHead;
 import conclave.http.Upload;
 import conclave.http.UploadDecision;
+import conclave.keyspace.Keyspace;
 import conclave.protocol.Zxid;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
  *   <li>is durable when the command is answered;
  *   <li>has no sessions and no ephemerals: all clients see their sessions expire and start new
  *       ones;
- *   <li>begins a new epoch, so that it is newer than everything a client has seen.
+ *   <li>begins a new epoch and a later revision, so that it is newer than everything a client has
+ *       seen.
  * </ul>
  *
  * <p>Used only on the thread for snapshots.
@@ -229,7 +231,7 @@ public final class AdminRestore {
     if (epoch > LAST_EPOCH) {
       throw new IOException("the last possible epoch is reached: zxid=" + Zxid.hex(snapshotZxid));
     }
-    NewEnsemble.begin(outline, Tokens.next(), epoch, parts.clock().wallMs());
+    new NewEnsemble(Tokens.next(), epoch, 0, parts.clock().wallMs()).begin(outline, Keyspace.EMPTY);
     Restored made = new Restored(intake, outline, epoch);
     // With a later currentEpoch, the old data would win elections if the restore fails.
     parts.storage().epochs().promise(epoch);
@@ -288,8 +290,15 @@ public final class AdminRestore {
             "The uploaded snapshot doesn't match its digest. This is normal if ZooKeeper took it"
                 + " under load: it contains only some of the writes of that time.");
       }
-      sessions = NewEnsemble.begin(made, Tokens.next(), epoch, parts.clock().wallMs());
-      made.recountQuotas();
+      // The released state keeps its last revision.
+      long highestRevision =
+          intake.discardsKeys()
+              ? 0
+              : Math.max(NewEnsemble.revisionOf(made), parts.tree().look(NewEnsemble::revisionOf));
+      long revision = NewEnsemble.revisionAfter(highestRevision, NewEnsemble.REVISION_MARGIN);
+      sessions =
+          new NewEnsemble(Tokens.next(), epoch, revision, parts.clock().wallMs())
+              .begin(made, made.keys().keyspace());
       zxid = made.lastAppliedZxid();
       znodes = made.nodeCount();
       return made;

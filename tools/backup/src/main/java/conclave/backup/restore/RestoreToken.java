@@ -5,10 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conclave.backup.restore.RestoreSource.Loaded;
 import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
-import conclave.protocol.LoggedTxn;
 import conclave.protocol.Zxid;
 import conclave.server.loop.Tokens;
-import conclave.state.EventSink;
 import conclave.state.NewEnsemble;
 import conclave.state.StateMachine;
 import java.util.stream.Collectors;
@@ -48,7 +46,7 @@ public record RestoreToken(
         digestOf(data),
         Tokens.next(),
         epoch + epochMargin,
-        revision == 0 ? 0 : revision + revisionMargin,
+        NewEnsemble.revisionAfter(revision, revisionMargin),
         nowMs);
   }
 
@@ -69,17 +67,7 @@ public record RestoreToken(
       throw new HistoryException(
           Kind.REFUSED, "The token was made from another backup. Nothing was changed.");
     }
-    NewEnsemble.begin(state, ensembleId, epoch, timeMs);
-    NewEnsemble.forgetMembers(state, timeMs);
-    if (revision != 0) {
-      LoggedTxn txn =
-          state
-              .keys()
-              .prepareReplacement(
-                  data.keys().advancedTo(revision), state.lastAppliedZxid() + 1, timeMs);
-      state.apply(txn, EventSink.NONE);
-    }
-    state.recountQuotas();
+    new NewEnsemble(ensembleId, epoch, revision, timeMs).begin(state, data.keys());
     return state;
   }
 

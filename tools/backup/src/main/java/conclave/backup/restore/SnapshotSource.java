@@ -7,6 +7,7 @@ import conclave.history.HistoryException.Kind;
 import conclave.history.Moment;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Zxid;
+import conclave.state.NewEnsemble;
 import conclave.state.Notices;
 import conclave.state.StateMachine;
 import conclave.storage.Backup;
@@ -34,7 +35,7 @@ public record SnapshotSource(Path file) implements RestoreSource {
     }
     state.endCatchingUp();
     Keyspace keys = state.keys().keyspace();
-    return new Loaded(state, keys, zxid, state.keys().exist() ? keys.revision() : 0, 0, notes);
+    return new Loaded(state, keys, zxid, NewEnsemble.revisionOf(state), 0, notes);
   }
 
   private StateMachine read() throws HistoryException {

@@ -17,8 +17,10 @@ import conclave.history.HistoryException;
 import conclave.history.Moment;
 import conclave.protocol.Zxid;
 import conclave.server.ServerFiles;
+import conclave.server.ShellWords;
 import conclave.server.config.ServerConfig;
 import conclave.state.Lineage;
+import conclave.state.NewEnsemble;
 import conclave.state.StateMachine;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.EmptyDirectories;
@@ -99,13 +101,13 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--epoch-margin",
       paramLabel = "N",
       description = "Added to the highest epoch in the backup. Default: 1000.")
-  long epochMargin = 1_000;
+  long epochMargin = NewEnsemble.EPOCH_MARGIN;
 
   @Option(
       names = "--revision-margin",
       paramLabel = "N",
       description = "Added to the highest revision of etcd's keys. Default: 1000000000.")
-  long revisionMargin = 1_000_000_000;
+  long revisionMargin = NewEnsemble.REVISION_MARGIN;
 
   @Option(
       names = "--dry-run",
@@ -254,11 +256,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     words.addAll(List.of("--token", token.text()));
-    return words.stream().map(RestoreCommand::quoted).collect(Collectors.joining(" "));
-  }
-
-  private static String quoted(String word) {
-    return word.matches("[\\w/.:=@,+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    return words.stream().map(ShellWords::quoted).collect(Collectors.joining(" "));
   }
 
   private static void print(String line) {
