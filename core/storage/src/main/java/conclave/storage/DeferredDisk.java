@@ -67,6 +67,15 @@ final class DeferredDisk extends ForwardingDisk {
     }
   }
 
+  /** Deletes a file at once, unless a recorded change needs it. Returns whether it did. */
+  boolean deleteAhead(Path path) throws IOException {
+    if (changed.containsKey(path)) {
+      return false;
+    }
+    disk.delete(path);
+    return true;
+  }
+
   /** The name that a file has on the disk, without the recorded renames. */
   Path storedAs(Path path) {
     return changed.get(path) instanceof Stored stored ? stored.path() : path;

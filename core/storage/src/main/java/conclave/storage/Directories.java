@@ -3,6 +3,7 @@ package conclave.storage;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Creates and checks the data directories. */
 final class Directories {
@@ -31,6 +32,23 @@ final class Directories {
         return;
       }
       parent = parent.getParent();
+    }
+  }
+
+  /** Refuses to begin empty beside etcd's data, which its clients would take for deleted. */
+  static void checkNotOfEtcd(Disk disk, StorageOptions options) throws IOException {
+    Path own = options.snapshotDirectory();
+    if (disk.exists(own) && !disk.list(own).isEmpty()) {
+      return;
+    }
+    for (Path member : List.of(options.dataDir().resolve("member"), options.dataDir())) {
+      Path database = member.resolve("snap/db");
+      if (disk.exists(database)
+          || member.endsWith("member") && disk.exists(member.resolve("wal"))) {
+        throw new DataDirectoryException(
+            "dataDir=%s has the data of etcd, which a server doesn't read. Stop etcd and import its keys with `conclave restore %s --config zoo.cfg` (docs/etcd/moving.md), or choose another dataDir"
+                .formatted(options.dataDir(), database));
+      }
     }
   }
 

@@ -84,6 +84,11 @@ public interface Disk {
    */
   long inode(Path path) throws IOException;
 
+  /** The free space for files in a directory; {@link Long#MAX_VALUE} if it is unknown. */
+  default long usableBytes(Path directory) {
+    return Long.MAX_VALUE;
+  }
+
   /**
    * Locks a file, which is created if missing, until the lock is closed or the process ends.
    *

@@ -69,6 +69,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public long usableBytes(Path directory) {
+    return disk.usableBytes(directory);
+  }
+
+  @Override
   public Lock lock(Path path) throws IOException {
     return disk.lock(path);
   }

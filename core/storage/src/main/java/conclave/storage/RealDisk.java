@@ -1,5 +1,6 @@
 package conclave.storage;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
@@ -131,6 +132,12 @@ public final class RealDisk implements Disk {
     } catch (UnsupportedOperationException | IllegalArgumentException notUnix) {
       return -1;
     }
+  }
+
+  @Override
+  public long usableBytes(Path directory) {
+    File file = directory.toFile();
+    return file.getTotalSpace() == 0 ? Long.MAX_VALUE : file.getUsableSpace();
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.List;
  * @param lastZxid the last transaction in it
  * @param snapshotZxid the snapshot that it was loaded from
  * @param replayed the number of transactions replayed from the log
+ * @param replayedBytes the size of the log files with these transactions
  * @param fresh whether this is a new, empty database
  * @param warnings sentences for the operator's log
  */
@@ -19,6 +20,7 @@ public record Recovered(
     long lastZxid,
     long snapshotZxid,
     long replayed,
+    long replayedBytes,
     boolean fresh,
     List<String> warnings) {
 
@@ -26,6 +28,7 @@ public record Recovered(
   Recovered withWarnings(List<String> more) {
     List<String> all = new ArrayList<>(more);
     all.addAll(warnings);
-    return new Recovered(state, lastZxid, snapshotZxid, replayed, fresh, List.copyOf(all));
+    return new Recovered(
+        state, lastZxid, snapshotZxid, replayed, replayedBytes, fresh, List.copyOf(all));
   }
 }

@@ -32,6 +32,7 @@ final class Recovery {
   private final Path snapshotDirectory;
   private final Path logDirectory;
   private final Snapshots snapshots;
+  private final StartupPurge purge;
   private final StateConfig config;
   private final Notices notices;
   private final List<String> warnings = new ArrayList<>();
@@ -41,6 +42,7 @@ final class Recovery {
       DeferredDisk disk,
       StorageOptions options,
       Snapshots snapshots,
+      StartupPurge purge,
       StateConfig config,
       Notices notices) {
     this.disk = disk;
@@ -48,6 +50,7 @@ final class Recovery {
     this.snapshotDirectory = options.snapshotDirectory();
     this.logDirectory = options.logDirectory();
     this.snapshots = snapshots;
+    this.purge = purge;
     this.config = config;
     this.notices = notices;
     this.logNames = new LogNames(disk, logDirectory, options.maxEntryBytes(), warnings);
@@ -160,7 +163,7 @@ final class Recovery {
           snapshotDirectory.resolve(FileNames.keys(zxid)), "it belongs to no snapshot or log");
     }
     disk.commit();
-    return new Recovered(createEmpty(), 0, 0, 0, true, List.of());
+    return new Recovered(createEmpty(), 0, 0, 0, 0, true, List.of());
   }
 
   /** Creates an empty state and its snapshot, which later starts need. */
@@ -181,6 +184,7 @@ final class Recovery {
     for (SnapshotLoader.Misnamed snapshot : replay.misnamedSnapshots()) {
       renameAsMisnamed(snapshot.path(), "its last transaction is " + Zxid.hex(snapshot.lastZxid()));
     }
+    purge.run(disk, replay.keysWithoutFile() != null);
     disk.commit();
     Path snapshot = replay.snapshot();
     if (snapshot != null) {
@@ -333,12 +337,8 @@ final class Recovery {
         disk.forceDirectory(options.dataLogDir());
       }
     }
-    for (Path directory : List.of(snapshotDirectory, logDirectory)) {
-      for (String name : disk.list(directory)) {
-        if (name.endsWith(FileNames.UNFINISHED_SUFFIX)) {
-          disk.delete(directory.resolve(name));
-        }
-      }
+    for (Path file : purge.unfinishedFiles(disk)) {
+      disk.delete(file);
     }
   }
 

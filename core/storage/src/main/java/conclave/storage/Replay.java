@@ -90,8 +90,13 @@ final class Replay {
   }
 
   Recovered result() {
+    long bytes =
+        log.ends().stream()
+            .filter(end -> end.lastZxid() > snapshotZxid)
+            .mapToLong(LogReader.FileEnd::offset)
+            .sum();
     return new Recovered(
-        state, log.lastZxid(), snapshotZxid, replayed, false, List.copyOf(warnings));
+        state, log.lastZxid(), snapshotZxid, replayed, bytes, false, List.copyOf(warnings));
   }
 
   /** The snapshot that was loaded; null if the state began empty. */

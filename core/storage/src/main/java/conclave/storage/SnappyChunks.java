@@ -2,6 +2,7 @@ package conclave.storage;
 
 import conclave.protocol.BigEndian;
 import conclave.protocol.MalformedRecordException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -23,6 +24,19 @@ final class SnappyChunks extends InputStream {
 
   /** The maximum compression ratio: 64 copied bytes take 3 compressed ones. */
   private static final int TIGHTEST = 22;
+
+  private static final String LIBRARY_DIRECTORY = "org.xerial.snappy.tempdir";
+  private static final long LIBRARY_BYTES = 1 << 20;
+
+  static {
+    // Snappy unpacks its native library to a file, and a purge reads snapshots on a full disk.
+    File memory = new File("/dev/shm");
+    if (System.getProperty(LIBRARY_DIRECTORY) == null
+        && new File(System.getProperty("java.io.tmpdir")).getUsableSpace() < LIBRARY_BYTES
+        && memory.canWrite()) {
+      System.setProperty(LIBRARY_DIRECTORY, memory.getPath());
+    }
+  }
 
   private final InputStream in;
   private byte[] piece = {};

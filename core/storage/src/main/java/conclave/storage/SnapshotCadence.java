@@ -65,6 +65,12 @@ public final class SnapshotCadence {
     draw();
   }
 
+  /** Counts the log that a start has replayed, so that restarts don't postpone the snapshot. */
+  public void continueAfter(Recovered start) {
+    txns += start.replayed();
+    bytes += start.replayedBytes();
+  }
+
   /** Counts a logged transaction and returns whether a snapshot is due. */
   public boolean logged(long entryBytes) {
     txns++;

@@ -28,6 +28,9 @@ public final class Snapshots {
   private static final int FEWEST_KEPT = 3;
   private static final int FEWEST_KEY_FILES = 2;
 
+  /** More than the log grows between two checks of the free space. */
+  private static final long RESERVE_BYTES = 1L << 30;
+
   private final Disk disk;
   private final Path directory;
   private final Path logDirectory;
@@ -367,6 +370,24 @@ public final class Snapshots {
     files.addAll(unneededKeys(oldestKeys));
     files.addAll(unneededLogs(Math.min(oldestKept, oldestKeys)));
     return files;
+  }
+
+  /** Whether a purge may find files, judged by names alone: verifying snapshots takes long. */
+  boolean mayHaveOldFiles(int retain) throws IOException {
+    List<SnapshotName> all = list(disk, directory);
+    return all.size() > retain
+        || all.size() == retain && !unneededLogs(all.get(retain - 1).zxid()).isEmpty();
+  }
+
+  /**
+   * Whether a disk lacks the reserve for the log, or room for the next checkpoint and for one that
+   * a leader sends, which is written twice.
+   */
+  public boolean isSpaceShort() throws IOException {
+    List<SnapshotName> all = list(disk, directory);
+    long checkpoint = all.isEmpty() ? 0 : checkpointBytes(directory.resolve(all.get(0).name()));
+    return disk.usableBytes(logDirectory) < RESERVE_BYTES
+        || disk.usableBytes(directory) < RESERVE_BYTES + 3 * checkpoint;
   }
 
   private List<Path> purgeBefore(long oldestKept, long oldestKeys) throws IOException {

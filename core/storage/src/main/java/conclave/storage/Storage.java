@@ -38,11 +38,13 @@ public final class Storage implements AutoCloseable {
 
   private final IncompleteMarker incomplete;
   private final CommitMarkFile commitMark;
+  private final StartupPurge purge;
 
   private @Nullable TxnLog log;
   private @Nullable Snapshots snapshots;
 
-  private Storage(StorageOptions options, Disk disk, List<Disk.Lock> locks) {
+  private Storage(StorageOptions options, Disk disk, List<Disk.Lock> locks, StartupPurge purge) {
+    this.purge = purge;
     this.disk = disk;
     this.options = options;
     this.snapshotDirectory = options.snapshotDirectory();
@@ -58,31 +60,74 @@ public final class Storage implements AutoCloseable {
    * @throws DataDirectoryException if one is missing, unusable, swapped or in use
    */
   public static Storage open(StorageOptions options, Disk disk) {
+    return open(options, disk, new StartupPurge(options, 0));
+  }
+
+  /**
+   * Opens the directories for a server's start, which purges before it writes.
+   *
+   * @param retained the snapshots to keep; 0 if purging is off
+   * @throws DataDirectoryException also if {@code dataDir} is etcd's
+   */
+  public static Storage openForStart(StorageOptions options, Disk disk, int retained) {
+    try {
+      Directories.checkNotOfEtcd(disk, options);
+    } catch (IOException e) {
+      throw unusable(options, e);
+    }
+    return open(options, disk, new StartupPurge(options, retained));
+  }
+
+  private static DataDirectoryException unusable(StorageOptions options, IOException cause) {
+    Path snapshots = options.snapshotDirectory();
+    Path logs = options.logDirectory();
+    return new DataDirectoryException(
+        "cannot use the data directory "
+            + snapshots
+            + (logs.equals(snapshots) ? "" : " or " + logs)
+            + ": "
+            + cause,
+        cause);
+  }
+
+  private static Storage open(StorageOptions options, Disk disk, StartupPurge purge) {
     Path snapshotDirectory = options.snapshotDirectory();
     Path logDirectory = options.logDirectory();
     List<Disk.Lock> locks = new ArrayList<>();
     try {
       Directories.prepare(disk, snapshotDirectory, options.createDirectories());
-      locks.add(disk.lock(snapshotDirectory.resolve(FileNames.LOCK)));
+      locks.add(lock(disk, snapshotDirectory, purge));
       if (!logDirectory.equals(snapshotDirectory)) {
         Directories.prepare(disk, logDirectory, options.createDirectories());
-        locks.add(disk.lock(logDirectory.resolve(FileNames.LOCK)));
+        locks.add(lock(disk, logDirectory, purge));
         Directories.checkNotSwapped(disk, snapshotDirectory, logDirectory);
       }
-      return new Storage(options, disk, locks);
+      return new Storage(options, disk, locks, purge);
     } catch (IOException e) {
       release(locks);
-      throw new DataDirectoryException(
-          "cannot use the data directory "
-              + snapshotDirectory
-              + (logDirectory.equals(snapshotDirectory) ? "" : " or " + logDirectory)
-              + ": "
-              + e,
-          e);
+      throw unusable(options, e);
     } catch (StorageException e) {
       release(locks);
       throw e;
     }
+  }
+
+  /** A directory from ZooKeeper has no lock file yet, and may have no room for one. */
+  private static Disk.Lock lock(Disk disk, Path directory, StartupPurge purge) throws IOException {
+    Path file = directory.resolve(FileNames.LOCK);
+    try {
+      return disk.lock(file);
+    } catch (IOException e) {
+      if (disk.exists(file) || !purge.makeRoom(disk)) {
+        throw e;
+      }
+      return disk.lock(file);
+    }
+  }
+
+  /** The number of old files that the start has purged. */
+  public int purgedAtStart() {
+    return purge.purgedFiles();
   }
 
   /**
@@ -101,7 +146,7 @@ public final class Storage implements AutoCloseable {
       return begin(
           writer,
           new StandaloneRecovery(deferred, options)
-              .run(() -> new Recovery(deferred, options, writer, config, notices).run()));
+              .run(() -> new Recovery(deferred, options, writer, purge, config, notices).run()));
     } catch (IOException e) {
       throw new StorageFailedException("cannot recover from", logDirectory, e);
     }
@@ -121,7 +166,9 @@ public final class Storage implements AutoCloseable {
     try {
       Member member =
           new MemberRecovery(deferred, options)
-              .run(() -> new Recovery(deferred, options, writer, config, notices).runOrBegin());
+              .run(
+                  () ->
+                      new Recovery(deferred, options, writer, purge, config, notices).runOrBegin());
       begin(writer, member.recovered());
       return member;
     } catch (IOException e) {

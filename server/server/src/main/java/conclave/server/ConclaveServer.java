@@ -92,10 +92,12 @@ public final class ConclaveServer implements AutoCloseable {
     // First everything that can fail without changing the disk.
     ClientTls tls = usesTls(config) ? new ClientTls(config.clientTls()) : null;
     SaslLogin sasl = SaslLogin.open(config.security());
-    Storage storage = Storage.open(PartFactory.storageOptions(config), disk);
+    Storage storage =
+        Storage.openForStart(
+            PartFactory.storageOptions(config), disk, ServerFiles.retainedSnapshots(config));
     try {
-      ServerIds.record(config, disk);
-      return new ConclaveServer(config, fatalErrors, tls, sasl, storage);
+
+      return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk);
     } catch (IOException | RuntimeException e) {
       storage.close();
       throw e;
@@ -127,7 +129,8 @@ public final class ConclaveServer implements AutoCloseable {
       FatalErrorHandler fatalErrors,
       @Nullable ClientTls tls,
       @Nullable SaslLogin sasl,
-      Storage storage)
+      Storage storage,
+      Disk disk)
       throws IOException {
     this.tls = tls;
     this.storage = storage;
@@ -136,6 +139,7 @@ public final class ConclaveServer implements AutoCloseable {
     // May refuse the start, so it precedes the repairs of a recovery.
     DynamicConfiguration changing = factory.dynamicConfiguration();
     Member member = factory.recover();
+    ServerIds.record(config, disk);
     this.tree = new SharedTree(member.recovered().state());
     this.loops = factory.ioLoops(tree);
     this.audit = config.features().auditEnabled() ? new AuditLog() : null;
@@ -170,7 +174,6 @@ public final class ConclaveServer implements AutoCloseable {
       joinEnsemble(config.ensemble(), parts.clock());
       openHttpPorts(config, words, identities, parts);
       openClientPorts(config, changing);
-      // Last, so that a start that fails purges nothing.
       schedulePeriodicTasks(config.purge(), snapshots);
       if (audit != null) {
         audit.started();
@@ -195,6 +198,7 @@ public final class ConclaveServer implements AutoCloseable {
     if (purge.intervalHours() > 0) {
       loops.every(
           Duration.ofHours(purge.intervalHours()), "Purge of old snapshots", snapshots::purge);
+      loops.every(SnapshotKeeper.SPACE_PERIOD, "Check of disk space", snapshots::checkSpace);
     } else {
       DiskForecast.logThatNothingPurges();
       loops.every(

@@ -66,6 +66,9 @@ final class PartFactory {
     Member member = load();
     Recovered recovered = member.recovered();
     recovered.warnings().forEach(LOG::warn);
+    if (storage.purgedAtStart() > 0) {
+      LOG.info("Purged {} old snapshots and logs", storage.purgedAtStart());
+    }
     LOG.info(
         "Recovered up to zxid 0x{}, from the snapshot at 0x{} and {} transactions in the log",
         Long.toHexString(recovered.lastZxid()),
@@ -114,7 +117,7 @@ final class PartFactory {
   }
 
   SnapshotKeeper snapshotKeeper(SharedTree tree) {
-    return new SnapshotKeeper(tree, storage, config.purge().snapRetainCount(), metrics, clock);
+    return new SnapshotKeeper(tree, storage, ServerFiles.retainedSnapshots(config), metrics, clock);
   }
 
   /** Returns null for a standalone server. */
@@ -171,7 +174,7 @@ final class PartFactory {
         stateConfig,
         notices,
         isLogging(config.ensemble()),
-        cadence(config, snapshots),
+        cadence(snapshots, member.recovered()),
         snapshots,
         peers,
         loops,
@@ -199,12 +202,18 @@ final class PartFactory {
     return threads > 0 ? threads : Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
   }
 
-  private static SnapshotCadence cadence(ServerConfig config, SnapshotKeeper snapshots) {
-    return new SnapshotCadence(
-        config.snapshots().snapCount(),
-        config.snapshots().snapSizeLimitKiB() * 1024,
-        bound -> ThreadLocalRandom.current().nextLong(bound),
-        config.snapshots().isSnapCountGiven() ? null : snapshots::checkpointBytes);
+  private SnapshotCadence cadence(SnapshotKeeper snapshots, Recovered start) {
+    SnapshotCadence cadence =
+        new SnapshotCadence(
+            config.snapshots().snapCount(),
+            config.snapshots().snapSizeLimitKiB() * 1024,
+            bound -> ThreadLocalRandom.current().nextLong(bound),
+            config.snapshots().isSnapCountGiven() ? null : snapshots::checkpointBytes);
+    // A member takes a snapshot when it starts.
+    if (!config.ensemble().isDistributed()) {
+      cadence.continueAfter(start);
+    }
+    return cadence;
   }
 
   private static StateConfig stateConfig(ServerConfig config, MemoryBudget memory) {

@@ -11,4 +11,9 @@ public final class ServerFiles {
   public static StorageOptions options(ServerConfig config) {
     return PartFactory.storageOptions(config);
   }
+
+  /** Returns how many snapshots a purge keeps; 0 if purging is off. */
+  public static int retainedSnapshots(ServerConfig config) {
+    return config.purge().intervalHours() > 0 ? config.purge().snapRetainCount() : 0;
+  }
 }

@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,7 @@ public final class ServerProcess implements FatalErrorHandler {
   private final IntConsumer halt;
   private volatile int exitCode = ExitCode.OK;
   private volatile boolean isStarted;
+  private volatile @Nullable Throwable failure;
 
   /**
    * @param halt immediately ends the process with an exit code
@@ -72,6 +74,9 @@ public final class ServerProcess implements FatalErrorHandler {
       server.close();
       LOG.info("Stopped.");
     }
+    Optional.ofNullable(process.failure)
+        .flatMap(cause -> FullDisk.advice(config, cause))
+        .ifPresent(LOG::error);
     return process.exitCode;
   }
 
@@ -97,6 +102,7 @@ public final class ServerProcess implements FatalErrorHandler {
   @Override
   public void stop(int code, String what, Throwable cause) {
     LOG.error("{} Exiting with code {}.", what, code, cause);
+    failure = cause;
     exitCode = code;
     stop.countDown();
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import conclave.server.loop.FatalErrorHandler;
+import conclave.storage.DataDirectoryException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -14,6 +15,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RefusedStartTest {
   @TempDir Path dir;
+
+  @Test
+  void dataDirectoryOfEtcdIsRefused() throws Exception {
+    Path database =
+        Files.createFile(Files.createDirectories(dir.resolve("member/snap")).resolve("db"));
+    assertThatThrownBy(() -> Servers.start(dir).close())
+        .isInstanceOf(DataDirectoryException.class)
+        .hasMessageContaining("conclave restore " + database);
+    assertThat(dir.resolve("version-2")).doesNotExist();
+  }
+
+  @Test
+  void ownDataBesideEtcdsIsServed() throws Exception {
+    Servers.start(dir).close();
+    Files.createDirectories(dir.resolve("member/wal"));
+    Servers.start(dir).close();
+  }
 
   @Test
   void unusableDynamicConfigurationIsRefusedBeforeDamagedFilesAreMoved() throws Exception {

@@ -3,6 +3,7 @@ package conclave.cli;
 import conclave.cli.common.CommandFailure;
 import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
+import conclave.server.FullDisk;
 import conclave.server.ServerProcess;
 import conclave.server.Version;
 import conclave.server.auth.SaslSetupException;
@@ -143,9 +144,16 @@ final class ServerCommand implements Callable<Integer> {
           });
     } catch (DataDirectoryException e) {
       throw new CommandFailure(
-          ExitCode.DATA_DIRECTORY, e.getMessage() + "." + elsewhere(config.file()), e);
+          ExitCode.DATA_DIRECTORY,
+          e.getMessage()
+              + "."
+              + FullDisk.advice(config, e).map(" "::concat).orElse(elsewhere(config.file())),
+          e);
     } catch (StorageException e) {
-      throw new CommandFailure(ExitCode.STORAGE, String.valueOf(e.getMessage()), e);
+      throw new CommandFailure(
+          ExitCode.STORAGE,
+          e.getMessage() + FullDisk.advice(config, e).map(". "::concat).orElse(""),
+          e);
     } catch (TlsException e) {
       throw new CommandFailure(
           ExitCode.BAD_INVOCATION, "TLS can't be set up: " + e.getMessage() + ".", e);

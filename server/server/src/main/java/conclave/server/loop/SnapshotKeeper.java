@@ -10,6 +10,7 @@ import conclave.storage.Snapshots;
 import conclave.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class SnapshotKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotKeeper.class);
+
+  /** How often {@link #checkSpace} must be called. */
+  public static final Duration SPACE_PERIOD = Duration.ofSeconds(1);
+
   private static final long LONGEST_STOP_MS = 500;
   private static final long LONGEST_ABANDON_MS = 5000;
 
@@ -50,6 +55,11 @@ public final class SnapshotKeeper {
 
   /** Whether it was logged that the next snapshot waits for the current one. */
   private final AtomicBoolean warned = new AtomicBoolean();
+
+  private final AtomicBoolean isSpaceCheckQueued = new AtomicBoolean();
+
+  /** Only a new snapshot makes files old, so a disk that stays short is purged once for each. */
+  private volatile boolean hasSnapshotSincePurge;
 
   private volatile boolean stopping;
 
@@ -67,7 +77,7 @@ public final class SnapshotKeeper {
           });
 
   /**
-   * @param retained how many snapshots a purge keeps
+   * @param retained how many snapshots a purge keeps; 0 if purging is off
    */
   public SnapshotKeeper(
       SharedTree tree, Storage storage, int retained, ServerMetrics metrics, Clock clock) {
@@ -146,6 +156,7 @@ public final class SnapshotKeeper {
       try {
         Snapshots.Unnamed written;
         try {
+          purgeIfSpaceIsShort();
           written = target.writeUnnamed(image, shared);
         } finally {
           tree.endImage(image);
@@ -163,6 +174,7 @@ public final class SnapshotKeeper {
     private void name(Snapshots.Unnamed written) {
       try {
         Path file = target.name(written);
+        hasSnapshotSincePurge = true;
         checkpointBytes = target.checkpointBytes(file);
         recorder.record(Summary.SNAPSHOTTIME, clock.monotonicMs() - beganMs);
         LOG.info("Snapshot written: {}", file);
@@ -203,7 +215,29 @@ public final class SnapshotKeeper {
     }
   }
 
+  /** Purges in the background if a disk is short of space; any thread. */
+  public void checkSpace() {
+    if (isSpaceCheckQueued.compareAndSet(false, true)) {
+      betweenSnapshots(
+          () -> {
+            isSpaceCheckQueued.set(false);
+            purgeIfSpaceIsShort();
+          });
+    }
+  }
+
+  private void purgeIfSpaceIsShort() {
+    try {
+      if (retained > 0 && hasSnapshotSincePurge && snapshots.isSpaceShort()) {
+        purgeNow();
+      }
+    } catch (IOException e) {
+      LOG.debug("Cannot check the free space", e);
+    }
+  }
+
   private void purgeNow() {
+    hasSnapshotSincePurge = false;
     try {
       List<Path> deleted = snapshots.purge(retained);
       if (!deleted.isEmpty()) {

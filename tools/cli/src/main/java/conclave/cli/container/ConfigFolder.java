@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Properties;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,11 @@ final class ConfigFolder {
       Files.createFile(
           file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----")));
     }
-    WholeFile.write(RealDisk.withPermissionsOf(file), file, text.getBytes(UTF_8));
+    byte[] content = text.getBytes(UTF_8);
+    // The disk may be full until the server has purged.
+    if (!Arrays.equals(Files.readAllBytes(file), content)) {
+      WholeFile.write(RealDisk.withPermissionsOf(file), file, content);
+    }
     return file;
   }
 }

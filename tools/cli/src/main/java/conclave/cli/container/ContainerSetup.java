@@ -3,11 +3,15 @@ package conclave.cli.container;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.protocol.HostPort;
+import conclave.server.FullDisk;
+import conclave.server.ServerFiles;
 import conclave.server.auth.Identities;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
+import conclave.storage.RealDisk;
+import conclave.storage.StartupPurge;
 import conclave.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -117,6 +123,37 @@ public final class ContainerSetup {
     reportUnused("the variables are read as those of " + image.title);
     checkFolders(dataDir, logDir);
     addDefaultClientPort(settings);
+    try {
+      return writeFiles(dataDir, settings, jaas, id);
+    } catch (IOException | StorageException e) {
+      ServerConfig files = fileSettings(settings);
+      Optional<String> advice = FullDisk.advice(files, e);
+      if (advice.isEmpty()) {
+        throw e;
+      }
+      if (!new StartupPurge(ServerFiles.options(files), ServerFiles.retainedSnapshots(files))
+          .makeRoom(new RealDisk())) {
+        throw new CommandFailure(
+            conclave.server.ExitCode.DATA_DIRECTORY,
+            "The container can't be prepared: " + e.getMessage() + ". " + advice.get(),
+            e);
+      }
+      return writeFiles(dataDir, settings, jaas, id);
+    }
+  }
+
+  /** Returns a configuration with only the folders and the settings for purging. */
+  private ServerConfig fileSettings(Map<String, String> settings) throws ConfigException {
+    Predicate<String> isForFiles = key -> key.matches("data(Log)?Dir|autopurge\\..*");
+    Map<String, String> some = new HashMap<>(settings);
+    some.keySet().removeIf(isForFiles.negate());
+    some.put("clientPort", "2181");
+    return ZooCfg.withoutFile(some, Map.of(), environment.only(isForFiles));
+  }
+
+  private ServerConfig writeFiles(
+      Path dataDir, Map<String, String> settings, String jaas, String id)
+      throws CommandFailure, ConfigException, IOException, InterruptedException {
     ConfigFolder folder = new ConfigFolder(dataDir);
     addUsers(folder, jaas, !DataFolders.hasData(dataDir) && (id.isEmpty() || id.equals("1")));
     StatefulMember pod = StatefulMember.of(variables);

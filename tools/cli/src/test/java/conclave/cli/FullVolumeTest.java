@@ -1,0 +1,160 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import conclave.harness.ChildServer;
+import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
+import conclave.harness.RawClient;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.Request;
+import conclave.state.Caller;
+import conclave.state.EventSink;
+import conclave.state.Notices;
+import conclave.state.StateConfig;
+import conclave.state.StateMachine;
+import conclave.storage.Compression;
+import conclave.storage.RealDisk;
+import conclave.storage.Storage;
+import conclave.storage.StorageOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Processes whose data and temporary directory are on a full file system. Mounting it needs root.
+ */
+@Tag("full")
+@Timeout(300)
+class FullVolumeTest {
+  @TempDir Path home;
+  private Path volume;
+  private ChildServer server;
+
+  @BeforeEach
+  void mount() throws Exception {
+    volume = Files.createDirectory(home.resolve("volume"));
+    assumeTrue(system("mount", "-t", "tmpfs", "-o", "size=8m", "test", volume.toString()) == 0);
+    server = new ChildServer(home, FreePorts.next());
+  }
+
+  @AfterEach
+  void unmount() throws Exception {
+    if (server != null) {
+      server.close();
+      system("umount", "-l", volume.toString());
+    }
+  }
+
+  private static int system(String... command) throws Exception {
+    return new ProcessBuilder(command).start().waitFor();
+  }
+
+  private ProcessBuilder conclave(String... arguments) {
+    List<String> command = new ArrayList<>(Jvm.conclave("-Djava.io.tmpdir=" + volume));
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command);
+  }
+
+  private void startContainer(int purgeInterval) throws IOException {
+    ProcessBuilder builder = conclave("container");
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "ZOO_CONF_DIR",
+                home.resolve("conf").toString(),
+                "ZOO_DATA_DIR",
+                volume.resolve("data").toString(),
+                "ZOO_DATA_LOG_DIR",
+                volume.resolve("log").toString(),
+                "ZOO_AUTOPURGE_PURGEINTERVAL",
+                String.valueOf(purgeInterval),
+                "ZOO_ADMINSERVER_ENABLED",
+                "false",
+                "ZOO_CFG_EXTRA",
+                "clientPortAddress=127.0.0.1 preAllocSize=4 clientPort=" + server.port()));
+    server.start(builder);
+  }
+
+  private void writeSnapshots(Compression compression) throws IOException {
+    StorageOptions options =
+        StorageOptions.in(volume.resolve("data"))
+            .withDataLogDir(volume.resolve("log"))
+            .withCompression(compression);
+    try (Storage storage = Storage.open(options, new RealDisk())) {
+      StateMachine state = storage.recover(StateConfig.DEFAULT, Notices.NONE).state();
+      for (long zxid = 1; zxid <= 10; zxid++) {
+        LoggedTxn txn =
+            state.prepare(
+                new Request.SetData("/", new byte[50_000], -1),
+                new Caller(0, 0, List.of()),
+                zxid,
+                zxid);
+        storage.log().append(txn);
+        storage.log().roll();
+        state.apply(txn, EventSink.NONE);
+        storage.snapshots().write(state.beginSnapshot(), new ReentrantLock());
+      }
+    }
+  }
+
+  private void fillVolume() {
+    assertThatThrownBy(() -> Files.write(volume.resolve("filler"), new byte[8 << 20]))
+        .isInstanceOf(IOException.class);
+  }
+
+  private void assertServes() throws IOException {
+    server.awaitServing();
+    try (RawClient client = RawClient.connect(server.port())) {
+      client.ok(new Request.SetData("/", new byte[0], 10));
+    }
+  }
+
+  private String advisedCommand() {
+    assertThat(server.awaitEnd()).isNotZero();
+    String last = server.log().lines().reduce("", (earlier, later) -> later);
+    assertThat(last).contains("conclave purge");
+    return last.replaceAll(".*`conclave (purge [^`]*)`.*", "$1");
+  }
+
+  @Test
+  void containerPurgesBeforeItWritesItsConfiguration() throws Exception {
+    writeSnapshots(Compression.NONE);
+    fillVolume();
+    startContainer(1);
+    assertServes();
+  }
+
+  @Test
+  void withoutPurgingTheLastMessageHasACommandThatWorks() throws Exception {
+    writeSnapshots(Compression.SNAPPY);
+    fillVolume();
+    startContainer(0);
+    server.start(conclave(advisedCommand().split(" ")));
+    assertThat(server.awaitEnd()).as(server::log).isZero();
+    startContainer(0);
+    assertServes();
+  }
+
+  @Test
+  void runningServerEndsWithTheCommand() throws Exception {
+    startContainer(0);
+    server.awaitServing();
+    fillVolume();
+    assertThatThrownBy(() -> RawClient.connect(server.port()).close());
+    assertThat(advisedCommand()).endsWith("-n 3");
+  }
+}
