@@ -311,6 +311,7 @@ public final class Following {
       case REVALIDATE, SYNC -> phase == Phase.BROADCAST;
       case ACK -> phase == Phase.BROADCAST && log.has(QuorumFeatures.LEADER_ACKS);
       case HANDOVER -> phase == Phase.BROADCAST && log.has(QuorumFeatures.HAND_OVER);
+      case ANNOUNCEMENTS -> isSynchronising && log.has(QuorumFeatures.ANNOUNCEMENTS);
       case REQUEST, FOLLOWERINFO, OBSERVERINFO, ACKEPOCH -> false;
     };
   }

@@ -429,11 +429,6 @@ public final class Leading implements LearnerMaster {
     return learners.allHave(feature);
   }
 
-  /** See {@link Learners#votersHave}. */
-  public boolean votersHave(int feature, boolean otherwise) {
-    return learners.votersHave(feature, otherwise);
-  }
-
   /** All connections. */
   public List<Long> links() {
     return learners.links();

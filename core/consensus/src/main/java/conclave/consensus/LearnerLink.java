@@ -147,6 +147,7 @@ final class LearnerLink {
       case ACK -> isAtLeast(Stage.SYNCHRONISING);
       case PING -> pingsAnswered < pingsSent;
       case REQUEST, REVALIDATE -> stage == Stage.READY;
+      case ANNOUNCEMENTS -> stage == Stage.READY && has(QuorumFeatures.ANNOUNCEMENTS);
       default -> false;
     };
   }
@@ -165,7 +166,7 @@ final class LearnerLink {
   }
 
   LearnerView view() {
-    return new LearnerView(link, sid, observer, voter, isSynced(), ackedZxid);
+    return new LearnerView(link, sid, observer, voter, isSynced(), ackedZxid, features);
   }
 
   @Override

@@ -1,12 +1,19 @@
 package conclave.consensus;
 
 /**
- * A learner as its leader sees it, for monitoring.
+ * A learner as its leader sees it.
  *
  * @param sid the learner's id; negative for an observer without an id
  * @param voter whether it counts for quorums
  * @param synced whether it has acknowledged NEWLEADER
  * @param ackedZxid the last acknowledged transaction, or 0
+ * @param features that both servers have
  */
 public record LearnerView(
-    long link, long sid, boolean observer, boolean voter, boolean synced, long ackedZxid) {}
+    long link,
+    long sid,
+    boolean observer,
+    boolean voter,
+    boolean synced,
+    long ackedZxid,
+    int features) {}

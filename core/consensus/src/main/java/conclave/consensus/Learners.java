@@ -9,7 +9,6 @@ import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -106,16 +105,6 @@ final class Learners {
       }
     }
     return true;
-  }
-
-  /**
-   * Whether all voters have a feature; {@code otherwise} if only disconnected ones could lack it.
-   */
-  boolean votersHave(int feature, boolean otherwise) {
-    return Arrays.stream(voters).allMatch(voter -> voter.has(feature))
-        && (otherwise
-            || electorate().voters().stream()
-                .allMatch(sid -> sid == settings.self() || voter(sid) != null));
   }
 
   /** The data of UPTODATE and PING. */

@@ -1,5 +1,8 @@
 package conclave.keyspace;
 
+import java.util.List;
+import java.util.stream.Collectors;
+
 /** The ensemble couldn't answer a request. */
 public final class UnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1;
@@ -7,8 +10,22 @@ public final class UnavailableException extends RuntimeException {
   private final Reason reason;
 
   public UnavailableException(Reason reason) {
+    this(reason, List.of());
+  }
+
+  /**
+   * @param absentVoters the voters that the request needs, and that aren't connected
+   */
+  public UnavailableException(Reason reason, List<Long> absentVoters) {
     // Without a stack trace: it costs more than the request, and many can fail at a time.
-    super(reason.text(), null, false, false);
+    super(
+        reason.text()
+            + absentVoters.stream()
+                .map(sid -> "; server " + sid + " is not connected")
+                .collect(Collectors.joining()),
+        null,
+        false,
+        false);
     this.reason = reason;
   }
 
@@ -30,6 +47,8 @@ public final class UnavailableException extends RuntimeException {
     TOO_MANY_REQUESTS(8, "too many requests"),
     /** Not executed. */
     UNSUPPORTED(9, "some members can't store keys, or a client has created /zookeeper/keys"),
+    /** Not executed. */
+    VOTER_ABSENT(9, "the first write of keys needs all voters connected"),
     /** Not executed. */
     BCRYPT_UNSUPPORTED(
         9, "hashedPassword needs all voters connected, and Conclave 0.3.0 or later on all members"),

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     parsed, because a vote counts even if its configuration is malformed.
  * @param ensembleId that binds the sender, or 0. It follows the configuration, where ZooKeeper and
  *     older versions ignore it
+ * @param sender follows the id; null from ZooKeeper and from versions before 0.4.0
  */
 public record Notification(
     ServerState state,
@@ -23,7 +24,15 @@ public record Notification(
     long peerEpoch,
     int version,
     @Nullable String config,
-    long ensembleId) {
+    long ensembleId,
+    @Nullable Sender sender) {
+  /**
+   * The sender's own data, whichever server it votes for.
+   *
+   * @param isIncomplete whether it has lost transactions, and with them its vote
+   */
+  public record Sender(long lastZxid, boolean isIncomplete) {}
+
   public static final int VERSION = 2;
 
   /** The size limit of ZooKeeper's servers. */
@@ -45,17 +54,23 @@ public record Notification(
       long peerEpoch,
       int version,
       @Nullable String config) {
-    this(state, leader, zxid, electionEpoch, peerEpoch, version, config, 0);
+    this(state, leader, zxid, electionEpoch, peerEpoch, version, config, 0, null);
   }
 
   public Notification withEnsembleId(long id) {
-    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, config, id);
+    return new Notification(
+        state, leader, zxid, electionEpoch, peerEpoch, version, config, id, sender);
+  }
+
+  public Notification from(Sender own) {
+    return new Notification(
+        state, leader, zxid, electionEpoch, peerEpoch, version, config, ensembleId, own);
   }
 
   /** A copy without the configuration, for senders whose configuration isn't trusted. */
   public Notification withoutConfig() {
     return new Notification(
-        state, leader, zxid, electionEpoch, peerEpoch, version, null, ensembleId);
+        state, leader, zxid, electionEpoch, peerEpoch, version, null, ensembleId, sender);
   }
 
   /**
@@ -67,7 +82,7 @@ public record Notification(
    */
   public Notification asQuestion(long number) {
     return new Notification(
-        ServerState.LOOKING, leader, zxid, -number, peerEpoch, version, config, ensembleId);
+        ServerState.LOOKING, leader, zxid, -number, peerEpoch, version, config, ensembleId, sender);
   }
 
   /** Whether {@link #asQuestion} created this notification, so that its sender isn't LOOKING. */
@@ -86,9 +101,13 @@ public record Notification(
     if (version >= VERSION) {
       byte[] text = (config == null ? "" : config).getBytes(StandardCharsets.UTF_8);
       out.writeBuffer(text);
-      if (ensembleId != 0) {
+      if (ensembleId != 0 || sender != null) {
         out.writeInt(ID_MAGIC);
         out.writeLong(ensembleId);
+      }
+      if (sender != null) {
+        out.writeLong(sender.lastZxid);
+        out.writeBool(sender.isIncomplete);
       }
     }
   }
@@ -113,9 +132,12 @@ public record Notification(
       return new Notification(state, leader, zxid, electionEpoch, peerEpoch, 0, null);
     }
     String config = readConfig(in, version);
-    long id =
-        config != null && in.remaining() >= 12 && in.readInt() == ID_MAGIC ? in.readLong() : 0;
-    return new Notification(state, leader, zxid, electionEpoch, peerEpoch, version, config, id);
+    boolean isExtended = config != null && in.remaining() >= 12 && in.readInt() == ID_MAGIC;
+    long id = isExtended ? in.readLong() : 0;
+    Sender sender =
+        isExtended && in.remaining() >= 9 ? new Sender(in.readLong(), in.readBool()) : null;
+    return new Notification(
+        state, leader, zxid, electionEpoch, peerEpoch, version, config, id, sender);
   }
 
   private static @Nullable String readConfig(JuteReader in, int version) {

@@ -50,6 +50,9 @@ public final class QuorumFeatures {
    */
   public static final int KEEPER_WRITES = 1 << 11;
 
+  /** Members pass on which features each member has last announced, by ANNOUNCEMENTS. */
+  public static final int ANNOUNCEMENTS = 1 << 12;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -60,7 +63,8 @@ public final class QuorumFeatures {
           | BCRYPT
           | KEY_IMPORT
           | HAND_OVER
-          | KEPT_CONNECTIONS;
+          | KEPT_CONNECTIONS
+          | ANNOUNCEMENTS;
 
   private static final int MAGIC = 0x434e434c;
 

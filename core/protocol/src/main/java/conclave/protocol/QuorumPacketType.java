@@ -59,7 +59,12 @@ public enum QuorumPacketType {
    * Leader to learner, with {@link QuorumFeatures#HAND_OVER}: the term ends with this zxid; the
    * data is the designated leader.
    */
-  HANDOVER(20);
+  HANDOVER(20),
+  /**
+   * With {@link QuorumFeatures#ANNOUNCEMENTS}. Leader to learner: the features of all members, and
+   * the absent voters. Follower to leader: the features of its observers.
+   */
+  ANNOUNCEMENTS(21);
 
   private static final QuorumPacketType[] BY_CODE = byCode();
 

@@ -45,9 +45,9 @@ class QuorumPacketTest {
   @Test
   void typeNumbersMatchZooKeeper() throws ReflectiveOperationException {
     for (QuorumPacketType type : QuorumPacketType.values()) {
-      if (type == QuorumPacketType.HANDOVER) {
+      if (type.code() >= 20) {
         // An extension, which ZooKeeper's servers are never sent.
-        assertThat(QuorumPacketType.of(20)).isEqualTo(type);
+        assertThat(QuorumPacketType.of(type.code())).isEqualTo(type);
         continue;
       }
       Class<?> leader = Class.forName("org.apache.zookeeper.server.quorum.Leader");
@@ -57,7 +57,7 @@ class QuorumPacketTest {
       assertThat(QuorumPacketType.of(type.code())).isEqualTo(type);
     }
     assertThat(QuorumPacketType.of(0)).isNull();
-    assertThat(QuorumPacketType.of(21)).isNull();
+    assertThat(QuorumPacketType.of(QuorumPacketType.values().length + 1)).isNull();
     assertThat(QuorumPacketType.of(-1)).isNull();
   }
 

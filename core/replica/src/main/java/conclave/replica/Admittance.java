@@ -22,7 +22,9 @@ record Admittance(Decision decision, Relation committed, Relation last, HistoryS
     /** The same, but no quorum has confirmed the leader's data yet. */
     WAIT,
     /** The leader lacks a transaction that the learner knows to be committed. */
-    REFUSE
+    REFUSE,
+    /** The leader has never had the learner's {@link DataWithoutId}. */
+    BEGAN_EMPTY
   }
 
   LearnerMasterPort.Answer toAnswer() {
@@ -44,10 +46,10 @@ record Admittance(Decision decision, Relation committed, Relation last, HistoryS
         HistorySummary.read(in));
   }
 
-  private static <T> T read(JuteReader in, T[] constants) {
+  static <T> T read(JuteReader in, T[] constants) {
     int ordinal = in.readInt();
     if (ordinal < 0 || ordinal >= constants.length) {
-      throw new MalformedRecordException("unknown answer " + ordinal);
+      throw new MalformedRecordException("unknown constant " + ordinal);
     }
     return constants[ordinal];
   }

@@ -133,6 +133,11 @@ final class CommitRecord {
     return knowsTail;
   }
 
+  /** The data that a leader must not replace by an empty history. */
+  DataWithoutId dataWithoutId() {
+    return knowsTail && committedZxid == 0 ? DataWithoutId.NONE : DataWithoutId.in(context.state());
+  }
+
   /** Whether this member has followed in this epoch before, with the same members' addresses. */
   boolean hasFollowed(long epoch) {
     return leaderHash == hash(epoch);

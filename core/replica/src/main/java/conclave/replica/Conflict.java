@@ -18,7 +18,9 @@ public record Conflict(long server, Kind kind, String description) {
     /** The servers have different data after the same transaction. */
     DIGEST,
     /** The other server was elected, but can't store this member's data. */
-    VERSION
+    VERSION,
+    /** One server has data from before the ensemble, and the other one has begun without it. */
+    EMPTY
   }
 
   static Conflict ofIds(long server, long otherId, long ownId) {
@@ -55,6 +57,14 @@ public record Conflict(long server, Kind kind, String description) {
             .formatted(server, Zxid.hex(zxid), detail));
   }
 
+  static Conflict ofEmptyLeader(long server, long leader, long withData) {
+    return new Conflict(
+        server,
+        Kind.EMPTY,
+        "Server %d has znodes or keys, but the ensemble of server %d began empty, without them."
+            .formatted(withData, leader));
+  }
+
   static Conflict ofVersion(long server) {
     return new Conflict(
         server,
@@ -88,6 +98,13 @@ public record Conflict(long server, Kind kind, String description) {
           digest. Otherwise nothing is replaced. \
           """
               + reset;
+      case EMPTY ->
+          """
+          No data was changed. To keep that data, leave its server running, stop all others, and \
+          run `conclave reset-member --vote zoo.cfg` on each of them; that moves their files \
+          aside. Then start them one at a time. To give that data up, stop its server and run \
+          `conclave reset-member zoo.cfg` there.\
+          """;
       case VERSION -> "Upgrade that server, or start enough of the others for a quorum.";
     };
   }

@@ -62,6 +62,12 @@ public interface Host extends Epochs.Store {
   /** Overwrites the mark, without a sync. */
   void writeCommitMark(CommitMark mark);
 
+  /** What {@link #writeAnnouncements} has last stored; null if that is missing or damaged. */
+  byte @Nullable [] announcements();
+
+  /** Starts to store what the members have announced. */
+  void writeAnnouncements(byte[] table);
+
   /** For transactions that are not in memory. */
   DiskLog diskLog();
 

@@ -8,7 +8,8 @@ import conclave.protocol.JuteWriter;
  *
  * @param mismatch where the learner's data has differed from this leader's
  */
-record Introduction(HistorySummary history, Mismatch mismatch) {
+record Introduction(
+    HistorySummary history, Mismatch mismatch, DataWithoutId data, FeatureTable announced) {
 
   /** A learner's digest differed from that of the leader of an epoch, after a transaction. */
   record Mismatch(long leader, long epoch, long zxid) {
@@ -21,12 +22,19 @@ record Introduction(HistorySummary history, Mismatch mismatch) {
     out.writeLong(mismatch.leader);
     out.writeLong(mismatch.epoch);
     out.writeLong(mismatch.zxid);
+    out.writeInt(data.ordinal());
+    announced.write(out);
     return out.toByteArray();
   }
 
   static Introduction read(byte[] bytes) {
     JuteReader in = new JuteReader(bytes);
-    return new Introduction(
-        HistorySummary.read(in), new Mismatch(in.readLong(), in.readLong(), in.readLong()));
+    HistorySummary history = HistorySummary.read(in);
+    Mismatch mismatch = new Mismatch(in.readLong(), in.readLong(), in.readLong());
+    // The message of version 0.3.0 ends here.
+    return in.remaining() == 0
+        ? new Introduction(history, mismatch, DataWithoutId.NONE, FeatureTable.EMPTY)
+        : new Introduction(
+            history, mismatch, Admittance.read(in, DataWithoutId.values()), FeatureTable.read(in));
   }
 }

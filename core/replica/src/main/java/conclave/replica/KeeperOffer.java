@@ -2,8 +2,7 @@ package conclave.replica;
 
 /**
  * Whether this member of an ensemble offers ClickHouse Keeper's writes. The leader decides, before
- * a member serves and whenever the voters change. A new leader begins with its predecessor's
- * decision, if it has followed that predecessor since its own start.
+ * a member serves and whenever the voters change, by their {@link Announcements}.
  */
 final class KeeperOffer {
   private final ReplicaContext context;

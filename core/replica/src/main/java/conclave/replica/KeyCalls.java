@@ -3,9 +3,11 @@ package conclave.replica;
 import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Reply;
+import conclave.keyspace.Request;
 import conclave.keyspace.UnavailableException;
 import conclave.keyspace.UnavailableException.Reason;
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.Paths;
 import conclave.protocol.Txn;
 import conclave.state.Caller;
 import conclave.state.ReplicatedKeys;
@@ -168,8 +170,8 @@ final class KeyCalls {
       return;
     }
     if (txn.txn() instanceof Txn.Error) {
-      boolean isBcrypt = BcryptSecret.isSetBy(done.call.request());
-      fail(done.call, isBcrypt ? Reason.BCRYPT_UNSUPPORTED : Reason.UNSUPPORTED);
+      release(done.call);
+      done.call.answer().completeExceptionally(refusalOf(done.call.request()));
       return;
     }
     Reply reply = done.reply;
@@ -180,6 +182,20 @@ final class KeyCalls {
     }
     release(done.call);
     complete(done.call.answer(), reply);
+  }
+
+  /** The leader has found that a member may be unable to store the change. */
+  private UnavailableException refusalOf(Request request) {
+    List<Long> absent = context.announcements.absentVoters();
+    if (BcryptSecret.isSetBy(request)) {
+      return new UnavailableException(Reason.BCRYPT_UNSUPPORTED, absent);
+    }
+    if (request.plain() instanceof Request.Import) {
+      return new UnavailableException(Reason.IMPORT_UNSUPPORTED, absent);
+    }
+    return absent.isEmpty() || context.state().stat(Paths.KEYS) != null
+        ? new UnavailableException(Reason.UNSUPPORTED)
+        : new UnavailableException(Reason.VOTER_ABSENT, absent);
   }
 
   // --- elections

@@ -55,7 +55,12 @@ final class LeaderCheck {
   }
 
   byte[] introduction() {
-    return new Introduction(record.summary(false), context.mismatch()).toBytes();
+    return new Introduction(
+            record.summary(false),
+            context.mismatch(),
+            record.dataWithoutId(),
+            context.announcements.table())
+        .toBytes();
   }
 
   /** Checks a packet before it has any effect. */
@@ -66,10 +71,7 @@ final class LeaderCheck {
     return switch (packet.type()) {
       case LEADERINFO -> leaderInfo(packet);
       case DIFF -> begin(packet);
-      case TRUNC ->
-          packet.zxid() < record.committed().zxid()
-              ? lacksCommit(Lineage.NONE, packet.zxid())
-              : begin(packet);
+      case TRUNC -> truncation(packet);
       case NEWLEADER -> compareDigests();
       default -> null;
     };
@@ -99,6 +101,7 @@ final class LeaderCheck {
       case FOLLOW, REPLACE -> null;
       case WAIT -> refuse(awaited(answer.leader()));
       case REFUSE -> refused(answer.leader());
+      case BEGAN_EMPTY -> beganEmpty();
     };
   }
 
@@ -131,6 +134,19 @@ final class LeaderCheck {
     return null;
   }
 
+  private @Nullable String truncation(QuorumPacket packet) {
+    if (packet.zxid() == 0 && record.dataWithoutId() != DataWithoutId.NONE) {
+      return beganEmpty();
+    }
+    return packet.zxid() < record.committed().zxid()
+        ? lacksCommit(Lineage.NONE, packet.zxid())
+        : begin(packet);
+  }
+
+  private String beganEmpty() {
+    return refuse(Conflict.ofEmptyLeader(leader, leader, context.ensemble().sid()));
+  }
+
   /** The log is about to be truncated. */
   void truncating(long zxid) {
     boolean isRoutine = record.knowsTail() || admittance == null && record.hasFollowed(epoch);
@@ -144,6 +160,9 @@ final class LeaderCheck {
     isPreviewDue = false;
     if (!context.checksIdentity()) {
       return null;
+    }
+    if (record.dataWithoutId().isUnknownTo(outline)) {
+      return beganEmpty();
     }
     Admittance answer = admittance == null ? compareWith(outline) : admittance;
     if (admittance == null && answer.committed().isLacking()) {

@@ -90,6 +90,10 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   private Lineage proposedLineage = Lineage.NONE;
   private long epoch = -1;
   private long confirmedRound;
+
+  /** The voters at the last {@link #announce}. */
+  private @Nullable Membership announcedFor;
+
   private boolean flushLinksAgain;
   private boolean isReportedAlone;
 
@@ -377,12 +381,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       proposedLineage = Lineage.parse(set.data());
       propose(txn, null);
     } else {
-      context.host.warn(
-          """
-          This ensemble has no ensemble id, because a client has stored data in /zookeeper. So it \
-          accepts servers of other ensembles. Set that znode's data to an empty value; the next \
-          leader writes an id there.\
-          """);
+      context.host.warn(Lineage.PREVENTED);
     }
   }
 
@@ -451,6 +450,11 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   void learnerPacket(long link, QuorumPacket packet) {
     reports.received(link, packet.is(QuorumPacketType.PING), context.nowMs());
     super.learnerPacket(link, packet);
+    boolean isFirst =
+        packet.is(QuorumPacketType.FOLLOWERINFO) || packet.is(QuorumPacketType.OBSERVERINFO);
+    if (isFirst && leading.links().contains(link)) {
+      announce();
+    }
   }
 
   @Override
@@ -478,6 +482,9 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       forwarded(link, ForwardedRequest.read(packet.data()), packet);
     } else if (packet.is(QuorumPacketType.REVALIDATE)) {
       revalidate(link, packet);
+    } else if (packet.is(QuorumPacketType.ANNOUNCEMENTS)) {
+      context.announcements.reported(packet, epoch);
+      announce();
     } else {
       SessionTouches.read(packet.data(), context.sessions::touch);
     }
@@ -623,23 +630,31 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   @Override
   public Answer admit(long sid, byte[] introduction) {
     Lineage lineage = proposedLineage.exists() ? proposedLineage : context.state().lineage();
-    return new LearnerCheck(
-            context, lineage, context.history.lastZxid(), isEstablished(), isEstablished())
-        .answer(sid, Introduction.read(introduction), leading::isDigestShared);
+    Introduction learner = Introduction.read(introduction);
+    Answer answer =
+        new LearnerCheck(
+                context, lineage, context.history.lastZxid(), isEstablished(), isEstablished())
+            .answer(sid, learner, leading::isDigestShared);
+    if (answer.isAccepted()) {
+      context.announcements.adoptIfLater(learner.announced());
+    }
+    return answer;
   }
 
-  /** Is asked for each PING, so a change of the voters counts within half a tick. */
   @Override
   public boolean offersKeeperWrites() {
-    updateKeeperOffer();
     return context.keeperOffer.isMade();
   }
 
-  private void updateKeeperOffer() {
-    int feature = QuorumFeatures.KEEPER_WRITES;
-    context.keeperOffer.update(
-        (context.features() & feature) != 0
-            && leading.votersHave(feature, context.keeperOffer.isMade()));
+  /** The learners or the voters have changed. */
+  private void announce() {
+    if (!isEstablished()) {
+      return;
+    }
+    announcedFor = context.memberships.electorate();
+    context.announcements.connected(ensemble.sid(), context.features(), leading.learners(), epoch);
+    context.announcements.sendTo(leading.learners(), this);
+    context.keeperOffer.update(context.announcements.allVotersHave(QuorumFeatures.KEEPER_WRITES));
   }
 
   @Override
@@ -688,7 +703,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     context.configuration(context.memberships.current().text());
     election.established(newEpoch);
     figures.established();
-    updateKeeperOffer();
+    announce();
     serve(ensemble.leaderServes() ? Serving.ALL : Serving.NONE);
     context.keyCalls.termBegan(newEpoch);
     context.pause.resume(this, newEpoch);
@@ -701,14 +716,14 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public void learnerReady(long link, long sid) {
-    updateKeeperOffer();
+    announce();
     figures.learners(leading.learners());
     context.logMember(sid, " is synchronised and follows.");
   }
 
   @Override
   public void learnerDisconnected(long link, long sid, boolean wasReady) {
-    updateKeeperOffer();
+    announce();
     figures.learners(leading.learners());
     if (wasReady) {
       context.logMember(sid, " has stopped following.");
@@ -803,6 +818,9 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     // Without commits, all members stop sending writes, and this member's disk catches up.
     if (endReason() == null && !context.backlog.isFull()) {
       leading.flush(context.nowMs());
+    }
+    if (announcedFor != context.memberships.electorate()) {
+      announce();
     }
     // Learners first: their acknowledgements take longest.
     context.peers().flushLinks();

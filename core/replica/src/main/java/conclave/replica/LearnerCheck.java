@@ -34,7 +34,10 @@ record LearnerCheck(
     Relation last = lineage.find(learner.last(), lastZxid);
     Decision decision = Decision.FOLLOW;
     Conflict conflict = Conflict.ofHistories(sid, learner, own);
-    if (committed.isLacking()) {
+    if (introduction.data().isUnknownTo(context.state()) && !isLeaderBehind(learner, own)) {
+      decision = Decision.BEGAN_EMPTY;
+      conflict = Conflict.ofEmptyLeader(sid, context.ensemble().sid(), sid);
+    } else if (committed.isLacking()) {
       decision = Decision.REFUSE;
     } else if (hasMismatch(introduction.mismatch())) {
       long zxid = introduction.mismatch().zxid();
@@ -45,12 +48,18 @@ record LearnerCheck(
       decision = isInQuorum ? Decision.REPLACE : Decision.WAIT;
     }
     if (decision == Decision.WAIT
+        || decision == Decision.BEGAN_EMPTY
         || decision == Decision.REFUSE && own.mustHave(learner.committed())) {
       context.conflicts.report(conflict);
     } else {
       context.conflicts.end(sid);
     }
     return new Admittance(decision, committed, last, own).toAnswer();
+  }
+
+  /** Such a candidate steps down at the learner's ACKEPOCH, and the learner is elected. */
+  private boolean isLeaderBehind(HistorySummary learner, HistorySummary own) {
+    return lastZxid == 0 && own.currentEpoch() <= learner.currentEpoch() && !isInQuorum;
   }
 
   /** Whether this member's term at that zxid is committed. A candidate's last one may not be. */

@@ -278,9 +278,19 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     keys.submit(call);
   }
 
-  /** The features for hosted observers. Only the leader can log the moves of their sessions. */
+  /**
+   * The features for hosted observers. Only the leader can log the moves of their sessions, and
+   * collect announcements.
+   */
   int hostingFeatures() {
-    return context.features() & (following.features() | ~QuorumFeatures.KEPT_CONNECTIONS);
+    return context.features()
+        & (following.features()
+            | ~(QuorumFeatures.KEPT_CONNECTIONS | QuorumFeatures.ANNOUNCEMENTS));
+  }
+
+  /** Whether this member and its leader both have one of the {@link QuorumFeatures}. */
+  boolean leaderHas(int feature) {
+    return (following.features() & feature) != 0;
   }
 
   ForwardedRequests requests() {
@@ -337,6 +347,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   public void keeperWritesOffered(boolean areOffered) {
     context.keeperOffer.update(areOffered);
+    if (!leaderHas(QuorumFeatures.ANNOUNCEMENTS)) {
+      context.announcements.offeredByOlderLeader(areOffered, following.epoch());
+    }
   }
 
   @Override
@@ -563,6 +576,11 @@ final class LearnerRole extends ServingRole implements LearnerPort {
       requests.validated(packet);
     } else if (packet.is(QuorumPacketType.HANDOVER)) {
       handedOver(packet);
+    } else if (packet.is(QuorumPacketType.ANNOUNCEMENTS)) {
+      context.announcements.received(packet);
+      if (observers != null) {
+        observers.passOnAnnouncements();
+      }
     } else if (!packet.is(QuorumPacketType.SYNC)) {
       activated(packet);
     } else if (!requests.synced(packet)) {

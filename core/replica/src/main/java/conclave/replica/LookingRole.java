@@ -1,8 +1,8 @@
 package conclave.replica;
 
 import conclave.consensus.Election;
-import conclave.consensus.Memberships;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.Notification;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
@@ -46,6 +46,7 @@ final class LookingRole extends Role {
   private final long successor;
   private final Map<Long, EarlyLearner> earlyLearners = new LinkedHashMap<>();
   private final long pauseMs;
+  private final MissingQuorum missing = new MissingQuorum(context.memberships);
   private long sinceMs;
   private long votedMs;
   private long nextWarningMs;
@@ -115,6 +116,16 @@ final class LookingRole extends Role {
   @Override
   void peerConnected(long sid) {
     context.conflicts.retrySoon();
+  }
+
+  @Override
+  void peerDisconnected(long sid) {
+    missing.disconnected(sid);
+  }
+
+  @Override
+  void voted(long sid, Notification vote) {
+    missing.voted(sid, vote);
   }
 
   /** Returns the learners that wait, and forgets them. */
@@ -253,7 +264,10 @@ final class LookingRole extends Role {
       """
           .formatted(forMs / 1000);
     }
-    return missingQuorum(forMs, context.memberships, election.disconnectedVoters())
+    missing.add(
+        context.ensemble().sid(), new Notification.Sender(context.history.lastZxid(), incomplete));
+    return missing.needed(forMs, election.disconnectedVoters())
+        + missing.advice(election.disconnectedVoters())
         + context.conflicts.all().stream()
             .map(conflict -> " " + conflict.description())
             .collect(Collectors.joining())
@@ -261,21 +275,6 @@ final class LookingRole extends Role {
             ? " A quorum of the server.N lines of other voters, or of the last leader, is"
                 + " needed too, because they differ from this server's."
             : "");
-  }
-
-  /** The warning that there is no leader, with the voters that are needed. */
-  static String missingQuorum(long forMs, Memberships members, List<Long> notConnected) {
-    Object current = members.current().voters();
-    Object newest = members.newest().voters();
-    String needed =
-        current.equals(newest)
-            ? "a quorum of voters %s is needed".formatted(current)
-            : "a quorum of voters %s and a quorum of %s are needed, because a reconfiguration is"
-                    .formatted(current, newest)
-                + " pending";
-    String reachable =
-        notConnected.isEmpty() ? "all are reachable" : "unreachable: " + notConnected;
-    return "No leader for %d s: %s; %s.".formatted(forMs / 1000, needed, reachable);
   }
 
   private boolean mayServeReadOnly() {

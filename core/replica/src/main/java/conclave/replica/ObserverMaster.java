@@ -8,6 +8,7 @@ import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;
@@ -153,6 +154,10 @@ final class ObserverMaster implements LearnerMasterPort {
     }
   }
 
+  void passOnAnnouncements() {
+    context.announcements.sendTo(hosting.observers(), this);
+  }
+
   /** The committed configuration is in force, and names its leader. */
   void activated(long leader) {
     if (change != null) {
@@ -179,6 +184,9 @@ final class ObserverMaster implements LearnerMasterPort {
   @Override
   public void learnerReady(long link, long sid) {
     updateObservers();
+    if (follower.leaderHas(QuorumFeatures.ANNOUNCEMENTS)) {
+      follower.send(Announcements.report(hosting.observers()));
+    }
     context.logMember(sid, " is synchronised and observes through this server.");
   }
 

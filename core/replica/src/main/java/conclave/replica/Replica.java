@@ -115,7 +115,13 @@ public final class Replica implements PeerListener {
   private final class ElectionResults implements ElectionPort {
     @Override
     public void send(long sid, Notification notification) {
-      context.peers().sendNotification(sid, notification.withEnsembleId(boundId()));
+      context
+          .peers()
+          .sendNotification(
+              sid,
+              notification
+                  .withEnsembleId(boundId())
+                  .from(new Notification.Sender(context.history.lastZxid(), incomplete)));
     }
 
     @Override

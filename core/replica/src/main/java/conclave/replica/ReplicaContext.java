@@ -28,6 +28,7 @@ final class ReplicaContext {
   final History history;
   final Epochs epochs;
   final Memberships memberships;
+  final Announcements announcements;
   final WriteQueue writes;
   final LogBacklog backlog;
   final SessionTable sessions;
@@ -76,6 +77,7 @@ final class ReplicaContext {
             ensemble == null ? 0 : ensemble.commitLogBytes());
     this.epochs = new Epochs(acceptedEpoch, currentEpoch, host);
     this.memberships = memberships(ensemble, host);
+    this.announcements = new Announcements(host, memberships);
     // In an ensemble, a small write also waits for the links and for the other members' writes,
     // and while the leader and then the followers execute each operation of a multi.
     long sharedBytes = config.maxBytesInFlight() / (ensemble == null ? 4 : 8);
@@ -188,6 +190,7 @@ final class ReplicaContext {
     startedMs = nowMs;
     if (config.ensemble() != null) {
       commitRecord.start();
+      announcements.load();
     }
     recovered();
   }

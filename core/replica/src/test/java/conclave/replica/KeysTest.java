@@ -153,7 +153,8 @@ class KeysTest extends OneMember {
         new UnavailableException(UnavailableException.Reason.BCRYPT_UNSUPPORTED);
     assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER)).hasCause(refusal);
     leader.learnerClosed(LINK + 1);
-    assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER)).hasCause(refusal);
+    assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER))
+        .hasRootCauseMessage(refusal.getMessage() + "; server 2 is not connected");
     assertThat(leader.state().keys().keyspace().auth().users()).isEmpty();
   }
 

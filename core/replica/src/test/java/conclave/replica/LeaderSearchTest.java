@@ -96,10 +96,20 @@ class LeaderSearchTest extends OneMember {
     pass(member, 1_000);
     assertThat(warned)
         .containsExactly(
-            "No leader for 70 s: a quorum of voters [1, 2, 3] is needed; unreachable: [3].");
+            "No leader for 70 s: a quorum of voters [1, 2, 3] is needed; unreachable: [3]."
+                + " Last zxids: server 1 has 0x0.");
     member.peerLinkUp(3);
     pass(member, 60_000);
-    assertThat(warned).last().asString().endsWith("is needed; all are reachable.");
+    assertThat(warned).last().asString().contains("is needed; all are reachable.");
+    member.peerLinkDown(2);
+    member.peerLinkDown(3);
+    member.notified(
+        4, notification(ServerState.LOOKING, 1).from(new Notification.Sender(7, false)));
+    pass(member, 60_000);
+    assertThat(warned)
+        .last()
+        .asString()
+        .contains("server 4 has 0x7. Start the unreachable voters", "conclave recover");
   }
 
   @Test
@@ -114,8 +124,8 @@ class LeaderSearchTest extends OneMember {
           public void currentConfiguration(Membership current) {}
         };
     assertThat(
-            LookingRole.missingQuorum(
-                12_345, new Memberships(MEMBERS, next, nowhere), List.of(5L, 6L)))
+            new MissingQuorum(new Memberships(MEMBERS, next, nowhere))
+                .needed(12_345, List.of(5L, 6L)))
         .isEqualTo(
             "No leader for 12 s: a quorum of voters [1, 2, 3] and a quorum of [1, 5, 6] are needed,"
                 + " because a reconfiguration is pending; unreachable: [5, 6].");

@@ -2,6 +2,7 @@ package conclave.state;
 
 import conclave.protocol.Zxid;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,6 +31,14 @@ public record Lineage(long ensembleId, List<Term> terms) {
 
   /** The length of the longest line. */
   static final int TERM_BYTES = 56;
+
+  /** What operators read if {@link #isPreventedBy} holds. */
+  public static final String PREVENTED =
+      """
+      This ensemble has no ensemble id, because a client has stored data in /zookeeper. So it \
+      accepts servers of other ensembles. Set that znode's data to an empty value; the next \
+      leader writes an id there.\
+      """;
 
   private static final String ID = "ensembleId=";
   private static final String TERM = "term=";
@@ -122,6 +131,30 @@ public record Lineage(long ensembleId, List<Term> terms) {
     return new Lineage(
         ensembleId == 0 ? next.token : ensembleId,
         kept.subList(Math.max(0, kept.size() - maxTerms), kept.size()));
+  }
+
+  /**
+   * Drops the terms that can't belong to a history in which that transaction has stored them. A
+   * client has copied them from another ensemble, under a leader that doesn't prevent that.
+   */
+  public Lineage storedAt(long zxid) {
+    ArrayDeque<Term> kept = new ArrayDeque<>();
+    for (int i = terms.size() - 1; i >= 0; i--) {
+      if (terms.get(i).zxid <= (kept.isEmpty() ? zxid : kept.getFirst().previousZxid)) {
+        kept.addFirst(terms.get(i));
+      }
+    }
+    return kept.isEmpty() ? NONE : new Lineage(ensembleId, List.copyOf(kept));
+  }
+
+  /** Whether the first transaction of this history is a leader's term. A restore's isn't. */
+  public boolean beganEmpty() {
+    return exists() && terms.get(0).previousZxid == 0 && Zxid.counter(terms.get(0).zxid) == 1;
+  }
+
+  /** Whether an application has stored this data in {@code /zookeeper}, which prevents an id. */
+  public static boolean isPreventedBy(byte @Nullable [] data) {
+    return data != null && data.length > 0 && !parse(data).exists();
   }
 
   /** Returns the position of a transaction of this history. */

@@ -166,8 +166,7 @@ public final class StateMachine {
   }
 
   private @Nullable LoggedTxn prepareTerm(Lineage before, long token, long zxid, long timeMs) {
-    byte[] data = data(Paths.ZOOKEEPER);
-    if (data != null && data.length > 0 && !lineage().exists()) {
+    if (Lineage.isPreventedBy(data(Paths.ZOOKEEPER))) {
       return null;
     }
     // Half of the limit, because other members may have a lower one.
@@ -183,7 +182,7 @@ public final class StateMachine {
     Znode node = tree.find(Paths.ZOOKEEPER);
     long mzxid = node == null ? 0 : Content.mzxid(node.content, node.czxid);
     if (mzxid != lineageZxid) {
-      lineage = Lineage.parse(data(Paths.ZOOKEEPER));
+      lineage = Lineage.parse(data(Paths.ZOOKEEPER)).storedAt(mzxid);
       lineageZxid = mzxid;
     }
     return lineage;

@@ -178,4 +178,16 @@ class LineageTest {
     }
     assertThat(follower.digestMismatches()).isZero();
   }
+
+  @Test
+  void copiedTermsAreDroppedAlsoAfterALeaderHasAddedItsOwn() {
+    Lineage.Term early = new Lineage.Term(0x100000001L, 0, 5);
+    Lineage.Term late = new Lineage.Term(0x900000001L, 0x100000003L, 6);
+    Lineage.Term own = new Lineage.Term(0x200000001L, 0x100000009L, 7);
+    assertThat(new Lineage(5, List.of(early, late)).storedAt(0x100000009L).terms())
+        .containsExactly(early);
+    assertThat(new Lineage(5, List.of(early, late, own)).storedAt(own.zxid()).terms())
+        .containsExactly(early, own);
+    assertThat(new Lineage(5, List.of(late)).storedAt(own.zxid())).isEqualTo(Lineage.NONE);
+  }
 }

@@ -23,6 +23,7 @@ final class FileNames {
 
   static final String SYNCED_MARK = "conclave.synced";
   static final String COMMITTED = "conclave.committed";
+  static final String FEATURES = "conclave.features";
 
   /** These show whether this directory is a copy of a running server's: {@link CopyDetector}. */
   static final String INODE = "conclave.inode";

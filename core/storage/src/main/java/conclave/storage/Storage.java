@@ -384,6 +384,11 @@ public final class Storage implements AutoCloseable {
     return commitMark;
   }
 
+  /** What the members of an ensemble have announced. */
+  public AnnouncementsFile announcements() {
+    return new AnnouncementsFile(disk, snapshotDirectory);
+  }
+
   /** The epoch files of a member of an ensemble. */
   public EpochFiles epochs() {
     return new EpochFiles(disk, snapshotDirectory);

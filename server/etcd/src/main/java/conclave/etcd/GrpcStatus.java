@@ -42,7 +42,7 @@ record GrpcStatus(int code, String message) {
             ? failure.getCause()
             : failure;
     return cause instanceof UnavailableException unavailable
-        ? of(unavailable.reason())
+        ? new GrpcStatus(unavailable.reason().grpcCode(), String.valueOf(cause.getMessage()))
         : new GrpcStatus(UNKNOWN, String.valueOf(cause.getMessage()));
   }
 

@@ -10,7 +10,6 @@ import conclave.keyspace.Limits;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
-import conclave.keyspace.UnavailableException;
 import conclave.keyspace.UnavailableException.Reason;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.List;
@@ -135,7 +134,7 @@ final class SnapshotMethods {
     CompletionStage<Reply> executed =
         replies.execute(new Request.Import(step)).thenCompose(reply -> endImport(step, reply));
     replies.await(
-        executed.exceptionallyCompose(SnapshotMethods::explain),
+        executed,
         reply -> {
           if (reply instanceof Reply.Refused refused) {
             replies.end(GrpcStatus.of(refused.refusal()));
@@ -159,11 +158,5 @@ final class SnapshotMethods {
             .execute(new Request.As(null, new Request.LeaseRevoke(0)))
             .handle((ignored, failure) -> reply)
         : CompletableFuture.completedStage(reply);
-  }
-
-  private static CompletionStage<Reply> explain(Throwable failure) {
-    boolean isUnsupported = GrpcStatus.of(failure).equals(GrpcStatus.of(Reason.UNSUPPORTED));
-    return CompletableFuture.failedStage(
-        isUnsupported ? new UnavailableException(Reason.IMPORT_UNSUPPORTED) : failure);
   }
 }

@@ -3,6 +3,7 @@ package conclave.server;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.KeeperFlag;
 import conclave.protocol.MembershipText;
+import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.replica.Conflict;
 import conclave.replica.HostedObservers;
@@ -23,6 +24,7 @@ import conclave.server.loop.SharedTree;
 import conclave.server.quorum.LearnerTraffic;
 import conclave.server.quorum.QuorumNetwork;
 import conclave.server.transport.IoLoops;
+import conclave.state.Lineage;
 import conclave.state.QuotaUse;
 import conclave.state.SessionExpiry;
 import conclave.state.StateMachine;
@@ -49,6 +51,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -181,6 +184,23 @@ final class ServerStatus implements ServerView {
   @Override
   public List<Conflict> conflicts() {
     return replica.conflicts();
+  }
+
+  @Override
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    List<Path> kept =
+        KeptDirectories.in(config.directories().dataDir(), config.directories().dataLogDir());
+    if (!kept.isEmpty()) {
+      warnings.add(
+          "Files were moved aside to %s. Check that no data is missing, then delete them."
+              .formatted(kept.stream().map(Path::toString).collect(Collectors.joining(", "))));
+    }
+    if (replica.role().role() == RoleView.Kind.LEADING
+        && Lineage.isPreventedBy(tree.look(state -> state.data(Paths.ZOOKEEPER)))) {
+      warnings.add(Lineage.PREVENTED);
+    }
+    return warnings;
   }
 
   @Override

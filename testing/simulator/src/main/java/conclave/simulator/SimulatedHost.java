@@ -32,6 +32,7 @@ import conclave.storage.EpochFiles;
 import conclave.storage.Recovered;
 import conclave.storage.SnapshotCadence;
 import conclave.storage.Storage;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -315,6 +316,24 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void writeCommitMark(CommitMark mark) {
     effect();
     storage().commitMark().write(mark);
+  }
+
+  @Override
+  public byte @Nullable [] announcements() {
+    return storage().announcements().read();
+  }
+
+  @Override
+  public void writeAnnouncements(byte[] table) {
+    effect();
+    log.execute(
+        () -> {
+          try {
+            storage().announcements().write(table);
+          } catch (IOException e) {
+            log(() -> "can't store the announcements: " + e);
+          }
+        });
   }
 
   @Override

@@ -127,6 +127,7 @@ final class Diagnosis {
     if (!server.identity().conflicts().isEmpty()) {
       add(Level.CRITICAL, Kind.DIVERGENCE, server, "is in conflict with another server");
     }
+    server.identity().warnings().forEach(each -> add(Level.WARNING, Kind.DIVERGENCE, server, each));
     if (server.monitored("digest_mismatches_count") > 0) {
       add(
           Level.CRITICAL,

@@ -9,10 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param ensembleId null if the server has none, or doesn't know the word
  * @param conflicts a sentence for each server that it can't work with
  * @param advice what an operator can do about them
+ * @param warnings about its data, such as files that were moved aside
  */
 public record MemberIdentity(
-    @Nullable String ensembleId, List<String> conflicts, List<String> advice) {
-  static final MemberIdentity UNKNOWN = new MemberIdentity(null, List.of(), List.of());
+    @Nullable String ensembleId,
+    List<String> conflicts,
+    List<String> advice,
+    List<String> warnings) {
+  static final MemberIdentity UNKNOWN = new MemberIdentity(null, List.of(), List.of(), List.of());
 
   static MemberIdentity parse(String answer) {
     return new MemberIdentity(
@@ -21,7 +25,8 @@ public record MemberIdentity(
             .findFirst()
             .orElse(null),
         values(answer, "Conflict: "),
-        values(answer, "Advice: "));
+        values(answer, "Advice: "),
+        values(answer, "Warning: "));
   }
 
   private static List<String> values(String answer, String key) {

@@ -3,7 +3,6 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.MemberStatus;
-import conclave.cli.common.Captured;
 import conclave.harness.Await;
 import conclave.harness.Directories;
 import conclave.protocol.Acl;
@@ -26,93 +25,12 @@ import conclave.storage.StorageOptions;
 import conclave.testkit.TestEnsemble;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Members with another ensemble's files, with a copy's, or with modified ones. */
-@Timeout(300)
-class MixedUpMembersTest {
-  private static final String[] SETTINGS = {
-    "admin.enableServer=true",
-    "admin.serverAddress=127.0.0.1",
-    "admin.serverPort=0",
-    "tickTime=100",
-    "initLimit=30",
-    "syncLimit=100"
-  };
-
-  @RegisterExtension final Captured captured = new Captured();
-  @TempDir Path dir;
-  private TestEnsemble ensemble;
-
-  @BeforeEach
-  void start() {
-    ensemble = TestEnsemble.start(3, SETTINGS);
-    create(ensemble, "/shared");
-  }
-
-  @AfterEach
-  void stop() {
-    ensemble.close();
-  }
-
-  private String run(String... words) {
-    captured.reset();
-    Main.execute(words);
-    return captured.out() + captured.err();
-  }
-
-  private void create(TestEnsemble in, String path) {
-    assertThat(run("create", "--server", in.connectString(in.leader()), path, "intact"))
-        .contains(path);
-  }
-
-  private String status() {
-    return run("status", "--timeout", "20000", ensemble.connectString());
-  }
-
-  private String awaitStatus(String... parts) throws Exception {
-    String[] last = {""};
-    Await.until(
-        "status says " + List.of(parts),
-        120_000,
-        () -> {
-          last[0] = status();
-          return Stream.of(parts).allMatch(last[0]::contains);
-        });
-    return last[0];
-  }
-
-  private String read(long member, String command, String path) {
-    return run(command, "--server", ensemble.connectString(member), path);
-  }
-
-  private static Path files(TestEnsemble of, long member) {
-    return of.dataDir(member).resolve("version-2");
-  }
-
-  private static void stopAll(TestEnsemble some) {
-    some.running().forEach(some::stopMember);
-  }
-
-  private static void startAll(TestEnsemble some) {
-    // The last member wins among equal histories.
-    List.of(3L, 1L, 2L).forEach(some::startMember);
-  }
-
-  private static void replace(Path directory, Path by) throws IOException {
-    Directories.delete(directory);
-    Directories.copy(by, directory);
-  }
-
+class MixedUpMembersTest extends ThreeMembers {
   /** Runs another ensemble into a later epoch, and returns the files of its leader. */
   private Path otherEnsemble(Path startFiles) throws IOException {
     try (TestEnsemble other = TestEnsemble.start(3, SETTINGS)) {
@@ -131,21 +49,6 @@ class MixedUpMembersTest {
       stopAll(other);
       Directories.copy(files(other, leader), dir.resolve("other"));
       return dir.resolve("other");
-    }
-  }
-
-  private String reset(long member, String... options) {
-    String file = ensemble.dataDir(member).resolveSibling("zoo.cfg").toString();
-    return run(
-        Stream.concat(Stream.of("reset-member", file), Stream.of(options)).toArray(String[]::new));
-  }
-
-  private List<String> keptBy(long member) throws IOException {
-    try (Stream<Path> files = Files.list(ensemble.dataDir(member))) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.startsWith("replaced-"))
-          .toList();
     }
   }
 

@@ -166,6 +166,7 @@ public final class FourLetterWords {
         .map(Conflict::advice)
         .distinct()
         .forEach(advice -> out.append("Advice: ").append(advice).append('\n'));
+    view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
     return out.toString();
   }
 

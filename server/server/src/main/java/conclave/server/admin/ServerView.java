@@ -71,6 +71,11 @@ public interface ServerView {
   /** The servers that this one can't work with. */
   List<Conflict> conflicts();
 
+  /** What an operator should look at although the server works, a sentence or more each. */
+  default List<String> warnings() {
+    return List.of();
+  }
+
   /** The server as a member of an ensemble; null for a standalone server. */
   @Nullable MemberView member();
 

@@ -18,6 +18,7 @@ import conclave.state.StoredSnapshot;
 import conclave.state.WatchEvent;
 import conclave.storage.DamagedException;
 import conclave.storage.Storage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -175,6 +176,24 @@ final class ServerHost implements Host {
   @Override
   public void writeCommitMark(CommitMark mark) {
     storage.commitMark().write(mark);
+  }
+
+  @Override
+  public byte @Nullable [] announcements() {
+    return storage.announcements().read();
+  }
+
+  @Override
+  public void writeAnnouncements(byte[] table) {
+    log.execute(
+        () -> {
+          try {
+            storage.announcements().write(table);
+          } catch (IOException e) {
+            LOG.warn(
+                "Can't store the members' features: {}. Check the disk of dataDir.", e.toString());
+          }
+        });
   }
 
   @Override

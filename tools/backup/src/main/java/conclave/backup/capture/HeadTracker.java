@@ -79,7 +79,7 @@ final class HeadTracker {
     } else if (txn instanceof Txn.SetData set && set.path().equals(Paths.KEYS)) {
       lastKeyChange = set.data();
     } else if (txn instanceof Txn.SetData set && set.path().equals(Paths.ZOOKEEPER)) {
-      lineage = Lineage.parse(set.data());
+      lineage = Lineage.parse(set.data()).storedAt(zxid);
     }
   }
 

@@ -25,7 +25,8 @@ final class ObserverProtocol {
   static final int LONGEST_PACKET_BYTES = 1 << 28;
 
   /** The backup compares histories itself. A leader would report a conflict as that of a member. */
-  private static final int FEATURES = QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY;
+  private static final int FEATURES =
+      QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY & ~QuorumFeatures.ANNOUNCEMENTS;
 
   private final QuorumPacketDecoder decoder = new QuorumPacketDecoder(LONGEST_PACKET_BYTES);
   private final long afterZxid;
