@@ -64,6 +64,29 @@ class ChartTest {
     assertThat(result.err()).contains(message);
   }
 
+  /**
+   * Like "helm upgrade --reuse-values", this has a release's defaults instead of the current ones.
+   */
+  @Test
+  void theValuesOfAllReleasesRender() throws Exception {
+    Path chart = dir.resolve("chart");
+    Programs.run("cp", "-r", CHART, chart).orFail();
+    List<Path> recorded;
+    try (var files = Files.walk(Path.of("../../testing/releases/src/test/resources"))) {
+      recorded = files.filter(file -> file.endsWith("values.yaml")).toList();
+    }
+    assertThat(recorded).isNotEmpty();
+    for (Path defaults : recorded) {
+      Files.write(chart.resolve("values.yaml"), Files.readAllBytes(defaults));
+      helm("template conclave " + chart).orFail();
+      helm("template conclave "
+              + chart
+              + " -f "
+              + defaults.resolveSibling("everything-values.yaml"))
+          .orFail();
+    }
+  }
+
   @Test
   void settingsRestartPodsButScalingDoesNot() throws Exception {
     assertThat(template(""))

@@ -17,15 +17,24 @@ record Http(int port) {
           .build();
 
   HttpResponse<String> get(String path) throws IOException, InterruptedException {
-    return CLIENT.send(request(path).build(), HttpResponse.BodyHandlers.ofString());
+    return get(path, "");
+  }
+
+  HttpResponse<String> get(String path, String authorization)
+      throws IOException, InterruptedException {
+    return send(request(path), authorization);
+  }
+
+  HttpResponse<String> post(String path, String body, String authorization)
+      throws IOException, InterruptedException {
+    return send(request(path).POST(HttpRequest.BodyPublishers.ofString(body)), authorization);
   }
 
   /**
    * @param authorization the value of that header; empty for none
    */
-  HttpResponse<String> post(String path, String body, String authorization)
+  private static HttpResponse<String> send(HttpRequest.Builder request, String authorization)
       throws IOException, InterruptedException {
-    HttpRequest.Builder request = request(path).POST(HttpRequest.BodyPublishers.ofString(body));
     if (!authorization.isEmpty()) {
       request.header("Authorization", authorization);
     }

@@ -35,7 +35,7 @@ final class HttpPaths implements Surface {
 
   @Override
   public Set<String> candidates() throws IOException {
-    Set<String> all = new TreeSet<>(List.of("admin /commands"));
+    Set<String> all = new TreeSet<>(List.of("admin /commands", "admin /live", "admin /ready"));
     add("admin /commands/", "conclave.server.http", RELATIVE, all);
     add("metrics ", "conclave.server.http", ABSOLUTE, all);
     add("failover ", "conclave.failover", ABSOLUTE, all);

@@ -3,12 +3,14 @@ package conclave.releases;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /** Writes and describes etcd's keys, leases, users and roles through the JSON gateway. */
 final class Keys {
@@ -38,6 +40,8 @@ final class Keys {
         base64(name + "/deleted"),
         base64(name + "/txn"));
     addUser(name, name);
+    String hash = BCrypt.hashpw("password of " + name + "_bcrypt", BCrypt.gensalt(4));
+    call("auth/user/add", "{'name':'%s_bcrypt','hashedPassword':'%s'}", name, base64(hash));
     call(
         "auth/role/grant",
         "{'name':'%s','perm':{'permType':'READWRITE','key':'%s','range_end':'%s'}}",
@@ -87,13 +91,26 @@ final class Keys {
       String lease = content(call("lease/timetolive", "{'ID':%s,'keys':true}", id));
       facts.add("lease " + id, lease.replaceFirst("\"TTL\":\"\\d+\",", ""));
     }
-    for (String user : names(call("auth/user/list", "{}"))) {
+    for (String user : users()) {
       facts.add("user " + user, content(call("auth/user/get", "{'name':'%s'}", user)));
     }
     for (String role : names(call("auth/role/list", "{}"))) {
       facts.add("role " + role, content(call("auth/role/get", "{'role':'%s'}", role)));
     }
     return facts;
+  }
+
+  List<String> users() throws IOException, InterruptedException {
+    return names(call("auth/user/list", "{}"));
+  }
+
+  /** Returns the file of {@code etcdctl snapshot save}. */
+  byte[] snapshot() throws IOException, InterruptedException {
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    for (String blob : all("\"blob\":\"([^\"]*)", content(call("maintenance/snapshot", "{}")))) {
+      file.write(Base64.getDecoder().decode(blob));
+    }
+    return file.toByteArray();
   }
 
   private String call(String method, String json, Object... values)
@@ -122,7 +139,8 @@ final class Keys {
     return all("\"(\\w+)\"[,\\]]", content(json));
   }
 
-  private static List<String> all(String pattern, String text) {
+  /** Returns the first group of each match. */
+  static List<String> all(String pattern, String text) {
     Matcher matcher = Pattern.compile(pattern).matcher(text);
     return matcher.results().map(result -> result.group(1)).toList();
   }

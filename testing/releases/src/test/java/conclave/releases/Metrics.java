@@ -2,9 +2,13 @@ package conclave.releases;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.backup.capture.ContinuousBackup;
+import conclave.backup.capture.MetricsPort;
+import conclave.harness.FreePorts;
 import conclave.server.ConclaveServer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -35,8 +39,21 @@ final class Metrics implements Surface {
             add("etcd", new Http(server.etcdClientPort()), facts);
           }
           add("failover", deployment.controller(), facts);
+          addBackup(facts);
           return facts;
         });
+  }
+
+  /** A backup has all its metrics before it runs. */
+  private static void addBackup(Facts facts) throws IOException, InterruptedException {
+    Http http = new Http(FreePorts.next());
+    MetricsPort port =
+        new MetricsPort(
+            new InetSocketAddress("127.0.0.1", http.port()),
+            new ContinuousBackup(null, null, null));
+    try (port) {
+      add("backup", http, facts);
+    }
   }
 
   private static String mntr(ConclaveServer server) throws IOException {

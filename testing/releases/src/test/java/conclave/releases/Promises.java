@@ -11,7 +11,7 @@ record Promises(List<Release> releases, Facts superseded) {
 
   Facts about(Surface surface) throws IOException {
     Facts all = new Facts();
-    for (Release release : releases) {
+    for (Release release : Release.since(surface.fileName(), releases)) {
       all.addAll(Facts.read(release.file(surface.fileName())));
     }
     return all.except(superseded);

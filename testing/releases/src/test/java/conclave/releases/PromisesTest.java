@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** This build still has the interfaces of all releases. It may have more. */
 final class PromisesTest {
-  private static final Path ROOT = Path.of("../..");
+  private static final Path ROOT = Release.PROJECT;
 
   @Test
   void javaApiIsKept() throws Exception {
@@ -42,6 +42,21 @@ final class PromisesTest {
     assertKept(new HttpPaths());
   }
 
+  @Test
+  void consoleApiIsKept() throws Exception {
+    assertKept(new ConsoleApi());
+  }
+
+  @Test
+  void imageVariablesAreKept() throws Exception {
+    assertKept(new ImageVariables());
+  }
+
+  @Test
+  void chartValuesAreKept() throws Exception {
+    assertKept(new ChartValues());
+  }
+
   private static void assertKept(Surface surface) throws Exception {
     Facts promised = Promises.of(Release.all()).about(surface);
     assertThat(promised.subjects()).as("recorded in %s", surface.fileName()).isNotEmpty();
@@ -56,12 +71,13 @@ final class PromisesTest {
         .isTrue();
   }
 
-  /** The file has every key, and an unknown key is refused. */
+  /** The files have every key, and an unknown key is refused. */
   @Test
   void failoverSettingsAreKept() throws ConfigException {
     FailoverConfig config = ConfigFile.load(Release.RESOURCES.resolve("failover.yaml"), null);
 
     assertThat(config.fencing()).hasSize(4);
+    ConfigFile.load(Release.RESOURCES.resolve("failover-tcp.yaml"), null);
   }
 
   @Test

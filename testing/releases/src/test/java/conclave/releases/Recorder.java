@@ -1,7 +1,9 @@
 package conclave.releases;
 
 import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Records the build on the class path as a release; CONTRIBUTING.md has the command. Its name keeps
@@ -9,7 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 final class Recorder {
   @Test
-  void record() throws Exception {
+  void record(@TempDir Path temporary) throws Exception {
     String version = System.getProperty("conclave.release", "");
     if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
       throw new IllegalArgumentException("name the release, such as -Dconclave.release=1.2.0");
@@ -26,5 +28,12 @@ final class Recorder {
       Files.writeString(release.file(surface.fileName()), comment + added);
     }
     StoredData.record(release);
+    ChartValues.record(release);
+    for (Artifact artifact : Artifact.all()) {
+      Path work = Files.createTempDirectory(temporary, "work");
+      Path files = Files.createDirectory(work.resolve(Artifact.FILES));
+      artifact.record(work);
+      Archives.pack(files, release.file(artifact.fileName()), Artifact.FILES);
+    }
   }
 }

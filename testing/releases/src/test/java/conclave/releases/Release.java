@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 
 /** The recorded files of a release. */
 record Release(String version) {
+  static final Path PROJECT = Path.of("../..");
   static final Path RESOURCES = Path.of("src", "test", "resources");
 
   /** All recorded releases. */
@@ -20,6 +21,11 @@ record Release(String version) {
           .sorted(Comparator.comparing(Release::version))
           .toList();
     }
+  }
+
+  /** Returns the first release that has recorded a file, and all later ones. */
+  static List<Release> since(String fileName, List<Release> releases) {
+    return releases.stream().dropWhile(release -> Files.notExists(release.file(fileName))).toList();
   }
 
   Path file(String name) {

@@ -93,6 +93,14 @@ final class StoredData {
     return new Keys(server.etcdClientPort());
   }
 
+  /** Describes the znodes and keys of a server whose etcd users are enabled. */
+  static Facts describe(ConclaveClient client, ConclaveServer server)
+      throws IOException, InterruptedException {
+    Facts facts = Znodes.describe(client);
+    facts.addAll(keys(server).logIn("root").describe());
+    return facts;
+  }
+
   private static void fill(ConclaveClient client, ConclaveServer server, List<Path> directories)
       throws IOException, InterruptedException {
     Keys keys = keys(server);

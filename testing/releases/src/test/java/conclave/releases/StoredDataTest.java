@@ -100,6 +100,11 @@ final class StoredDataTest {
                       ErrorCode.BAD_ARGUMENTS));
     }
     if (hasKeys(release)) {
+      for (String user : StoredData.keys(server).logIn("root").users()) {
+        if (user.endsWith("_bcrypt")) {
+          StoredData.keys(server).logIn(user);
+        }
+      }
       for (String user : StoredData.PARTS) {
         Keys keys = StoredData.keys(server);
         assertThat(keys.mayRead(user + "/changed")).as("without a login").isFalse();

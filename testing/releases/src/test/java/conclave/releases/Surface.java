@@ -7,7 +7,14 @@ import java.util.Set;
 interface Surface {
   static List<Surface> all() {
     return List.of(
-        new JavaApi(), new CommandLines(), new Settings(), new Metrics(), new HttpPaths());
+        new JavaApi(),
+        new CommandLines(),
+        new Settings(),
+        new Metrics(),
+        new HttpPaths(),
+        new ConsoleApi(),
+        new ImageVariables(),
+        new ChartValues());
   }
 
   /** The name of its file in the directory of a release. */

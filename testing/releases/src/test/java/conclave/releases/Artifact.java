@@ -1,0 +1,28 @@
+package conclave.releases;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** Files that a release writes outside of a data directory, and that later releases must accept. */
+interface Artifact {
+  /** The directory with the files, in an archive and in a working directory. */
+  String FILES = "files";
+
+  static List<Artifact> all() {
+    return List.of(
+        new BackupRepository(false),
+        new BackupRepository(true),
+        new EtcdImport(),
+        new ConsoleExports(),
+        new MemberVolume());
+  }
+
+  /** The name of its archive in the directory of a release. */
+  String fileName();
+
+  /** Writes the files, and their expected effects, to {@link #FILES} in a working directory. */
+  void record(Path work) throws Exception;
+
+  /** Asserts that this build accepts those files, with the same effects. */
+  void check(Path work) throws Exception;
+}
