@@ -57,6 +57,19 @@ public record Notification(
     this(state, leader, zxid, electionEpoch, peerEpoch, version, config, 0, null);
   }
 
+  /** Without the sender's own data. */
+  public Notification(
+      ServerState state,
+      long leader,
+      long zxid,
+      long electionEpoch,
+      long peerEpoch,
+      int version,
+      @Nullable String config,
+      long ensembleId) {
+    this(state, leader, zxid, electionEpoch, peerEpoch, version, config, ensembleId, null);
+  }
+
   public Notification withEnsembleId(long id) {
     return new Notification(
         state, leader, zxid, electionEpoch, peerEpoch, version, config, id, sender);
