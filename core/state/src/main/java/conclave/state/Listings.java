@@ -2,10 +2,10 @@ package conclave.state;
 
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.protocol.Stat;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/**
- * Answers the lists that ZooKeeper lacks: pages, children with their data, and descendants.
- * Stateless.
- */
+/** Captures lists: children, their pages, children with their data, and descendants. Stateless. */
 final class Listings {
   private static final int MAX_PAGE_CHILDREN = 10_000;
 
   /** A page ends with the child that exceeds this. */
   private static final int MAX_PAGE_BYTES = 256 << 10;
+
+  /** A child in a page, with a name of ordinary length. */
+  private static final int PAGE_ENTRY_BYTES = 128;
 
   /** A multiRead may examine so many znodes in addition to twice the tree. */
   private static final long MAX_REPEATED_ZNODES = 1_000_000;
@@ -37,8 +37,33 @@ final class Listings {
     this.mayRead = mayRead;
   }
 
-  ErrorCode read(Request.OfPath request, Caller caller, JuteWriter out) {
+  /** Estimates the memory that {@link #capture} allocates. */
+  long captureBytes(Request.OfPath request) {
     Znode parent = tree.find(request.path());
+    if (parent == null) {
+      return 0;
+    }
+    long children = parent.childCount();
+    if (request instanceof Request.GetChildrenPage page) {
+      return Math.min(
+          2L * MAX_PAGE_BYTES, PAGE_ENTRY_BYTES * Math.min(children, Math.max(0, page.limit())));
+    }
+    if (request instanceof Request.ListRecursive list) {
+      return (long) Znode.REFERENCE_BYTES * mostDescendants(parent, list);
+    }
+    int childBytes = Znode.REFERENCE_BYTES;
+    int sections = 1;
+    if (request instanceof Request.FilteredList list && list.op() == OpCode.LIST_WITH_DATA) {
+      childBytes += list.withStat() ? ReplySection.Metadata.ELEMENT_BYTES : 0;
+      childBytes += list.withData() ? ReplySection.Data.ELEMENT_BYTES : 0;
+      sections += 2;
+    }
+    return childBytes * children + (long) ReplySection.BYTES * sections;
+  }
+
+  /** Adds nothing to {@code out} unless the result is OK. */
+  ErrorCode capture(Request.OfPath request, Caller caller, CapturedReply out) {
+    Znode parent = tree.findShown(request.path());
     if (parent == null) {
       return ErrorCode.NO_NODE;
     }
@@ -46,13 +71,19 @@ final class Listings {
       return ErrorCode.NO_AUTH;
     }
     if (request instanceof Request.GetChildrenPage page) {
-      return page(parent, page, caller, out);
+      return page(parent, page, caller, out.literal());
     }
-    if (request instanceof Request.FilteredList list) {
+    if (request instanceof Request.FilteredList list && list.op() == OpCode.LIST_WITH_DATA) {
       return withData(parent, list, caller, out);
     }
-    descendants(
-        parent, Integer.toUnsignedLong(((Request.ListRecursive) request).limit()), caller, out);
+    if (request instanceof Request.ListRecursive list) {
+      out.add(new ReplySection.FullPaths(descendants(parent, list, caller), node -> true));
+    } else {
+      out.add(new ReplySection.Names(parent.children(), filterOf(request)));
+      if (request.op() != OpCode.GET_CHILDREN) {
+        out.add(new ReplySection.Single(stats, parent, false));
+      }
+    }
     return ErrorCode.OK;
   }
 
@@ -72,7 +103,7 @@ final class Listings {
     return znodes > 2L * tree.nodeCount() + MAX_REPEATED_ZNODES;
   }
 
-  Predicate<Znode> filterOf(Request.OfChildren request) {
+  private Predicate<Znode> filterOf(Request request) {
     return request instanceof Request.FilteredList list
         ? child -> list.filter().accepts(tree.shownOwner(Content.owner(child.content)))
         : child -> true;
@@ -89,7 +120,7 @@ final class Listings {
     Map<String, Stat> ofChildren = new HashMap<>();
     int bytes = 0;
     while (names.size() < Math.min(limit, next.size()) && bytes < MAX_PAGE_BYTES) {
-      Znode child = next.get(names.size());
+      Znode child = tree.shown(next.get(names.size()));
       String name = child.name();
       names.add(name);
       bytes += Content.nameLength(child.content);
@@ -108,54 +139,61 @@ final class Listings {
   }
 
   private ErrorCode withData(
-      Znode parent, Request.FilteredList request, Caller caller, JuteWriter out) {
-    Branch branch = parent.branch;
-    List<Znode> children =
-        branch == null
-            ? List.of()
-            : Arrays.stream(branch.children()).filter(filterOf(request)).toList();
-    if ((request.withStat() || request.withData())
-        && !children.stream().allMatch(child -> mayRead.test(child, caller))) {
-      return ErrorCode.NO_AUTH;
+      Znode parent, Request.FilteredList request, Caller caller, CapturedReply out) {
+    Znode[] children = parent.children();
+    Predicate<Znode> filter = filterOf(request);
+    int count = 0;
+    for (Znode stored : children) {
+      Znode child = tree.shown(stored);
+      if (filter.test(child)) {
+        if ((request.withStat() || request.withData()) && !mayRead.test(child, caller)) {
+          return ErrorCode.NO_AUTH;
+        }
+        children[count++] = child;
+      }
     }
-    List<Znode> none = List.of();
-    out.writeVector(children, (w, child) -> w.writeString(child.name()));
-    stats.write(parent, parent.content, out);
-    out.writeVector(
-        request.withStat() ? children : none, (w, child) -> stats.write(child, child.content, w));
-    out.writeVector(
-        request.withData() ? children : none, (w, child) -> Content.writeData(child.content, w));
+    children = first(count, children);
+    Znode[] none = {};
+    out.add(new ReplySection.Names(children, child -> true));
+    out.add(new ReplySection.Single(stats, parent, false));
+    out.add(new ReplySection.Metadata(stats, request.withStat() ? children : none));
+    out.add(new ReplySection.Data(request.withData() ? children : none));
     return ErrorCode.OK;
+  }
+
+  private static Znode[] first(int count, Znode[] nodes) {
+    return count == nodes.length ? nodes : Arrays.copyOf(nodes, count);
+  }
+
+  private static int mostDescendants(Znode top, Request.ListRecursive request) {
+    return (int) Math.min(top.descendants(), Integer.toUnsignedLong(request.limit()));
   }
 
   /**
    * Reads wide parents in pages, so that a small limit is cheap and every member has the same
    * order.
    */
-  private void descendants(Znode top, long limit, Caller caller, JuteWriter out) {
-    int countAt = out.length();
-    out.writeInt(0);
+  private Znode[] descendants(Znode top, Request.ListRecursive request, Caller caller) {
+    Znode[] found = new Znode[mostDescendants(top, request)];
     int count = 0;
-    ArrayDeque<Znode> parents = new ArrayDeque<>(List.of(top));
+    // The result is also the queue of the breadth-first search.
+    int parent = -1;
     String cursor = "";
-    while (count < limit && !parents.isEmpty()) {
-      List<Znode> page = after(parents.element(), cursor, MAX_PAGE_CHILDREN);
-      for (Znode child : page) {
-        if (count < limit && mayRead.test(child, caller)) {
-          out.writeString(child.path());
-          count++;
-          if (child.childCount() > 0) {
-            parents.add(child);
-          }
+    while (count < found.length && parent < count) {
+      List<Znode> page = after(parent < 0 ? top : found[parent], cursor, MAX_PAGE_CHILDREN);
+      for (Znode stored : page) {
+        Znode child = tree.shown(stored);
+        if (count < found.length && mayRead.test(child, caller)) {
+          found[count++] = child;
         }
       }
       if (page.size() < MAX_PAGE_CHILDREN) {
-        parents.remove();
+        parent++;
         cursor = "";
       } else {
         cursor = page.get(page.size() - 1).name();
       }
     }
-    out.putInt(countAt, count);
+    return first(count, found);
   }
 }

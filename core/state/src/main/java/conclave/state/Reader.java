@@ -16,10 +16,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Writes replies to reads directly from the tree. Stateless, so any number of threads may use it.
+ * Writes replies to reads directly from the tree, or captures them. Stateless, so any number of
+ * threads may use it.
  */
 final class Reader {
   private static final String NUL = "\0";
+
+  /** The header of a part of a multiRead, and its error. */
+  private static final int PART_HEADER_BYTES = 13;
 
   private final StateConfig config;
   private final Tree tree;
@@ -42,24 +46,93 @@ final class Reader {
     return switch (request.op()) {
       case EXISTS -> exists(((Request.Exists) request).path(), caller, out);
       case GET_DATA -> getData(((Request.GetData) request).path(), caller, out);
-      case GET_CHILDREN, GET_CHILDREN2, FILTERED_LIST ->
-          getChildren((Request.OfChildren) request, caller, out);
-      case LIST_WITH_DATA, LIST_RECURSIVE, GET_CHILDREN_PAGE ->
-          listings.read((Request.OfPath) request, caller, out);
       case GET_ACL -> getAcl(((Request.GetAcl) request).path(), caller, out);
       case GET_ALL_CHILDREN_NUMBER ->
           getAllChildrenNumber(((Request.GetAllChildrenNumber) request).path(), caller, out);
+      default -> {
+        CapturedReply reply = capture(request, caller);
+        reply.write(out, Integer.MAX_VALUE);
+        yield reply.error();
+      }
+    };
+  }
+
+  /** Estimates the memory that {@link #capture} allocates. */
+  long captureBytes(Request request, Caller caller) {
+    if (request instanceof Request.MultiRead multi) {
+      long bytes = 0;
+      if (check(multi) == ErrorCode.OK) {
+        for (Request part : multi.ops()) {
+          bytes += PART_HEADER_BYTES + ReplySection.BYTES + captureBytes(part, caller);
+        }
+      }
+      return bytes;
+    }
+    if (request instanceof Request.GetEphemerals) {
+      ZnodeSet owned = tree.ephemeralsOf(caller.sessionId());
+      return owned == null ? 0 : (long) Znode.REFERENCE_BYTES * owned.size();
+    }
+    if (request instanceof Request.GetAcl get) {
+      Znode node = tree.find(get.path());
+      // The writer reserves three bytes for a character.
+      return node == null
+          ? 0
+          : tree.acl(node).stream()
+              .mapToLong(
+                  entry ->
+                      3L
+                          * (Integer.BYTES
+                              + entry.id().scheme().length()
+                              + entry.id().id().length()))
+              .sum();
+    }
+    return request instanceof Request.OfPath list && !list.op().isPointRead()
+        ? listings.captureBytes(list)
+        : 0;
+  }
+
+  CapturedReply capture(Request request, Caller caller) {
+    int parts = request instanceof Request.MultiRead multi ? multi.ops().size() + 1 : 1;
+    CapturedReply reply = new CapturedReply(tree.garbage, parts, parts * PART_HEADER_BYTES);
+    return reply.end(capture(request, caller, reply));
+  }
+
+  /** Adds nothing to {@code out} unless the result is OK. */
+  private ErrorCode capture(Request request, Caller caller, CapturedReply out) {
+    if (request instanceof Request.Unreadable) {
+      return ErrorCode.MARSHALLING_ERROR;
+    }
+    return switch (request.op()) {
+      case EXISTS, GET_DATA -> captureZnode((Request.OfPath) request, caller, out);
+      case GET_ACL, GET_ALL_CHILDREN_NUMBER -> read(request, caller, out.literal());
+      case GET_CHILDREN,
+          GET_CHILDREN2,
+          FILTERED_LIST,
+          LIST_WITH_DATA,
+          LIST_RECURSIVE,
+          GET_CHILDREN_PAGE ->
+          listings.capture((Request.OfPath) request, caller, out);
       case GET_EPHEMERALS -> getEphemerals(((Request.GetEphemerals) request).prefix(), caller, out);
       case MULTI_READ -> multiRead((Request.MultiRead) request, caller, out);
       default -> throw new IllegalArgumentException("not a read: " + request);
     };
   }
 
+  private ErrorCode captureZnode(Request.OfPath request, Caller caller, CapturedReply out) {
+    Znode node = tree.findShown(request.path());
+    if (node == null || !permits(node, Acl.READ, caller)) {
+      // An error, or a virtual znode.
+      return read(request, caller, out.literal());
+    }
+    out.add(new ReplySection.Single(stats, node, request.op() == OpCode.GET_DATA));
+    return ErrorCode.OK;
+  }
+
   private ErrorCode exists(String path, Caller caller, JuteWriter out) {
     if (path.contains(NUL)) {
       return ErrorCode.BAD_ARGUMENTS;
     }
-    Znode node = tree.find(path);
+    Znode node = tree.findShown(path);
     if (node == null && Extensions.isAnnouncement(path)) {
       announcement(path).stat().write(out);
       return ErrorCode.OK;
@@ -75,7 +148,7 @@ final class Reader {
   }
 
   private ErrorCode getData(String path, Caller caller, JuteWriter out) {
-    Znode node = tree.find(path);
+    Znode node = tree.findShown(path);
     if (node == null && Extensions.isAnnouncement(path)) {
       announcement(path).write(out);
       return ErrorCode.OK;
@@ -99,35 +172,16 @@ final class Reader {
         : KeeperFlag.announcement(keeperFlags.get());
   }
 
-  private ErrorCode getChildren(Request.OfChildren request, Caller caller, JuteWriter out) {
-    ChildList children = children(request, caller);
-    children.write(out);
-    return children.error();
-  }
-
-  ChildList children(Request.OfChildren request, Caller caller) {
-    Znode node = tree.find(request.path());
-    if (node == null) {
-      return ChildList.refused(ErrorCode.NO_NODE);
-    }
-    if (!permits(node, Acl.READ, caller)) {
-      return ChildList.refused(ErrorCode.NO_AUTH);
-    }
-    return ChildList.of(
-        node,
-        request.op() == OpCode.GET_CHILDREN ? null : stats.of(node),
-        listings.filterOf(request));
-  }
-
   private ErrorCode getAcl(String path, Caller caller, JuteWriter out) {
-    Znode node = tree.find(path);
-    if (node == null) {
+    Znode stored = tree.find(path);
+    if (stored == null) {
       return ErrorCode.NO_NODE;
     }
+    Znode node = tree.shown(stored);
     if (!permits(node, Acl.READ | Acl.ADMIN, caller)) {
       return ErrorCode.NO_AUTH;
     }
-    List<Acl> acl = tree.acl(node);
+    List<Acl> acl = tree.isReserved(stored) ? Acl.READ_ONLY : tree.acl(node);
     Acl.writeList(out, permits(node, Acl.ADMIN, caller) ? acl : masked(acl));
     stats.write(node, node.content, out);
     return ErrorCode.OK;
@@ -148,7 +202,7 @@ final class Reader {
   }
 
   private ErrorCode getAllChildrenNumber(String path, Caller caller, JuteWriter out) {
-    Znode node = tree.find(path);
+    Znode node = tree.findShown(path);
     if (node == null) {
       return ErrorCode.NO_NODE;
     }
@@ -159,40 +213,38 @@ final class Reader {
     return ErrorCode.OK;
   }
 
-  private ErrorCode getEphemerals(String prefix, Caller caller, JuteWriter out) {
+  private ErrorCode getEphemerals(String prefix, Caller caller, CapturedReply out) {
     String wanted = prefix.isBlank() || prefix.strip().equals("/") ? "" : prefix;
-    int countAt = out.length();
-    out.writeInt(0);
-    int count = 0;
     ZnodeSet owned = tree.ephemeralsOf(caller.sessionId());
-    if (owned != null) {
-      for (Znode node : owned.toArray()) {
-        String path = node.path();
-        if (path.startsWith(wanted)) {
-          out.writeString(path);
-          count++;
-        }
-      }
-    }
-    out.putInt(countAt, count);
+    out.add(
+        new ReplySection.FullPaths(
+            owned == null ? new Znode[0] : owned.toArray(),
+            node -> wanted.isEmpty() || node.path().startsWith(wanted)));
     return ErrorCode.OK;
   }
 
-  private ErrorCode multiRead(Request.MultiRead request, Caller caller, JuteWriter out) {
+  private ErrorCode check(Request.MultiRead request) {
     for (Request op : request.ops()) {
       if (!op.op().isAllowedInMultiRead()) {
         return ErrorCode.MARSHALLING_ERROR;
       }
     }
-    if (listings.examinesTooMuch(request)) {
-      return ErrorCode.BAD_ARGUMENTS;
+    return listings.examinesTooMuch(request) ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
+  }
+
+  private ErrorCode multiRead(Request.MultiRead request, Caller caller, CapturedReply reply) {
+    ErrorCode refusal = check(request);
+    if (refusal != ErrorCode.OK) {
+      return refusal;
     }
+    JuteWriter out = reply.literal();
     for (Request op : request.ops()) {
       int start = out.length();
       // As in ClickHouse Keeper, a filtered list is answered as getChildren2.
       OpCode type = op.op() == OpCode.FILTERED_LIST ? OpCode.GET_CHILDREN2 : op.op();
       MultiHeader.write(out, type.code(), false, 0);
-      ErrorCode error = read(op, caller, out);
+      ErrorCode error = capture(op, caller, reply);
+      reply.endPart(error);
       if (error != ErrorCode.OK) {
         out.truncate(start);
         if (request.keepsTypes()) {
@@ -207,17 +259,9 @@ final class Reader {
     return ErrorCode.OK;
   }
 
-  ErrorCode access(String path, Caller caller) {
-    Znode node = tree.find(path);
-    return node == null
-        ? ErrorCode.NO_NODE
-        : permits(node, Acl.READ, caller) ? ErrorCode.OK : ErrorCode.NO_AUTH;
-  }
-
   private boolean permits(Znode node, int perm, Caller caller) {
     return node.acl() == AclTable.OPEN
-        || (config.skipAcl()
-            ? !AclRules.isReserved(tree.acl(node))
-            : AclRules.permits(tree.acl(node), perm, caller.ids(), config.authSchemes()));
+        || config.skipAcl()
+        || AclRules.permits(tree.acl(node), perm, caller.ids(), config.authSchemes());
   }
 }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change of keys is a transaction that sets the data of the znode {@link Paths#KEYS} to the
  * encoded {@link Change}. The first change creates the znode, so without keys the log and the
- * snapshots are those of ZooKeeper. No client can access the znode, because of its ACL.
+ * snapshots are those of ZooKeeper. Its ACL keeps clients from changing the znode, and reads show
+ * it empty ({@link Tree#shown}).
  *
  * <p>Threads: as in {@link StateMachine}; any thread may call {@link #keyspace} without a lock.
  */

@@ -478,18 +478,16 @@ public final class StateMachine {
     return (int) Math.min(znodes, KeeperWrites.MAX_REMOVED_ZNODES);
   }
 
-  /** Whether the caller can read a znode: OK, NO_NODE or NO_AUTH. */
-  public ErrorCode access(String path, Caller caller) {
-    return reader.access(path, caller);
+  /** Estimates the memory that {@link #capture} allocates, so that it can be reserved first. */
+  public long captureBytes(Request request, Caller caller) {
+    return isReleased ? 0 : reader.captureBytes(request, caller);
   }
 
-  /**
-   * The result of getChildren or filteredList, which stays valid after the shared lock is released.
-   */
-  public ChildList children(Request.OfChildren request, Caller caller) {
+  /** Like {@link #read}, for a reply that is encoded after the shared lock is released. */
+  public CapturedReply capture(Request request, Caller caller) {
     return isReleased
-        ? ChildList.refused(ErrorCode.CONNECTION_LOSS)
-        : reader.children(request, caller);
+        ? new CapturedReply(tree.garbage, 0, 0).end(ErrorCode.CONNECTION_LOSS)
+        : reader.capture(request, caller);
   }
 
   /** A znode's metadata, or null if it doesn't exist. */

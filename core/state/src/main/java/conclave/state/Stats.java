@@ -45,18 +45,22 @@ final class Stats {
 
   /** Like {@code of(node).write(out)}, without allocating the record. */
   void write(Znode node, byte[] content, JuteWriter out) {
-    int children = node.childCount();
+    write(node, content, node.creates(), node.childCount(), node.pzxid(), out);
+  }
+
+  /** Writes the metadata that a znode had with this content and these counters. Needs no lock. */
+  void write(Znode node, byte[] content, int creates, int children, long pzxid, JuteWriter out) {
     out.writeLong(node.czxid);
     out.writeLong(Content.mzxid(content, node.czxid));
     out.writeLong(node.ctimeMs);
     out.writeLong(Content.mtimeMs(content, node.ctimeMs));
     out.writeInt(Content.version(content));
-    out.writeInt(shownCversion(node.creates(), children));
+    out.writeInt(shownCversion(creates, children));
     out.writeInt(Content.aversion(content));
     out.writeLong(tree.shownOwner(Content.owner(content)));
     out.writeInt(Math.max(0, Content.dataLength(content)));
     out.writeInt(children);
-    out.writeLong(node.pzxid());
+    out.writeLong(pzxid);
   }
 
   /**

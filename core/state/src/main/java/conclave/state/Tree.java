@@ -26,6 +26,7 @@ final class Tree {
   private static final int OWNER_BYTES = 96;
 
   final AclTable acls = new AclTable();
+  final Garbage garbage = new Garbage();
   private final boolean extendedTypes;
   private final boolean digestEnabled;
   private final Digester digester = new Digester();
@@ -151,6 +152,26 @@ final class Tree {
     return node;
   }
 
+  /** Like {@link #find}, as clients see the znode. */
+  @Nullable Znode findShown(String path) {
+    Znode node = find(path);
+    return node == null ? null : shown(node);
+  }
+
+  /** Returns the znode, or an empty one that never changes in place of one of the servers' own. */
+  Znode shown(Znode node) {
+    if (!isReserved(node)) {
+      return node;
+    }
+    String name = node.name();
+    byte[] empty = Content.create(name, 0, name.length(), NO_DATA, 0);
+    return new Znode(node.parent, node.hash, node.czxid, node.ctimeMs, empty, AclTable.OPEN, 0);
+  }
+
+  boolean isReserved(Znode node) {
+    return node.acl() != AclTable.OPEN && AclRules.isReserved(acl(node));
+  }
+
   List<Acl> acl(Znode node) {
     return acls.list(node.acl());
   }
@@ -268,6 +289,7 @@ final class Tree {
     countInAncestors(node, -1, -node.bytes());
     acls.release(node.acl());
     digester.forget(node);
+    garbage.deleted(node);
   }
 
   void setData(
@@ -334,9 +356,11 @@ final class Tree {
         owned.memoryBytes += moreBytes;
       }
     }
-    // A ChildList reads names without a lock, and must not find an array that is still empty.
+    // A CapturedReply reads names without a lock, and must not find an array that is still empty.
     VarHandle.storeStoreFence();
+    byte[] old = node.content;
     node.content = content;
+    garbage.replaced(old);
   }
 
   /** The branch of a znode that is in the tree. It stays when the last child is deleted. */
@@ -425,6 +449,7 @@ final class Tree {
     if (snapshot != null) {
       snapshot.invalidate("the tree is being replaced");
     }
+    garbage.released(memoryBytes());
     Znode system = get(Paths.ZOOKEEPER);
     root.ensureBranch().clear();
     root.ensureBranch().add(system);

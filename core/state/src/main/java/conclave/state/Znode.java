@@ -23,6 +23,9 @@ final class Znode {
   /** The share of a hash table that is half full: the parent's, or a {@link ZnodeSet}. */
   private static final int SLOT_BYTES = 8;
 
+  /** A compressed reference. */
+  static final int REFERENCE_BYTES = 4;
+
   /** The highest snapshot mark. */
   static final int MAX_MARK = (1 << MARK_BITS) - 1;
 
@@ -90,6 +93,12 @@ final class Znode {
   int creates() {
     Branch b = branch;
     return b == null ? 0 : b.creates;
+  }
+
+  /** A new array of the children, unordered. */
+  Znode[] children() {
+    Branch b = branch;
+    return b == null ? new Znode[0] : b.children();
   }
 
   int childCount() {

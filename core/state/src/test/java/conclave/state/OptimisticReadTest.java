@@ -127,23 +127,4 @@ class OptimisticReadTest {
       assertThat(data.stat().dataLength()).isEqualTo(length);
     }
   }
-
-  @Test
-  void childListKeepsItsZxidWhileTheTreeChanges() {
-    Harness h = new Harness();
-    h.create("/a");
-    h.create("/a/old");
-    Request.GetChildren request = new Request.GetChildren(OpCode.GET_CHILDREN2, "/a", false);
-    Caller caller = new Caller(0, 0, List.of());
-    JuteWriter expected = new JuteWriter();
-    h.state.read(request, caller, expected);
-    ChildList children = h.state.children(request, caller);
-    h.set("/a/old", "changed");
-    h.delete("/a/old");
-    h.create("/a/new");
-
-    JuteWriter actual = new JuteWriter();
-    children.write(actual);
-    assertThat(actual.toByteArray()).isEqualTo(expected.toByteArray()).asString().contains("old");
-  }
 }

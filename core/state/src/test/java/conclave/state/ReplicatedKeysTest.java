@@ -30,7 +30,7 @@ class ReplicatedKeysTest {
 
   private final Harness leader = new Harness();
 
-  private static ReplicatedKeys.Prepared put(Harness on, String key, String value) {
+  static ReplicatedKeys.Prepared put(Harness on, String key, String value) {
     Put put = Put.of(key.getBytes(UTF_8), value.getBytes(UTF_8));
     ReplicatedKeys.Prepared prepared = on.state.keys().prepare(put, SERVER, ++on.zxid, ++on.timeMs);
     on.log.add(prepared.txn());
@@ -128,15 +128,13 @@ class ReplicatedKeysTest {
             new Request.Create(OpCode.CREATE, path + "/child", data, Acl.OPEN, 0, 0))) {
       assertThat(harness.error(write)).as(write.toString()).isEqualTo(ErrorCode.NO_AUTH);
     }
-    for (Request read :
-        List.of(
-            new Request.GetData(path, false),
-            new Request.Exists(path, false),
-            new Request.GetAcl(path))) {
-      assertThat(harness.state.read(read, harness.caller, new JuteWriter()))
-          .as(read.toString())
-          .isEqualTo(ErrorCode.NO_AUTH);
-    }
+    assertThat(harness.read(new Request.GetData(path, false)))
+        .isInstanceOfSatisfying(
+            conclave.protocol.Reply.OfData.class,
+            shown -> {
+              assertThat(shown.data()).isEmpty();
+              assertThat(shown.stat().dataLength()).isZero();
+            });
     assertThat(value(harness.state, "a")).isEqualTo("1");
   }
 

@@ -104,8 +104,9 @@ class SlowReaderTest {
           assertThat(writer.readReply().header().err()).isZero();
         }
       }
-      // About 240 bytes for each event, and twice that for the buffer's growth.
-      assertThat(directMemory() - before).isLessThan(2L * rounds * each * 300);
+      // About 240 bytes for each event, and twice that for the buffer's growth. The pool grows in
+      // chunks.
+      assertThat(directMemory() - before).isLessThan(2L * rounds * each * 300 + (1 << 20));
 
       int events = 0;
       while (events < rounds * each + 1) {

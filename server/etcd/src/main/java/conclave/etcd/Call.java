@@ -6,6 +6,7 @@ import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.keyspace.UnavailableException;
+import conclave.replica.admission.Budget;
 import conclave.replica.admission.CallAccount;
 import conclave.replica.admission.CallTicket;
 import io.netty.channel.ChannelFuture;

@@ -1,5 +1,6 @@
 package conclave.etcd;
 
+import conclave.replica.admission.Budget;
 import conclave.replica.admission.CallAccount;
 import conclave.replica.admission.CallAdmission;
 import java.net.InetAddress;

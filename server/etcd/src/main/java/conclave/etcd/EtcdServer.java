@@ -3,6 +3,7 @@ package conclave.etcd;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.keyspace.KeyspaceService;
+import conclave.replica.admission.Budget;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
@@ -94,6 +95,10 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   private HttpLimits limits(EtcdOptions options) {
+    // Incomplete bodies have no tenant yet, so they must leave memory for other clients.
+    Budget bodies =
+        new Budget(
+            Math.max(options.maxBytes() / 2, 2L * options.maxMessageBytes()), methods.memory());
     return new HttpLimits(
         // Admission limits the connections.
         Integer.MAX_VALUE,
@@ -102,9 +107,7 @@ public final class EtcdServer implements AutoCloseable {
         HttpLimits.DEFAULT.maxLineBytes(),
         // Base64 makes values longer by a third.
         2 * options.maxMessageBytes(),
-        // Incomplete bodies have no tenant yet, so they must leave memory for other clients.
-        new Budget(
-            Math.max(options.maxBytes() / 2, 2L * options.maxMessageBytes()), methods.memory()));
+        HttpLimits.Memory.of(bodies::take, bodies::release));
   }
 
   private ChannelHandler grpc(@Nullable SSLSession tls) {

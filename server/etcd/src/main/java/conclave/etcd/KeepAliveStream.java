@@ -4,6 +4,7 @@ import conclave.etcd.wire.LeaseKeepAliveRequest;
 import conclave.etcd.wire.LeaseKeepAliveResponse;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.UnavailableException;
+import conclave.replica.admission.Budget;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package conclave.etcd;
 
 import conclave.etcd.wire.WatchCreateRequest;
 import conclave.keyspace.KeyRange;
+import conclave.replica.admission.Budget;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -20,6 +20,7 @@ import conclave.keyspace.MappedList;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
+import conclave.replica.admission.Budget;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;

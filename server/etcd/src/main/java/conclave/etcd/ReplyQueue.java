@@ -3,6 +3,7 @@ package conclave.etcd;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.UnavailableException.Reason;
+import conclave.replica.admission.Budget;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayDeque;
 import java.util.Iterator;

@@ -1,5 +1,6 @@
 package conclave.etcd;
 
+import conclave.replica.admission.Budget;
 import conclave.replica.admission.CallTicket;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import conclave.etcd.wire.WatchRequest;
 import conclave.keyspace.Auth;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Refusal;
+import conclave.replica.admission.Budget;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.util.HashMap;

@@ -13,6 +13,7 @@ import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Request;
 import conclave.keyspace.UnavailableException;
+import conclave.replica.admission.Budget;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.ArrayDeque;
 import java.util.Arrays;

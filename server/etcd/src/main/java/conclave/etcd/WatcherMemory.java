@@ -1,5 +1,6 @@
 package conclave.etcd;
 
+import conclave.replica.admission.Budget;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

@@ -16,6 +16,7 @@ import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Limits;
 import conclave.keyspace.Request;
+import conclave.replica.admission.Budget;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.util.concurrent.EventExecutor;
 import java.nio.charset.StandardCharsets;

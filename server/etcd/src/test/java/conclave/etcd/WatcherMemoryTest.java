@@ -2,6 +2,7 @@ package conclave.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.replica.admission.Budget;
 import org.junit.jupiter.api.Test;
 
 class WatcherMemoryTest {

@@ -1,5 +1,7 @@
 package conclave.http;
 
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,16 +31,21 @@ public record HttpLimits(
 
   /** A limited number of bytes that connections share. Thread-safe. */
   public interface Memory {
-    Memory UNLIMITED =
-        new Memory() {
-          @Override
-          public boolean take(long bytes) {
-            return true;
-          }
+    Memory UNLIMITED = of(bytes -> true, bytes -> {});
 
-          @Override
-          public void release(long bytes) {}
-        };
+    static Memory of(LongPredicate take, LongConsumer release) {
+      return new Memory() {
+        @Override
+        public boolean take(long bytes) {
+          return take.test(bytes);
+        }
+
+        @Override
+        public void release(long bytes) {
+          release.accept(bytes);
+        }
+      };
+    }
 
     /** Takes bytes; returns false if too few are left. */
     boolean take(long bytes);

@@ -3,12 +3,12 @@ package conclave.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.Certificates;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
-import conclave.server.auth.Certificates;
 import conclave.server.auth.TlsException;
 import java.io.IOException;
 import java.net.URI;

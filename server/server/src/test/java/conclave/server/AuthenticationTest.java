@@ -3,13 +3,13 @@ package conclave.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.Certificates;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
-import conclave.server.auth.Certificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Certificates;
 import conclave.harness.FreePorts;
-import conclave.server.auth.Certificates;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;

@@ -3,6 +3,7 @@ package conclave.simulator;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.replica.session.ClientLink;
@@ -32,6 +33,11 @@ final class ServerConnection implements ClientLink, Network.Handler {
   private final ArrayDeque<byte[]> unread = new ArrayDeque<>();
 
   private final ReadAhead readAhead;
+
+  /** The client receives whole frames, so the pieces of a long reply are joined here. */
+  private final JuteWriter pieces = new JuteWriter(0);
+
+  private int longReplyBytes;
 
   private boolean isEstablished;
   private boolean isCheckScheduled;
@@ -127,13 +133,36 @@ final class ServerConnection implements ClientLink, Network.Handler {
       isEstablished = true;
       clients.touched(session);
     }
-    clients.checkMayReply();
+    checkMayBeginFrame();
     end.send(Arrays.copyOf(frame, length), PACKET_HEADER_BYTES + length);
   }
 
   @Override
-  public void sendEvent(WatchEvent event, byte[] frame) {
+  public void beginPieces(int frameBytes) {
+    checkMayBeginFrame();
+    longReplyBytes = frameBytes;
+  }
+
+  @Override
+  public void sendPiece(byte[] piece, int length) {
+    pieces.writeRaw(piece, 0, length);
+    if (pieces.length() == longReplyBytes) {
+      pieces.reset();
+      sendReply(pieces.array(), longReplyBytes);
+    }
+  }
+
+  private void checkMayBeginFrame() {
     clients.checkMayReply();
+    if (pieces.length() > 0 && session.isServing()) {
+      throw new Violation(
+          "nothing is sent between the pieces of a reply", "session=" + session.sessionId());
+    }
+  }
+
+  @Override
+  public void sendEvent(WatchEvent event, byte[] frame) {
+    checkMayBeginFrame();
     end.send(frame, PACKET_HEADER_BYTES + frame.length);
   }
 

@@ -40,6 +40,7 @@ final class SimulatedClients extends SessionLoop {
   /** A few replies. */
   private static final int FEW_BYTES = 200;
 
+  private static final int FEW_PIECE_BYTES = 16;
   private static final int FEW_REQUEST_BYTES = 1500;
 
   private static final int FEW_PER_SECOND = 20;
@@ -87,7 +88,7 @@ final class SimulatedClients extends SessionLoop {
         settings.outstandingLimit() < 1000
             ? ConnectionThrottle.Settings.of(3, 1000 / FEW_PER_SECOND)
             : ConnectionThrottle.Settings.OFF;
-    this.admission = new Admission(ServerLimits.of(sessionRate), random::nextDouble);
+    this.admission = new Admission(ServerLimits.of(sessionRate, FEW_BYTES), random::nextDouble);
     this.calls = new CallAdmission(admission, FEW_REQUEST_BYTES, new CallLoop());
   }
 
@@ -122,7 +123,7 @@ final class SimulatedClients extends SessionLoop {
         outstanding < 1000 ? FEW_REQUEST_BYTES : Long.MAX_VALUE,
         outstanding < 1000 ? FEW_REQUEST_BYTES : Long.MAX_VALUE,
         outstanding < 1000 ? FEW_BYTES : Long.MAX_VALUE,
-        MAX_REPLY_BYTES,
+        outstanding == 1 ? FEW_PIECE_BYTES : MAX_REPLY_BYTES,
         false,
         false,
         AuthSchemes.DEFAULT,

@@ -60,8 +60,8 @@ public final class LoopAdmission<W extends Waiter> {
       case NO_LEADER -> withoutLeader.add(waiter);
       case TURN -> ready(waiter);
       case QUOTA -> overQuota.add(waiter);
-      case EVENTS -> {
-        // Ends with the answers to the client's own writes.
+      case EVENTS, MEMORY -> {
+        // The session ends these itself.
       }
     }
   }

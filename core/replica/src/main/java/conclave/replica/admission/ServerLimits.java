@@ -20,7 +20,13 @@ public record ServerLimits(
     long maxWatchBytes) {
   /** Limits nothing but the rate of new sessions. */
   public static ServerLimits of(ConnectionThrottle.Settings sessionRate) {
+    return of(sessionRate, Long.MAX_VALUE);
+  }
+
+  /** Also limits the memory for replies. */
+  public static ServerLimits of(ConnectionThrottle.Settings sessionRate, long maxUnreadBytes) {
     long none = Long.MAX_VALUE;
-    return new ServerLimits(0, 0, -1, none, Integer.MAX_VALUE, sessionRate, none, none, none);
+    return new ServerLimits(
+        0, 0, -1, none, Integer.MAX_VALUE, sessionRate, maxUnreadBytes, none, none);
   }
 }

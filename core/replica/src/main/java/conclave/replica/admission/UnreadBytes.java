@@ -7,7 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * maxUnreadBytes}, in addition to the limits for each connection. Thread-safe.
  */
 public final class UnreadBytes {
+  /** One reply may have this fraction of {@code maxMemoryBytes}, also beside a full tree. */
+  private static final int LARGE_REPLY_DIVISOR = 8;
+
   private final long most;
+  private final ReplyMemory replies;
   private final MemoryBudget memory;
   private final AtomicLong bytes = new AtomicLong();
 
@@ -17,6 +21,20 @@ public final class UnreadBytes {
   public UnreadBytes(long most, MemoryBudget memory) {
     this.memory = memory;
     this.most = most;
+    this.replies =
+        new ReplyMemory(
+            () -> limitBytes() / 2,
+            () -> Math.max(limitBytes(), memory.maxBytes() / LARGE_REPLY_DIVISOR));
+  }
+
+  /** The part that long replies reserve. */
+  public ReplyMemory replies() {
+    return replies;
+  }
+
+  /** What is neither used nor reserved; may be negative. */
+  public long freeBytes() {
+    return limitBytes() - bytes.get() - replies.sharedBytes();
   }
 
   /** Adds bytes, or removes them if {@code delta} is negative. */
@@ -26,6 +44,7 @@ public final class UnreadBytes {
 
   /** Whether the limit is exceeded, so that a connection must be closed. */
   public boolean isExceeded() {
+    // Without reservations: a read that was admitted must not cost another client its connection.
     return bytes.get() > limitBytes();
   }
 
@@ -53,6 +72,6 @@ public final class UnreadBytes {
   }
 
   public long bytes() {
-    return bytes.get();
+    return bytes.get() + replies.usedBytes();
   }
 }

@@ -12,6 +12,8 @@ public enum WaitReason {
   EVENTS,
   /** The next request waits because the tenant exceeds its quota. */
   QUOTA,
+  /** The next read waits for {@link ReplyMemory}. */
+  MEMORY,
   /** The member has no leader. Not even pings are answered, because they would prove a session. */
   NO_LEADER;
 

@@ -16,6 +16,21 @@ public interface ClientLink {
    */
   void sendReply(byte[] frame, int length);
 
+  /** A reply of this length follows in pieces, with nothing between them. */
+  void beginPieces(int frameBytes);
+
+  /**
+   * Sends the next piece at once.
+   *
+   * @param piece valid only during the call
+   */
+  void sendPiece(byte[] piece, int length);
+
+  /**
+   * Counts memory that this client occupies or, if negative, releases. May close the connection.
+   */
+  default void occupy(long bytes) {}
+
   /** Sends an event. */
   void sendEvent(WatchEvent event, byte[] frame);
 

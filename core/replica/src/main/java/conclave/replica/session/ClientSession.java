@@ -20,6 +20,7 @@ import conclave.replica.admission.WaitReason;
 import conclave.replica.admission.Waiter;
 import conclave.state.AclRules;
 import conclave.state.Caller;
+import conclave.state.CapturedReply;
 import conclave.state.ClientQuota;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchCount;
@@ -78,6 +79,7 @@ public class ClientSession implements Client, Waiter {
   private boolean hasWatches;
   private final Dialect dialect = new Dialect();
   private boolean hasInputEnded;
+  private @Nullable LongReply longReply;
 
   /** The zxid of the newest reply. */
   private long newestZxid;
@@ -141,7 +143,7 @@ public class ClientSession implements Client, Waiter {
   }
 
   /** Whether the client gets replies and events. */
-  boolean isServing() {
+  public boolean isServing() {
     return stage == Stage.OPEN;
   }
 
@@ -336,7 +338,11 @@ public class ClientSession implements Client, Waiter {
             || AclRules.permits(event.acl(), Acl.READ, ids, settings.schemes()))) {
       byte[] frame = loop.frameOf(event);
       tenant().sent(frame.length, loop.nowNanos());
-      link.sendEvent(event, frame);
+      if (isSendingPieces()) {
+        longReply().hold(frame.length, () -> link.sendEvent(event, frame));
+      } else {
+        link.sendEvent(event, frame);
+      }
     }
   }
 
@@ -352,7 +358,12 @@ public class ClientSession implements Client, Waiter {
   void endReply(JuteWriter writer) {
     writer.putInt(0, writer.length() - Integer.BYTES);
     tenant().sent(writer.length(), loop.nowNanos());
-    link.sendReply(writer.array(), writer.length());
+    if (isSendingPieces()) {
+      byte[] frame = writer.toByteArray();
+      longReply().hold(frame.length, () -> link.sendReply(frame, frame.length));
+    } else {
+      link.sendReply(writer.array(), writer.length());
+    }
     loop.charge(this, Math.max(writer.length(), SessionLoop.REPLY_BYTES));
   }
 
@@ -366,6 +377,18 @@ public class ClientSession implements Client, Waiter {
       body.write(writer);
     }
     endReply(writer);
+  }
+
+  /** Sends the reply to a read, in pieces if it is long. */
+  void reply(int xid, long zxid, CapturedReply body) {
+    JuteWriter writer = beginReply();
+    ReplyHeader.write(writer, xid, zxid, body.error().code());
+    if (body.remainingBytes() > loop.settings().pieceBytes()) {
+      longReply().begin(writer, body);
+    } else {
+      body.write(writer, Integer.MAX_VALUE);
+      endReply(writer);
+    }
   }
 
   /** Sends the reply to a request that the replica has executed. */
@@ -416,6 +439,27 @@ public class ClientSession implements Client, Waiter {
     if (isServing()) {
       newestZxid = isCurrent && requests.isSettled() ? Math.max(newestZxid, applied) : newestZxid;
       reply(xid, newestZxid, error, Reply.NOTHING);
+    }
+  }
+
+  /** Returns the long reply to the current read, which the first call creates. */
+  LongReply longReply() {
+    if (longReply == null) {
+      longReply = new LongReply(this, loop);
+      loop.longReplies().add(longReply);
+    }
+    return longReply;
+  }
+
+  boolean isSendingPieces() {
+    return longReply != null && longReply.isSending();
+  }
+
+  void endLongReply() {
+    if (longReply != null) {
+      loop.longReplies().remove(longReply);
+      longReply.release();
+      longReply = null;
     }
   }
 
@@ -523,6 +567,7 @@ public class ClientSession implements Client, Waiter {
     if (isOpen()) {
       stage = Stage.CLOSING;
     }
+    endLongReply();
   }
 
   /** The client has disconnected. Writes that it sent earlier are still executed. */
@@ -530,6 +575,7 @@ public class ClientSession implements Client, Waiter {
     if (isClosed()) {
       return;
     }
+    endLongReply();
     if (isServing()) {
       stage = Stage.LEAVING;
       link.resume();

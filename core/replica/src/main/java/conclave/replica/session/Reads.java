@@ -8,14 +8,17 @@ import conclave.protocol.Reply;
 import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
 import conclave.protocol.Stat;
+import conclave.replica.admission.UnreadBytes;
 import conclave.replica.admission.WatchLimit;
-import conclave.state.ChildList;
+import conclave.state.CapturedReply;
 import conclave.state.StateMachine;
 import conclave.state.WatchTable;
 import conclave.state.WatchTable.Mode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,28 +42,44 @@ final class Reads {
 
   private static final int EXAMINED_FOR_A_PAGE = 2000;
 
-  private static final int FIRST_MULTI_READ_BYTES = 1024;
+  /**
+   * The reply for one znode is encoded directly from the tree, up to the length of so many pieces.
+   */
+  private static final int DIRECT_PIECES = 4;
 
-  private static final Runnable NOTHING = () -> {};
+  private static final int HEADER_BYTES = Integer.BYTES + ReplyHeader.LENGTH;
+
+  private enum Result {
+    ANSWERED,
+    REFUSED,
+    POSTPONED
+  }
 
   private final SessionLoop loop;
+  private @Nullable JuteWriter direct;
 
   Reads(SessionLoop loop) {
     this.loop = loop;
   }
 
-  /** Returns false if the read must be repeated in a later turn, after a backlog of events. */
+  /** Returns false if the read must be repeated: after a backlog of events, or with memory. */
   boolean serve(ClientSession session, int xid, Request request, long receivedNanos) {
+    Result result;
     try {
-      boolean isDone =
+      result =
           isPlain(request) && serveOptimistically(session, xid, request)
-              || serveExclusively(session, xid, request);
-      if (!isDone) {
-        return false;
-      }
-    } catch (RecordTooLargeException e) {
-      // A multiRead can ask in one frame for more than all memory.
-      refuseReply(session, xid, request, e);
+              ? Result.ANSWERED
+              : serveExclusively(session, state -> read(session, xid, request, state));
+    } catch (RecordTooLargeException tooLongForDirectReply) {
+      result = serveExclusively(session, state -> capture(session, xid, request, state));
+    }
+    if (result == Result.POSTPONED) {
+      return false;
+    }
+    if (!session.isSendingPieces()) {
+      session.endLongReply();
+    }
+    if (result == Result.REFUSED) {
       return true;
     }
     if (request instanceof Request.OfPath of) {
@@ -72,9 +91,8 @@ final class Reads {
     return true;
   }
 
-  private void refuseReply(
-      ClientSession session, int xid, Request request, RecordTooLargeException cause) {
-    loop.charge(session, SessionLoop.MAX_REPLY_BYTES);
+  private static Result refuse(
+      ClientSession session, int xid, Request request, ErrorCode error, String why) {
     String path = request instanceof Request.OfPath of ? " of " + of.path() : "";
     String advice =
         request instanceof Request.MultiRead
@@ -82,10 +100,19 @@ final class Reads {
             : "`conclave ls` and `conclave delete -r` read in pages";
     session
         .link()
-        .reportRefusal(
-            "a %s%s whose reply is too long (%s); %s"
-                .formatted(request.op(), path, cause.getMessage(), advice));
-    session.refuseRead(xid, ErrorCode.MARSHALLING_ERROR);
+        .reportRefusal("a %s%s whose reply %s; %s".formatted(request.op(), path, why, advice));
+    session.refuseRead(xid, error);
+    return Result.REFUSED;
+  }
+
+  /** Starts a frame in a writer that throws {@link RecordTooLargeException} for a long reply. */
+  private JuteWriter beginDirectReply() {
+    if (direct == null) {
+      direct = new JuteWriter(HEADER_BYTES, DIRECT_PIECES * loop.settings().pieceBytes());
+    }
+    direct.reset();
+    direct.writeInt(0);
+    return direct;
   }
 
   private boolean serveOptimistically(ClientSession session, int xid, Request request) {
@@ -93,7 +120,7 @@ final class Reads {
       if (!session.isOpen()) {
         return true;
       }
-      JuteWriter writer = session.beginReply();
+      JuteWriter writer = beginDirectReply();
       loop.reply(xid, request, session.reader(), writer);
       if (!loop.hasDeliveries()) {
         session.endReply(writer);
@@ -107,37 +134,39 @@ final class Reads {
   }
 
   /** Reads while no change is applied, and so nothing delivered. */
-  private boolean serveExclusively(ClientSession session, int xid, Request request) {
-    Optional<Runnable> rest;
+  private Result serveExclusively(
+      ClientSession session, Function<StateMachine, Supplier<Result>> read) {
+    Optional<Supplier<Result>> rest;
     do {
       // Not inside of look: what is passed on may close sessions, which looks at the tree, too.
       boolean isCurrent = loop.catchUp();
       if (!isCurrent || !session.isOpen()) {
-        return !session.isOpen();
+        return session.isOpen() ? Result.POSTPONED : Result.ANSWERED;
       }
       rest =
           loop.look(
-              state ->
-                  loop.hasDeliveries()
-                      ? Optional.empty()
-                      : Optional.of(read(session, xid, request, state)));
+              state -> loop.hasDeliveries() ? Optional.empty() : Optional.of(read.apply(state)));
     } while (rest.isEmpty());
-    rest.get().run();
-    return true;
+    return rest.get().get();
   }
 
   /** Returns the part of the work that needs no lock. */
-  private Runnable read(ClientSession session, int xid, Request request, StateMachine state) {
+  private Supplier<Result> read(
+      ClientSession session, int xid, Request request, StateMachine state) {
     if (request.setsWatches() && refusesWatches(session, xid, request)) {
-      return NOTHING;
+      return () -> Result.ANSWERED;
     }
-    if (request instanceof Request.OfChildren get
-        && (get instanceof Request.GetChildren || get.op() == OpCode.FILTERED_LIST)) {
-      long zxid = loop.lastAppliedZxid();
-      ChildList children = state.children(get, session.reader());
-      setWatch(session, request, children.error());
-      chargeScans(session, request, state);
-      return () -> reply(session, xid, zxid, children);
+    return tryReply(session, xid, request, state)
+        ? () -> Result.ANSWERED
+        : capture(session, xid, request, state);
+  }
+
+  /** Like {@link #read}, for a reply whose length depends on the tree. */
+  private Supplier<Result> capture(
+      ClientSession session, int xid, Request request, StateMachine state) {
+    long bytes = state.captureBytes(request, session.reader());
+    if (bytes > loop.unreservedBytes() && !session.longReply().tryReserve(bytes)) {
+      return () -> awaitMemory(session, xid, request, bytes);
     }
     if (request.usesExtension()) {
       chargeScans(session, request, state);
@@ -146,8 +175,52 @@ final class Reads {
       // The reply may be short, but all ephemerals are compared with the prefix.
       loop.charge(session, (long) PATH_BYTES * state.ephemeralCount(session.sessionId()));
     }
-    reply(session, xid, request, state);
-    return NOTHING;
+    long zxid = loop.lastAppliedZxid();
+    CapturedReply reply = state.capture(request, session.reader());
+    List<Request.OfPath> watched = new ArrayList<>();
+    if (request.setsWatches() && !trySetWatches(session, xid, request, reply, watched)) {
+      return () -> Result.ANSWERED;
+    }
+    return () -> {
+      long length = HEADER_BYTES + reply.remainingBytes();
+      if (length <= maxReplyBytes(request)) {
+        session.reply(xid, zxid, reply);
+        return Result.ANSWERED;
+      }
+      loop.charge(session, SessionLoop.MAX_REPLY_BYTES);
+      loop.look(
+          tree -> {
+            removeWatches(session, watched);
+            return true;
+          });
+      return refuse(
+          session,
+          xid,
+          request,
+          ErrorCode.MARSHALLING_ERROR,
+          "is too long (%s bytes, limit %s)".formatted(length, maxReplyBytes(request)));
+    };
+  }
+
+  /** ClickHouse reads a whole block in one multiRead, and accepts a frame of any length. */
+  private static int maxReplyBytes(Request request) {
+    return request instanceof Request.MultiRead multi && multi.keepsTypes()
+        ? Integer.MAX_VALUE
+        : SessionLoop.MAX_REPLY_BYTES;
+  }
+
+  private Result awaitMemory(ClientSession session, int xid, Request request, long bytes) {
+    if (!session.longReply().isHopeless()) {
+      session.requests().awaitMemory();
+      return Result.POSTPONED;
+    }
+    UnreadBytes unread = loop.admission().unread();
+    return refuse(
+        session,
+        xid,
+        request,
+        session.longReply().isTooLarge() ? ErrorCode.MARSHALLING_ERROR : ErrorCode.THROTTLED_OP,
+        "is too long for the free memory (%s bytes of %s)".formatted(bytes, unread.setting()));
   }
 
   /** A filtered list or a page can be short although many children were examined. */
@@ -165,14 +238,8 @@ final class Reads {
     }
   }
 
-  private static void reply(ClientSession session, int xid, long zxid, ChildList children) {
-    JuteWriter writer = session.beginReply();
-    ReplyHeader.write(writer, xid, zxid, children.error().code());
-    children.write(writer);
-    session.endReply(writer);
-  }
-
-  private void reply(ClientSession session, int xid, Request request, StateMachine state) {
+  /** Returns false if the reply must be captured instead. */
+  private boolean tryReply(ClientSession session, int xid, Request request, StateMachine state) {
     if (request instanceof Request.AddWatch add) {
       ErrorCode error = addWatch(session, add);
       reply(session, xid, error, error == ErrorCode.OK ? new Reply.OfNumber(0) : Reply.NOTHING);
@@ -185,46 +252,46 @@ final class Reads {
       reply(session, xid, ErrorCode.OK, Reply.NOTHING);
     } else if (request instanceof Request.WhoAmI) {
       reply(session, xid, ErrorCode.OK, new Reply.OfClients(loop.whoAmI(session.ids())));
+    } else if (request.op().isPointRead()) {
+      JuteWriter writer = beginDirectReply();
+      setWatch(session, request, loop.reply(xid, request, session.reader(), writer));
+      session.endReply(writer);
     } else {
-      JuteWriter writer =
-          request instanceof Request.MultiRead ? beginMultiRead() : session.beginReply();
-      ErrorCode error = loop.reply(xid, request, session.reader(), writer);
-      setWatch(session, request, error);
-      if (error != ErrorCode.OK
-          || !(request instanceof Request.MultiRead multi)
-          || trySetWatches(session, xid, multi, state)) {
-        session.endReply(writer);
-      }
+      return false;
     }
+    return true;
   }
 
   /**
-   * Sets the watches of all parts. At a limit it sets none, replies with a refusal, and returns
-   * false.
+   * Sets the watches of the parts that were answered, and lists the new ones in {@code added}. At a
+   * limit it sets none, replies with a refusal, and returns false.
    */
   private boolean trySetWatches(
-      ClientSession session, int xid, Request.MultiRead multi, StateMachine state) {
-    List<Request.OfPath> added = new ArrayList<>();
-    for (Request part : multi.ops()) {
+      ClientSession session,
+      int xid,
+      Request request,
+      CapturedReply reply,
+      List<Request.OfPath> added) {
+    List<Request> parts = request.parts();
+    for (int i = 0; i < parts.size(); i++) {
+      Request part = parts.get(i);
       if (part.watch()
           && part instanceof Request.OfPath read
           && !loop.watches().contains(read.path(), session, modeOf(read))) {
-        if (refusesWatches(session, xid, multi)) {
-          added.forEach(each -> loop.watches().remove(each.path(), session, modeOf(each)));
+        if (refusesWatches(session, xid, request)) {
+          removeWatches(session, added);
           return false;
         }
         loop.charge(session, SessionLoop.WATCH_BYTES);
-        setWatch(session, read, state.access(read.path(), session.reader()));
+        setWatch(session, read, reply.errorOfPart(i));
         added.add(read);
       }
     }
     return true;
   }
 
-  private JuteWriter beginMultiRead() {
-    JuteWriter writer = new JuteWriter(FIRST_MULTI_READ_BYTES, loop.settings().multiReadBytes());
-    writer.writeInt(0);
-    return writer;
+  private void removeWatches(ClientSession session, List<Request.OfPath> reads) {
+    reads.forEach(each -> loop.watches().remove(each.path(), session, modeOf(each)));
   }
 
   private static int pathsOf(Request.SetWatches set) {

@@ -1,6 +1,9 @@
 package conclave.replica.session;
 
 import conclave.protocol.ErrorCode;
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.replica.Submission;
@@ -10,6 +13,7 @@ import conclave.replica.admission.WaitReason;
 import conclave.replica.admission.Waits;
 import conclave.state.Caller;
 import java.util.ArrayDeque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +27,37 @@ final class RequestQueue {
 
   /**
    * @param request null for an unknown one, which ends the connection
+   * @param encodedParts those of a long multiRead, which take several times the memory as objects
    * @param throttled whether it waits for the request throttle
    */
   private record Waiting(
-      int xid, @Nullable Request request, int bytes, long receivedNanos, boolean throttled) {}
+      int xid,
+      @Nullable Request request,
+      byte @Nullable [] encodedParts,
+      int bytes,
+      long receivedNanos,
+      boolean throttled) {
+    private static final int MOST_DECODED_PARTS = 1024;
+
+    static Waiting of(
+        int xid, @Nullable Request request, int bytes, long receivedNanos, boolean throttled) {
+      if (request instanceof Request.MultiRead multi && multi.ops().size() > MOST_DECODED_PARTS) {
+        JuteWriter parts = new JuteWriter(bytes);
+        multi.write(parts);
+        Request empty = new Request.MultiRead(List.of(), multi.keepsTypes());
+        return new Waiting(xid, empty, parts.array(), bytes, receivedNanos, throttled);
+      }
+      return new Waiting(xid, request, null, bytes, receivedNanos, throttled);
+    }
+
+    @Nullable Request decoded() {
+      return encodedParts != null && request instanceof Request.MultiRead empty
+          ? new Request.MultiRead(
+              Request.read(OpCode.MULTI_READ, new JuteReader(encodedParts)).parts(),
+              empty.keepsTypes())
+          : request;
+    }
+  }
 
   /** Requests that may wait before no more are read. */
   private static final int MOST_WAITING = 1024;
@@ -76,7 +107,11 @@ final class RequestQueue {
                 && !framesWaitForTurn
                 && !waits.isActive(WaitReason.NO_LEADER)
                 && !hasTooManyBytes()
-                && !link.isBackedUp());
+                && !isBackedUp());
+  }
+
+  private boolean isBackedUp() {
+    return session.isSendingPieces() || link.isBackedUp();
   }
 
   /** Writes that the replica hasn't answered. */
@@ -101,7 +136,7 @@ final class RequestQueue {
       process(xid, request, bytes, loop.nowNanos());
     } else {
       waiting.addLast(
-          new Waiting(xid, request, bytes, loop.nowNanos(), waits.isActive(WaitReason.THROTTLE)));
+          Waiting.of(xid, request, bytes, loop.nowNanos(), waits.isActive(WaitReason.THROTTLE)));
     }
   }
 
@@ -129,7 +164,7 @@ final class RequestQueue {
       return false;
     }
     if (!isWrite(request)) {
-      return isSettled() && !mustWaitForTurn();
+      return isSettled() && !waits.isActive(WaitReason.MEMORY) && !mustWaitForTurn();
     }
     if (stopped
         || isThrottled()
@@ -168,7 +203,7 @@ final class RequestQueue {
     return waitIf(areTooMany, WaitReason.EVENTS);
   }
 
-  private boolean mustWaitForTurn() {
+  boolean mustWaitForTurn() {
     return waitIf(loop.isTurnOver(), WaitReason.TURN);
   }
 
@@ -189,7 +224,7 @@ final class RequestQueue {
     } else if (loop.reads().serve(session, xid, request, receivedNanos)) {
       release(bytes);
     } else {
-      waiting.addFirst(new Waiting(xid, request, bytes, receivedNanos, false));
+      waiting.addFirst(Waiting.of(xid, request, bytes, receivedNanos, false));
       mustWaitForTurn();
     }
   }
@@ -234,6 +269,18 @@ final class RequestQueue {
     waitIf(true, WaitReason.CAPACITY);
   }
 
+  /** The current read waits until {@link #retryRead}. */
+  void awaitMemory() {
+    waitIf(true, WaitReason.MEMORY);
+  }
+
+  void retryRead() {
+    if (waits.isActive(WaitReason.MEMORY)) {
+      waitEnded(WaitReason.MEMORY);
+      loop.ready(session);
+    }
+  }
+
   void awaitLeader() {
     waitIf(true, WaitReason.NO_LEADER);
   }
@@ -247,7 +294,7 @@ final class RequestQueue {
     long nanos = waits.end(reason, loop.nowNanos());
     switch (reason) {
       case QUOTA -> session.tenant().waitedForQuota(nanos);
-      case CAPACITY, TURN, EVENTS -> session.tenant().waited(nanos);
+      case CAPACITY, TURN, EVENTS, MEMORY -> session.tenant().waited(nanos);
       case THROTTLE, NO_LEADER -> {
         // The first is counted for each request, and no tenant causes the second.
       }
@@ -301,7 +348,10 @@ final class RequestQueue {
       framesWaitForTurn = false;
       waitEnded(WaitReason.TURN);
     }
-    while (session.isServing() && !link.isBackedUp() && processFirst()) {
+    if (session.isSendingPieces()) {
+      session.longReply().proceed();
+    }
+    while (session.isServing() && !isBackedUp() && processFirst()) {
       continue;
     }
     link.resume();
@@ -340,7 +390,7 @@ final class RequestQueue {
       session.replyWithNewestZxid(first.xid(), ErrorCode.THROTTLED_OP);
       release(first.bytes());
     } else {
-      process(first.xid(), first.request(), first.bytes(), first.receivedNanos());
+      process(first.xid(), first.decoded(), first.bytes(), first.receivedNanos());
     }
     return true;
   }

@@ -25,8 +25,10 @@ import conclave.state.StateMachine;
 import conclave.state.WatchEvent;
 import conclave.state.WatchTable;
 import conclave.state.Watcher;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * the server around the sessions. Belongs to the event loop's thread.
  */
 public abstract class SessionLoop {
-  /** Larger replies can't be sent. */
+  /** Longer replies are refused, because clients close the connection instead of reading them. */
   public static final int MAX_REPLY_BYTES = 64 * 1024 * 1024;
 
   private static final int SCRATCH_BYTES = 8 * 1024;
@@ -57,6 +59,7 @@ public abstract class SessionLoop {
   private final DeliveryGate gate = new DeliveryGate(this);
   private final Reads reads = new Reads(this);
   private final LoopAdmission<ClientSession> queues = new LoopAdmission<>(this::settings);
+  private final Set<LongReply> longReplies = new LinkedHashSet<>();
   private @Nullable Tenants tenants;
 
   /** Whether {@link #drain} has left deliveries for later. */
@@ -211,19 +214,29 @@ public abstract class SessionLoop {
 
   /** Whether {@link #checkTimedWaits} must be called some milliseconds later. */
   public boolean hasTimedWaits() {
-    return queues.hasOverQuota() || isPaused();
+    return queues.hasOverQuota() || isPaused() || !longReplies.isEmpty();
   }
 
-  /** Ends the waits for quotas and for a leader that have lasted long enough. */
+  /** Ends the waits for quotas, memory and a leader that have lasted long enough. */
   public void checkTimedWaits() {
     queues.releaseWithinQuota(nowNanos());
     gate.closeOverdue();
+    List.copyOf(longReplies).forEach(LongReply::check);
   }
 
   // --- for the sessions
 
   Reads reads() {
     return reads;
+  }
+
+  Set<LongReply> longReplies() {
+    return longReplies;
+  }
+
+  /** What a reply may occupy without a reservation, so that small reads never wait for memory. */
+  int unreservedBytes() {
+    return settings().pieceBytes() / 4;
   }
 
   /** An empty writer for one reply. */

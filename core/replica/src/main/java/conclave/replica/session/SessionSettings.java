@@ -8,7 +8,7 @@ import conclave.state.AuthSchemes;
  * What client sessions need of a server's configuration.
  *
  * @param clientRequestBytes requests of one client, in process or waiting
- * @param multiReadBytes the longest reply to a multiRead, which can repeat one znode many times
+ * @param pieceBytes a longer reply leaves in pieces of about this length
  * @param legacyErrorCodes whether clients get only error codes that ZooKeeper 3.4 has
  */
 public record SessionSettings(
@@ -18,7 +18,7 @@ public record SessionSettings(
     long outstandingBytes,
     long clientRequestBytes,
     long turnBytes,
-    int multiReadBytes,
+    int pieceBytes,
     boolean legacyErrorCodes,
     boolean skipAcl,
     AuthSchemes schemes,

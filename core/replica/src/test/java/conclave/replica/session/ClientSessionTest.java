@@ -23,7 +23,6 @@ import conclave.state.EventSink;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchEvent;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -592,17 +591,6 @@ class ClientSessionTest {
       answer(6);
     }
     assertThat(link.news()).hasSize(99);
-  }
-
-  @Test
-  void multiReadWithTooLongAReplyIsRefused() {
-    open();
-    Request get = new Request.GetData("/", false);
-    session.request(1, new Request.MultiRead(Collections.nCopies(10, get)), 0);
-    assertThat(link.news()).containsExactly("1@1");
-    session.request(2, new Request.MultiRead(Collections.nCopies(1000, get)), 0);
-    assertThat(link.news()).singleElement().asString().startsWith("2@1");
-    assertThat(link.closed).isFalse();
   }
 
   private void pause() {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** A server whose replica is the test: it answers what was submitted. */
 final class FakeServer extends SessionLoop {
   static final int TURN_BYTES = 1000;
-  static final int MULTI_READ_BYTES = 10_000;
+  static final int PIECE_BYTES = 400;
 
   final ArrayDeque<Submission> submitted = new ArrayDeque<>();
   final List<ClientSession> detached = new ArrayList<>();
@@ -36,8 +36,7 @@ final class FakeServer extends SessionLoop {
   private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
   final StateMachine state = new StateMachine(StateConfig.DEFAULT);
   SessionSettings settings = settings(1000, Long.MAX_VALUE);
-  final Admission admission =
-      new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0);
+  Admission admission = new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0);
   Serving serving = Serving.ALL;
   long lastAppliedZxid = 1;
   long nowNanos;
@@ -53,7 +52,7 @@ final class FakeServer extends SessionLoop {
         Long.MAX_VALUE,
         clientBytes,
         TURN_BYTES,
-        MULTI_READ_BYTES,
+        PIECE_BYTES,
         false,
         false,
         AuthSchemes.DEFAULT,

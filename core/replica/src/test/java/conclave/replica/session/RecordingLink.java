@@ -1,14 +1,20 @@
 package conclave.replica.session;
 
 import conclave.protocol.BigEndian;
+import conclave.protocol.JuteWriter;
 import conclave.protocol.Request;
 import conclave.state.WatchEvent;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Keeps what a client is sent, as "xid@zxid", and as "event path@zxid". */
 final class RecordingLink implements ClientLink {
   final List<String> sent = new ArrayList<>();
+  final JuteWriter pieces = new JuteWriter();
+  private int longReplyBytes;
+  byte[] lastReply = {};
+  boolean backsUpAfterPiece;
   boolean backedUp;
   boolean closed;
   int released;
@@ -24,7 +30,23 @@ final class RecordingLink implements ClientLink {
 
   @Override
   public void sendReply(byte[] frame, int length) {
+    lastReply = Arrays.copyOf(frame, length);
     sent.add(BigEndian.getInt(frame, 4) + "@" + BigEndian.getLong(frame, 8));
+  }
+
+  @Override
+  public void beginPieces(int frameBytes) {
+    longReplyBytes = frameBytes;
+    pieces.reset();
+  }
+
+  @Override
+  public void sendPiece(byte[] piece, int length) {
+    pieces.writeRaw(piece, 0, length);
+    backedUp |= backsUpAfterPiece;
+    if (pieces.length() == longReplyBytes) {
+      sendReply(pieces.array(), longReplyBytes);
+    }
   }
 
   @Override

@@ -297,9 +297,20 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void sendReply(byte[] frame, int length) {
-    lastReplyBytes = length - Integer.BYTES;
+    beginPieces(length);
+    output.write(frame, length);
+  }
+
+  @Override
+  public void beginPieces(int frameBytes) {
+    lastReplyBytes = frameBytes - Integer.BYTES;
     loop.recorder().responseSize(lastReplyBytes);
-    send(frame, length);
+    countPacket();
+  }
+
+  @Override
+  public void sendPiece(byte[] piece, int length) {
+    output.writePiece(piece, length);
   }
 
   @Override
@@ -309,9 +320,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   private void send(byte[] bytes, int length) {
+    countPacket();
+    output.write(bytes, length);
+  }
+
+  private void countPacket() {
     stats.packetSent();
     loop.recorder().packetSent();
-    output.write(bytes, length);
   }
 
   void flush() {
@@ -418,8 +433,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /** Counts memory that this client occupies or, if negative, releases. */
-  void occupy(long bytes) {
+  @Override
+  public void occupy(long bytes) {
     occupiedBytes += bytes;
     server.admission().unread().add(bytes);
     if (bytes > 0 && server.admission().unread().isExceeded()) {

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.DuplexChannel;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * event loop.
  */
 final class ClientOutput {
+  static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
+
+  /** With little memory left, slow clients wait earlier, so that none has to be disconnected. */
+  private static final WriteBufferWaterMark LOW_MEMORY_MARK =
+      new WriteBufferWaterMark(16 * 1024, 32 * 1024);
+
   /** Enough for most batches. */
   private static final int FIRST_BYTES = 1024;
 
@@ -44,6 +51,9 @@ final class ClientOutput {
 
   /** Unsent bytes of the channel at the last {@link #noteProgress}. */
   private long lastPendingBytes;
+
+  /** Whether a piece has replaced bytes that the client has taken since then. */
+  private boolean hasRefilled;
 
   ClientOutput(IoLoop loop, ClientConnection connection, Channel channel) {
     this.loop = loop;
@@ -76,6 +86,13 @@ final class ClientOutput {
       // No flush would count it.
       count(length);
     }
+  }
+
+  /** Sends a piece of a long reply at once, so that {@link #isBackedUp} is exact afterwards. */
+  void writePiece(byte[] bytes, int length) {
+    hasRefilled = true;
+    write(bytes, length);
+    flush();
   }
 
   private void scheduleFlush() {
@@ -126,7 +143,8 @@ final class ClientOutput {
   /** Returns whether the client has taken any unsent bytes since the last call. */
   boolean noteProgress() {
     long bytes = pendingBytes();
-    boolean progressed = bytes != lastPendingBytes;
+    boolean progressed = hasRefilled || bytes != lastPendingBytes;
+    hasRefilled = false;
     lastPendingBytes = bytes;
     return progressed;
   }
@@ -147,6 +165,10 @@ final class ClientOutput {
     }
     if (unread != unreadBytes) {
       count(unread - unreadBytes);
+      channel
+          .config()
+          .setWriteBufferWaterMark(
+              loop.admission().unread().hasSpare() ? WATER_MARK : LOW_MEMORY_MARK);
     }
     if (unreadBytes > 0 && channel.isWritable() && !isRecountScheduled) {
       isRecountScheduled = true;

@@ -7,7 +7,6 @@ import conclave.replica.admission.Admission;
 import conclave.replica.admission.ConnectionCount;
 import conclave.replica.admission.LargeRequests;
 import conclave.replica.admission.RequestThrottle;
-import conclave.replica.session.SessionLoop;
 import conclave.replica.session.SessionSettings;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.Counter;
@@ -24,7 +23,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.handler.ssl.SslHandler;
@@ -45,9 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class ClientPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
 
-  private static final WriteBufferWaterMark WATER_MARK =
-      new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
-
   /**
    * Unsent bytes that a socket buffers. Without this limit, Linux buffers megabytes, and reports
    * progress only after much of that has left, so that a slow client looks like a dead one.
@@ -63,7 +58,7 @@ public final class ClientPort implements AutoCloseable {
   /** A list of 100,000 children has about this size and takes 5 ms. */
   private static final int TURN_BYTES = 1024 * 1024;
 
-  private static final int LEAST_MULTI_READ_BYTES = 16 * 1024 * 1024;
+  private static final int PIECE_BYTES = 64 * 1024;
 
   private final Parts parts;
   private final LargeRequests largeRequests;
@@ -109,12 +104,6 @@ public final class ClientPort implements AutoCloseable {
     }
   }
 
-  /** All event loops may encode such a reply at once, and its buffer doubles as it grows. */
-  private static int multiReadBytes(long unreadBytesOfLoop) {
-    long bytes = Math.max(LEAST_MULTI_READ_BYTES, unreadBytesOfLoop / 2);
-    return (int) Math.min(bytes, SessionLoop.MAX_REPLY_BYTES);
-  }
-
   /** The event loops share the limits for requests in process evenly. */
   private SessionSettings sessionSettings() {
     ServerConfig config = parts.config();
@@ -128,7 +117,7 @@ public final class ClientPort implements AutoCloseable {
         limits.clientMemory().requestBytes() / shares,
         limits.clientMemory().clientRequestBytes(),
         TURN_BYTES,
-        multiReadBytes(limits.maxUnreadBytes() / shares),
+        PIECE_BYTES,
         config.features().legacyErrorCodes(),
         config.features().skipAcl(),
         parts.identities().schemes(),
@@ -194,7 +183,7 @@ public final class ClientPort implements AutoCloseable {
             .loops()
             .newBootstrap(channel -> accept(channel, count, tls, plainToo))
             .option(ChannelOption.SO_BACKLOG, backlog > 0 ? backlog : NetUtil.SOMAXCONN)
-            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK);
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, ClientOutput.WATER_MARK);
     if (config.limits().clientTcpKeepAlive()) {
       bootstrap.childOption(ChannelOption.SO_KEEPALIVE, true);
     }

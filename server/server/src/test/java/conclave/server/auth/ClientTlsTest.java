@@ -3,6 +3,7 @@ package conclave.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.Certificates;
 import conclave.protocol.Id;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.config.ServerConfig;

@@ -3,9 +3,9 @@ package conclave.server.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.Certificates;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
-import conclave.server.auth.Certificates;
 import conclave.server.auth.QuorumTls;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ServerConfig.QuorumSecurity;

@@ -6,6 +6,7 @@ import conclave.cli.common.PathText;
 import conclave.cli.common.StatText;
 import conclave.client.ConclaveClient;
 import conclave.protocol.Acl;
+import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.recipes.json.Json;
 import java.util.List;
@@ -44,8 +45,13 @@ final class SetAclCommand implements ShellCommand {
       Walk.below(
           shell,
           path,
-          (each, itsStat, children, depth) ->
-              shell.ask(client -> client.setAcl(each, entries, version)));
+          (each, itsStat, children, depth) -> {
+            if (Walk.onServer(shell, each).equals(Paths.KEYS)) {
+              Walk.skipped(shell, each);
+            } else {
+              shell.ask(client -> client.setAcl(each, entries, version));
+            }
+          });
       return;
     }
     Stat after = shell.ask(client -> client.setAcl(path, entries, version));

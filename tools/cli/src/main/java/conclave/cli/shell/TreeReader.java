@@ -6,6 +6,7 @@ import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
+import conclave.console.format.Export;
 import conclave.protocol.Acl;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -68,7 +69,11 @@ final class TreeReader {
       // The ACL has changed since the children were listed.
       Walk.skipped(shell, first.path);
     } else if (!node.was(Refusal.NO_NODE) && !acl.was(Refusal.NO_NODE)) {
-      taker.take(first.path, shell.result(first.node), shell.result(first.acl));
+      if (Export.standsForKeys(Walk.onServer(shell, first.path), shell.result(first.acl))) {
+        Walk.skipped(shell, first.path);
+      } else {
+        taker.take(first.path, shell.result(first.node), shell.result(first.acl));
+      }
     }
   }
 }

@@ -148,16 +148,21 @@ final class Walk {
 
   /**
    * Reports a znode that is missing in the result, and sets the exit code to a failure. The znode
-   * that stands for the keys of the etcd API is no failure, because no session can read it.
+   * that stands for the keys of the etcd API is no failure, because it belongs to the servers.
    */
   static void skipped(Shell shell, String path) {
-    if (path.equals(Paths.KEYS) && ConnectString.parse(shell.servers()).chroot().isEmpty()) {
+    if (onServer(shell, path).equals(Paths.KEYS)) {
       shell.tell(
           "Skipped " + path + ": the keys of etcd's clients aren't znodes. A snapshot has them.");
       return;
     }
     shell.tell("Skipped " + path + ": its ACL doesn't let this session read it.");
     shell.exitCode(ExitCode.REFUSED);
+  }
+
+  /** The path with the session's chroot. */
+  static String onServer(Shell shell, String path) {
+    return ConnectString.parse(shell.servers()).chroot() + path;
   }
 
   private void askAhead(Level level) throws CommandFailure, Console.Stopped {

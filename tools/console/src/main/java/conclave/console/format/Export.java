@@ -45,6 +45,16 @@ public final class Export {
         && ConnectString.parse(servers).chroot().isEmpty();
   }
 
+  /**
+   * Whether this is the empty znode that servers show for etcd's keys. Its import would keep an
+   * ensemble from storing keys.
+   *
+   * @param path including the chroot
+   */
+  public static boolean standsForKeys(String path, List<Acl> acl) {
+    return path.equals(Paths.KEYS) && acl.equals(Acl.READ_ONLY);
+  }
+
   /** Converts an absolute path to a path relative to {@code top}, which becomes the root. */
   public static String relative(String top, String path) {
     if (path.equals(top)) {

@@ -64,7 +64,8 @@ public final class TransferApi {
             "The export would be incomplete: you may not read "
                 + visit.path()
                 + " or its whole ACL.");
-      } else if (entry.node().stat().ephemeralOwner() == 0) {
+      } else if (entry.node().stat().ephemeralOwner() == 0
+          && !Export.standsForKeys(visit.path(), entry.acl())) {
         file.add(
             Export.object(Export.relative(top, visit.path()), entry.node().data(), entry.acl()));
       }

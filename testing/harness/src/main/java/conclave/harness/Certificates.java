@@ -1,4 +1,4 @@
-package conclave.server.auth;
+package conclave.harness;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,7 +105,7 @@ public final class Certificates {
     return file;
   }
 
-  static Path toJks(Path pkcs12, Path file) throws IOException, GeneralSecurityException {
+  public static Path toJks(Path pkcs12, Path file) throws IOException, GeneralSecurityException {
     KeyStore source = load(pkcs12);
     KeyStore jks = KeyStore.getInstance("JKS");
     jks.load(null, null);
@@ -117,13 +117,13 @@ public final class Certificates {
   }
 
   /** Writes key and certificate to one file, as operators do. */
-  static Path toPem(Path pkcs12, Path file) throws IOException, GeneralSecurityException {
+  public static Path toPem(Path pkcs12, Path file) throws IOException, GeneralSecurityException {
     KeyStore source = load(pkcs12);
     String key = pem("PRIVATE KEY", source.getKey("key", PASSWORD.toCharArray()).getEncoded());
     return Files.writeString(file, "# made by a test\n" + key + certificatePem(source));
   }
 
-  static Path toPemCertificate(Path pkcs12, Path file)
+  public static Path toPemCertificate(Path pkcs12, Path file)
       throws IOException, GeneralSecurityException {
     return Files.writeString(file, "# made by a test\n" + certificatePem(load(pkcs12)));
   }

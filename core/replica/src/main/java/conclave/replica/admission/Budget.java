@@ -1,6 +1,5 @@
-package conclave.etcd;
+package conclave.replica.admission;
 
-import conclave.http.HttpLimits;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -8,35 +7,35 @@ import org.jspecify.annotations.Nullable;
 /**
  * A limited amount, which several owners share, and which may be a part of another. Thread-safe.
  */
-final class Budget implements HttpLimits.Memory {
+public final class Budget {
   private final long max;
   private final @Nullable Budget whole;
   private final AtomicLong used = new AtomicLong();
   private volatile LongSupplier ceiling = () -> Long.MAX_VALUE;
 
-  Budget(long max) {
+  public Budget(long max) {
     this(max, null);
   }
 
-  Budget(long max, @Nullable Budget whole) {
+  public Budget(long max, @Nullable Budget whole) {
     this.max = max;
     this.whole = whole;
   }
 
   /** Adds a limit that may change. */
-  void limit(LongSupplier amount) {
+  public void limit(LongSupplier amount) {
     ceiling = amount;
   }
 
-  long limit() {
+  public long limit() {
     return Math.min(max, ceiling.getAsLong());
   }
 
-  long used() {
+  public long used() {
     return used.get();
   }
 
-  @Override
+  /** Takes an amount; returns false if too little is left. */
   public boolean take(long amount) {
     if (used.addAndGet(amount) > limit() || whole != null && !whole.take(amount)) {
       used.addAndGet(-amount);
@@ -45,7 +44,6 @@ final class Budget implements HttpLimits.Memory {
     return true;
   }
 
-  @Override
   public void release(long amount) {
     used.addAndGet(-amount);
     if (whole != null) {
