@@ -3,7 +3,7 @@ package conclave.replica;
 import conclave.replica.admission.Work;
 
 /**
- * What every front end passes to {@link Replica#submit}: a request with its tenant, its cost and
+ * What every front end passes to {@code Replica.submit}: a request with its tenant, its cost and
  * the place for its answer.
  */
 public sealed interface ClientRequest extends Work permits Submission, KeyCall {

@@ -14,7 +14,7 @@ import conclave.state.WatchEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server or simulator that contains a {@link Replica}.
+ * The server or simulator that contains a {@code Replica}.
  *
  * <p>Called on the replica's thread. An implementation never calls the replica back: results arrive
  * later, as inputs. What is sent on a closed link is dropped.
@@ -24,8 +24,8 @@ public interface Host extends Epochs.Store {
   // --- the log and the disk
 
   /**
-   * Queues a transaction for the log, which writes it after {@link #flushLog}. {@link
-   * Replica#durable} follows.
+   * Queues a transaction for the log, which writes it after {@link #flushLog}. {@code
+   * Replica.durable} follows.
    */
   void append(LoggedTxn txn);
 
@@ -36,7 +36,7 @@ public interface Host extends Epochs.Store {
 
   /**
    * Starts to remove every transaction after {@code zxid} from the disk, and to recover the state
-   * from the rest. {@link Replica#stateReplaced} or {@link Replica#stateReloaded} follows. The
+   * from the rest. {@code Replica.stateReplaced} or {@code Replica.stateReloaded} follows. The
    * replica releases its state meanwhile.
    */
   void truncate(long zxid);

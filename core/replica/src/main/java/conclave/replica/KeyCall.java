@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A request of the etcd API that needs the leader. Reads don't: the caller reads a {@link
- * Keyspace}. Any thread may create a call, and passes it to {@link Replica#submit} through the
+ * Keyspace}. Any thread may create a call, and passes it to {@code Replica.submit} through the
  * replica's queue.
  *
  * <p>The replica completes each answer on its thread, possibly with the tree locked. An action that

@@ -7,7 +7,7 @@ import conclave.protocol.QuorumPacket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections with the other members, as the {@link Replica} uses them. Called on its thread;
+ * The connections with the other members, as the {@code Replica} uses them. Called on its thread;
  * nothing blocks or calls back. Output for a closed connection is dropped, and {@link PeerListener}
  * reports what happens.
  */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * threads makes it visible to the reader.
  */
 public final class Submission implements Delivery, ClientRequest {
-  static final Outcome OK = new Outcome(ErrorCode.OK, Reply.NOTHING);
-  static final Outcome LOST = new Outcome(ErrorCode.CONNECTION_LOSS, Reply.NOTHING);
+  public static final Outcome OK = new Outcome(ErrorCode.OK, Reply.NOTHING);
+  public static final Outcome LOST = new Outcome(ErrorCode.CONNECTION_LOSS, Reply.NOTHING);
 
   private final @Nullable Client client;
   private final Caller caller;
@@ -152,7 +152,7 @@ public final class Submission implements Delivery, ClientRequest {
     return waitedMs;
   }
 
-  void fired(int count) {
+  public void fired(int count) {
     events = count;
   }
 
@@ -174,30 +174,30 @@ public final class Submission implements Delivery, ClientRequest {
   }
 
   /** Whether the request becomes a transaction. */
-  boolean isLogged() {
+  public boolean isLogged() {
     return !isRenewal && !(request instanceof Request.Sync) && !isUnreadable();
   }
 
   /** Whether the request can't be read, and is refused without a transaction. */
-  boolean isUnreadable() {
+  public boolean isUnreadable() {
     return request instanceof Request.Unreadable unreadable && !unreadable.takesZxid();
   }
 
   /** The outcome of a request that isn't logged. */
-  Outcome unloggedOutcome() {
+  public Outcome unloggedOutcome() {
     return request instanceof Request.Sync sync
         ? new Outcome(ErrorCode.OK, new Reply.OfPath(sync.path()))
         : isRenewal ? OK : new Outcome(ErrorCode.MARSHALLING_ERROR, Reply.NOTHING);
   }
 
   /** The request has become a transaction. */
-  void ordered(LoggedTxn asTxn) {
+  public void ordered(LoggedTxn asTxn) {
     this.txn = asTxn;
     this.zxid = asTxn.zxid();
   }
 
   /** The request isn't logged, and is executed after that transaction. */
-  void orderedBehind(long precedingZxid) {
+  public void orderedBehind(long precedingZxid) {
     this.zxid = precedingZxid;
   }
 
@@ -206,7 +206,7 @@ public final class Submission implements Delivery, ClientRequest {
     return txn;
   }
 
-  void done(Outcome result, SessionExpiry.@Nullable Handle handle) {
+  public void done(Outcome result, SessionExpiry.@Nullable Handle handle) {
     this.outcome = result;
     this.session = handle;
   }
@@ -216,7 +216,7 @@ public final class Submission implements Delivery, ClientRequest {
     return zxid;
   }
 
-  boolean isAnswered() {
+  public boolean isAnswered() {
     return outcome != null;
   }
 
@@ -229,34 +229,34 @@ public final class Submission implements Delivery, ClientRequest {
   }
 
   /** The reply has a place in the order of the session's replies. */
-  void expected() {
+  public void expected() {
     isExpected = true;
   }
 
-  boolean isExpected() {
+  public boolean isExpected() {
     return isExpected;
   }
 
   /** A learner has sent the request to its leader. */
-  void forwarded() {
+  public void forwarded() {
     isForwarded = true;
   }
 
-  boolean isForwarded() {
+  public boolean isForwarded() {
     return isForwarded;
   }
 
   /** The connection has ended, so the request must not be submitted again. */
-  void cancel() {
+  public void cancel() {
     isCancelled = true;
   }
 
-  boolean isCancelled() {
+  public boolean isCancelled() {
     return isCancelled;
   }
 
   /** Prepares a request that has had no effect for another leader. */
-  void restart() {
+  public void restart() {
     outcome = null;
     isExpected = false;
     isForwarded = false;

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A client that records its deliveries. */
-final class RecordingClient implements Client {
-  final List<Delivery> deliveries = new ArrayList<>();
+public final class RecordingClient implements Client {
+  public final List<Delivery> deliveries = new ArrayList<>();
   private final long sessionId;
 
-  RecordingClient(long sessionId) {
+  public RecordingClient(long sessionId) {
     this.sessionId = sessionId;
   }
 
@@ -28,7 +28,7 @@ final class RecordingClient implements Client {
   }
 
   /** The numbers of the answered requests, in order. */
-  List<Integer> answered() {
+  public List<Integer> answered() {
     List<Integer> numbers = new ArrayList<>();
     for (Delivery delivery : deliveries) {
       if (delivery instanceof Submission submission) {
@@ -38,7 +38,7 @@ final class RecordingClient implements Client {
     return numbers;
   }
 
-  boolean isClosed() {
+  public boolean isClosed() {
     return deliveries.stream().anyMatch(Delivery.Close.class::isInstance);
   }
 }

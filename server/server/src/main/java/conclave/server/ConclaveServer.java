@@ -1,9 +1,9 @@
 package conclave.server;
 
-import conclave.replica.Replica;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.admission.Admission;
+import conclave.replica.role.Replica;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.FourLetterWords;

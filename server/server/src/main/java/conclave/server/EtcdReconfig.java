@@ -8,7 +8,7 @@ import conclave.keyspace.UnavailableException;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Request;
-import conclave.replica.LeaderFigures;
+import conclave.replica.role.LeaderFigures;
 import conclave.server.loop.OwnSession;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;

@@ -2,9 +2,9 @@ package conclave.server;
 
 import conclave.keyspace.Health;
 import conclave.keyspace.Keyspace;
-import conclave.replica.Conflict;
 import conclave.replica.KeyCall;
 import conclave.replica.RoleView;
+import conclave.replica.identity.Conflict;
 import conclave.server.admin.ServerView;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;

@@ -1,6 +1,6 @@
 package conclave.simulator;
 
-import conclave.replica.Replica;
+import conclave.replica.role.Replica;
 import java.util.ArrayDeque;
 
 /** Passes inputs to a replica in batches of random size, and wakes it when it wants. */

@@ -2,7 +2,7 @@ package conclave.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import conclave.replica.Replica;
+import conclave.replica.role.Replica;
 import java.lang.reflect.Field;
 
 /** Keeps a replica from ending its election pause, for a planted fault. */

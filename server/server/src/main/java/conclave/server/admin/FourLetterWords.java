@@ -1,7 +1,7 @@
 package conclave.server.admin;
 
 import conclave.protocol.KeeperFlag;
-import conclave.replica.Conflict;
+import conclave.replica.identity.Conflict;
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
 import conclave.state.Lineage;

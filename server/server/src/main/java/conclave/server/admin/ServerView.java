@@ -1,9 +1,9 @@
 package conclave.server.admin;
 
 import conclave.protocol.KeeperFlag;
-import conclave.replica.Conflict;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.TenantUsage;
+import conclave.replica.identity.Conflict;
 import conclave.server.config.ServerConfig;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;

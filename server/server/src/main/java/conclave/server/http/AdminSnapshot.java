@@ -2,8 +2,8 @@ package conclave.server.http;
 
 import conclave.http.Page;
 import conclave.http.RequestHead;
-import conclave.replica.LeaderFigures;
 import conclave.replica.Serving;
+import conclave.replica.role.LeaderFigures;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerView.SnapshotFile;

@@ -1,6 +1,6 @@
 package conclave.server.loop;
 
-import conclave.replica.Replica;
+import conclave.replica.role.Replica;
 
 /** An input of the replica from a peer, a timer or a command. */
 @FunctionalInterface

@@ -2,14 +2,14 @@ package conclave.server.loop;
 
 import conclave.replica.Client;
 import conclave.replica.ClientRequest;
-import conclave.replica.Conflict;
-import conclave.replica.HostedObservers;
-import conclave.replica.LeaderFigures;
 import conclave.replica.Peers;
-import conclave.replica.Replica;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Submission;
+import conclave.replica.identity.Conflict;
+import conclave.replica.role.HostedObservers;
+import conclave.replica.role.LeaderFigures;
+import conclave.replica.role.Replica;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.ServerMetrics;
 import conclave.state.Notices;

@@ -1,9 +1,9 @@
 package conclave.server.admin;
 
-import conclave.replica.Conflict;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.ConnectionCount;
 import conclave.replica.admission.TenantUsage;
+import conclave.replica.identity.Conflict;
 import conclave.server.config.AdmissionSettings;
 import conclave.server.config.ServerConfig;
 import conclave.state.QuotaUse;

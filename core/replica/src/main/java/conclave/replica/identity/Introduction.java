@@ -1,0 +1,41 @@
+package conclave.replica.identity;
+
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
+import conclave.replica.features.FeatureTable;
+
+/**
+ * A learner's extension of FOLLOWERINFO and OBSERVERINFO.
+ *
+ * @param mismatch where the learner's data has differed from this leader's
+ */
+public record Introduction(
+    HistorySummary history, Mismatch mismatch, DataWithoutId data, FeatureTable announced) {
+
+  /** A learner's digest differed from that of the leader of an epoch, after a transaction. */
+  public record Mismatch(long leader, long epoch, long zxid) {
+    public static final Mismatch NONE = new Mismatch(-1, -1, 0);
+  }
+
+  public byte[] toBytes() {
+    JuteWriter out = new JuteWriter(128);
+    history.write(out);
+    out.writeLong(mismatch.leader);
+    out.writeLong(mismatch.epoch);
+    out.writeLong(mismatch.zxid);
+    out.writeInt(data.ordinal());
+    announced.write(out);
+    return out.toByteArray();
+  }
+
+  public static Introduction read(byte[] bytes) {
+    JuteReader in = new JuteReader(bytes);
+    HistorySummary history = HistorySummary.read(in);
+    Mismatch mismatch = new Mismatch(in.readLong(), in.readLong(), in.readLong());
+    // The message of version 0.3.0 ends here.
+    return in.remaining() == 0
+        ? new Introduction(history, mismatch, DataWithoutId.NONE, FeatureTable.EMPTY)
+        : new Introduction(
+            history, mismatch, Admittance.read(in, DataWithoutId.values()), FeatureTable.read(in));
+  }
+}

@@ -1,0 +1,120 @@
+package conclave.replica.identity;
+
+import conclave.consensus.LearnerMasterPort.Answer;
+import conclave.consensus.Proposal;
+import conclave.protocol.Zxid;
+import conclave.replica.ReplicaState;
+import conclave.replica.identity.Admittance.Decision;
+import conclave.state.CommitMark;
+import conclave.state.Lineage;
+import conclave.state.Lineage.Relation;
+import java.util.function.LongPredicate;
+
+/**
+ * Decides whether a learner's history fits that of a leader, or of a follower that hosts observers.
+ * The learner's side is {@link LeaderCheck}.
+ *
+ * @param lineage with the leader's own term, which a follower may commit before the leader does
+ * @param lastZxid the last transaction that a learner can have from this history
+ * @param leadsQuorum false for a follower, which may be behind its observers
+ */
+public record LearnerCheck(
+    ReplicaState replica,
+    CommitRecord commitRecord,
+    Conflicts conflicts,
+    Lineage lineage,
+    long lastZxid,
+    boolean isInQuorum,
+    boolean leadsQuorum) {
+
+  /**
+   * @param isShared whether a quorum has had this leader's digest after a transaction
+   */
+  public Answer answer(long sid, Introduction introduction, LongPredicate isShared) {
+    HistorySummary learner = introduction.history();
+    HistorySummary own = commitRecord.summary(leadsQuorum);
+    Relation committed = findCommit(learner, own);
+    Relation last = lineage.find(learner.last(), lastZxid);
+    Decision decision = Decision.FOLLOW;
+    Conflict conflict = Conflict.ofHistories(sid, learner, own);
+    if (introduction.data().isUnknownTo(replica.state()) && !isLeaderBehind(learner, own)) {
+      decision = Decision.BEGAN_EMPTY;
+      conflict = Conflict.ofEmptyLeader(sid, replica.ensemble().sid(), sid);
+    } else if (committed.isLacking()) {
+      decision = Decision.REFUSE;
+    } else if (hasMismatch(introduction.mismatch())) {
+      long zxid = introduction.mismatch().zxid();
+      decision = isShared.test(zxid) ? Decision.REPLACE : Decision.WAIT;
+      conflict = Conflict.ofDigests(sid, zxid, "it waits until a quorum has this server's digest");
+    } else if (last == Relation.CONTRADICTED && isCommitted(learner.last().zxid(), own)) {
+      // Its zxids mean other transactions, so it must not help to elect a leader either.
+      decision = isInQuorum ? Decision.REPLACE : Decision.WAIT;
+    }
+    if (decision == Decision.WAIT
+        || decision == Decision.BEGAN_EMPTY
+        || decision == Decision.REFUSE && own.mustHave(learner.committed())) {
+      conflicts.report(conflict);
+    } else {
+      conflicts.end(sid);
+    }
+    return new Admittance(decision, committed, last, own).toAnswer();
+  }
+
+  /** Such a candidate steps down at the learner's ACKEPOCH, and the learner is elected. */
+  private boolean isLeaderBehind(HistorySummary learner, HistorySummary own) {
+    return lastZxid == 0 && own.currentEpoch() <= learner.currentEpoch() && !isInQuorum;
+  }
+
+  /** Whether this member's term at that zxid is committed. A candidate's last one may not be. */
+  private boolean isCommitted(long zxid, HistorySummary own) {
+    return isInQuorum || lineage.at(zxid).term().zxid() <= own.committed().zxid();
+  }
+
+  /**
+   * Compares the transaction itself where that is possible. Other versions write no terms, and
+   * their standalone servers even continue the epoch of a term.
+   */
+  private Relation findCommit(HistorySummary learner, HistorySummary own) {
+    long zxid = learner.committed().zxid();
+    Relation byTerms = lineage.find(learner.committed(), lastZxid);
+    if (byTerms.isLacking() || zxid == 0) {
+      return byTerms;
+    }
+    long fingerprint = learner.fingerprint() == 0 ? 0 : fingerprintAt(zxid, own);
+    if (fingerprint != 0) {
+      return fingerprint == learner.fingerprint() ? Relation.CONTAINED : Relation.CONTRADICTED;
+    }
+    if (byTerms == Relation.UNKNOWN && isSkippedByLog(zxid)) {
+      return Relation.MISSING;
+    }
+    boolean isInUnknownTail = zxid > own.committed().zxid() && !commitRecord.knowsTail();
+    return isInUnknownTail ? Relation.UNKNOWN : byTerms;
+  }
+
+  /** Returns 0 if neither the memory nor the log has the transaction. */
+  private long fingerprintAt(long zxid, HistorySummary own) {
+    if (zxid == own.committed().zxid() && own.fingerprint() != 0) {
+      return own.fingerprint();
+    }
+    Proposal inMemory = replica.history.find(zxid);
+    byte[] body = inMemory == null ? null : inMemory.body();
+    if (zxid <= Math.min(replica.history.beforeWindow(), replica.history.durableZxid())) {
+      body = replica.host.diskLog().entry(zxid);
+    }
+    return body == null ? 0 : CommitMark.fingerprint(body);
+  }
+
+  /** For epochs without terms. Among the transactions in memory, a TRUNC shows the same. */
+  private boolean isSkippedByLog(long zxid) {
+    long upToZxid = Math.min(replica.history.beforeWindow(), replica.history.durableZxid());
+    return Zxid.counter(zxid) != 0
+        && zxid < upToZxid
+        && replica.host.diskLog().skips(zxid, upToZxid);
+  }
+
+  private boolean hasMismatch(Introduction.Mismatch mismatch) {
+    return leadsQuorum
+        && mismatch.leader() == replica.ensemble().sid()
+        && mismatch.epoch() == replica.epochs.current();
+  }
+}

@@ -1,0 +1,161 @@
+package conclave.replica.liveness;
+
+import conclave.protocol.QuorumFeatures;
+import conclave.replica.Delivery;
+import conclave.replica.ReplicaState;
+import conclave.replica.Serving;
+import conclave.replica.features.KeeperOffer;
+import conclave.replica.identity.Conflicts;
+import conclave.replica.identity.Introduction;
+import conclave.replica.tracking.SessionTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether the connections of this member's clients stay open while it has no leader, and
+ * whether their sessions continue afterwards. The event loops send nothing during the pause. See
+ * docs/decisions/election-pause.md.
+ */
+public final class ElectionPause {
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final ReplicaState replica;
+  private final SessionTable sessions;
+  private final KeeperOffer keeperOffer;
+  private final Conflicts conflicts;
+
+  /** Which clients the role serves. */
+  private Serving serving = Serving.NONE;
+
+  private long deadlineMs = NEVER;
+
+  /** The epoch in which the connections were last served. */
+  private long epoch;
+
+  /** Set when the sessions can continue, until the end of the batch. */
+  private @Nullable Runnable due;
+
+  public ElectionPause(
+      ReplicaState replica, SessionTable sessions, KeeperOffer keeperOffer, Conflicts conflicts) {
+    this.replica = replica;
+    this.sessions = sessions;
+    this.keeperOffer = keeperOffer;
+    this.conflicts = conflicts;
+  }
+
+  public boolean isActive() {
+    return deadlineMs != NEVER;
+  }
+
+  /** The role begins to serve these clients. */
+  public void serve(Serving clients) {
+    keeperOffer.announce();
+    serving = clients;
+    replica.host.serve(clients);
+  }
+
+  /** The role stops serving, without a pause. */
+  public void closeConnections() {
+    if (serving != Serving.NONE) {
+      serve(Serving.NONE);
+    }
+    sessions.closeAll();
+  }
+
+  /**
+   * A leader's or learner's role has ended, whether it has served or not.
+   *
+   * @param features that this member and that leader both have
+   */
+  public void termEnded(long endedEpoch, int features) {
+    due = null;
+    boolean isIntact =
+        !replica.haveKeysDiverged() && conflicts.mismatch().equals(Introduction.Mismatch.NONE);
+    if (isActive()) {
+      serving = Serving.NONE;
+      if (!isIntact) {
+        abort("this server's data differs from the leader's");
+      } else if (replica.isStopping()) {
+        abort("this server stops");
+      }
+    } else if (serving == Serving.ALL && logsMoves(features) && isIntact && !replica.isStopping()) {
+      serving = Serving.NONE;
+      epoch = endedEpoch;
+      deadlineMs = replica.nowMs() + replica.ensemble().electionPauseMs();
+      replica.host.pause(Delivery.Pause.BEGIN);
+    } else {
+      closeConnections();
+    }
+  }
+
+  private static boolean logsMoves(int features) {
+    return (features & QuorumFeatures.KEPT_CONNECTIONS) != 0;
+  }
+
+  /**
+   * This member belongs to a quorum again. Ends the pause if a session could have moved unnoticed.
+   *
+   * @param isHosted whether it observes through a follower, which accepts no claims
+   */
+  public void termBegan(long newEpoch, int features, boolean isHosted) {
+    if (!logsMoves(features)) {
+      abort("the leader runs ZooKeeper or an older version, or has electionPauseMs=0");
+    } else if (newEpoch > epoch + 1) {
+      abort("this server has missed epoch " + (epoch + 1));
+    } else if (newEpoch == epoch && isHosted) {
+      abort("this observer has lost the connection to its follower");
+    }
+  }
+
+  /** Whether the epoch in which the connections were served has ended. */
+  public boolean isLater(long newEpoch) {
+    return newEpoch > epoch;
+  }
+
+  /** The sessions continue; {@link #proceed} runs the resubmission of their requests. */
+  public void resume(Runnable resubmission) {
+    if (isActive()) {
+      due = resubmission;
+    }
+  }
+
+  /** Ends the pause if the sessions can continue, and returns whether it has. */
+  public boolean proceed() {
+    Runnable resubmission = due;
+    if (resubmission == null) {
+      return false;
+    }
+    due = null;
+    deadlineMs = NEVER;
+    resubmission.run();
+    replica.host.pause(Delivery.Pause.RESUME);
+    return true;
+  }
+
+  /** Closes the connections, unless there is no pause, or it ends with this batch. */
+  public void abort(String why) {
+    if (!isActive() || due != null) {
+      return;
+    }
+    deadlineMs = NEVER;
+    int count = sessions.connected().size();
+    if (count > 0) {
+      replica.host.info("Closing the connections of %d sessions: %s.".formatted(count, why));
+    }
+    if (serving == Serving.NONE) {
+      replica.host.serve(Serving.NONE);
+    }
+    sessions.closeAll();
+    replica.host.pause(Delivery.Pause.ABORT);
+  }
+
+  public void tick() {
+    if (replica.nowMs() >= deadlineMs) {
+      String missing = serving == Serving.NONE ? "no leader" : "no confirmation by the new leader";
+      abort(missing + " within electionPauseMs=" + replica.ensemble().electionPauseMs());
+    }
+  }
+
+  public long nextWakeMs() {
+    return deadlineMs;
+  }
+}

@@ -1,0 +1,97 @@
+package conclave.replica.role;
+
+import conclave.consensus.LearnerView;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** A leader's figures for monitoring. The replica's thread writes them; any thread reads them. */
+public final class LeaderFigures {
+  private final long sinceMs;
+  private volatile boolean established;
+  private volatile List<LearnerView> learners = List.of();
+  private volatile int pendingSyncs;
+  private volatile int lastProposalBytes = -1;
+  private volatile int minProposalBytes = -1;
+  private volatile int maxProposalBytes = -1;
+
+  LeaderFigures(long nowMs) {
+    this.sinceMs = nowMs;
+  }
+
+  /** When the leader was elected, in monotonic milliseconds. */
+  public long sinceMs() {
+    return sinceMs;
+  }
+
+  /** Whether a quorum follows the leader. */
+  public boolean isEstablished() {
+    return established;
+  }
+
+  public int learners() {
+    return learners.size();
+  }
+
+  private List<Long> synced(Predicate<LearnerView> kind) {
+    return learners.stream()
+        .filter(learner -> learner.synced() && kind.test(learner))
+        .map(LearnerView::sid)
+        .toList();
+  }
+
+  /** Synchronised followers. As in ZooKeeper, those without a vote count, too. */
+  public int syncedFollowers() {
+    return synced(learner -> !learner.observer()).size();
+  }
+
+  public int syncedNonVotingFollowers() {
+    return synced(learner -> !learner.voter() && !learner.observer()).size();
+  }
+
+  public int syncedObservers() {
+    return observerIds().size();
+  }
+
+  /** Server ids of synchronised observers. */
+  public List<Long> observerIds() {
+    return synced(LearnerView::observer);
+  }
+
+  /** Syncs that wait for transactions in flight, or for a quorum to confirm the leader. */
+  public int pendingSyncs() {
+    return pendingSyncs;
+  }
+
+  /** The size of the last proposal. As the other sizes, -1 before the first proposal. */
+  public int lastProposalBytes() {
+    return lastProposalBytes;
+  }
+
+  public int minProposalBytes() {
+    return minProposalBytes;
+  }
+
+  public int maxProposalBytes() {
+    return maxProposalBytes;
+  }
+
+  void established() {
+    established = true;
+  }
+
+  void learners(List<LearnerView> views) {
+    learners = List.copyOf(views);
+  }
+
+  void pendingSyncs(int count) {
+    if (count != pendingSyncs) {
+      pendingSyncs = count;
+    }
+  }
+
+  void proposed(int bytes) {
+    lastProposalBytes = bytes;
+    minProposalBytes = minProposalBytes < 0 ? bytes : Math.min(bytes, minProposalBytes);
+    maxProposalBytes = Math.max(bytes, maxProposalBytes);
+  }
+}

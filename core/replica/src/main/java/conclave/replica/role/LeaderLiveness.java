@@ -1,0 +1,90 @@
+package conclave.replica.role;
+
+import conclave.consensus.Election;
+import conclave.consensus.Leading;
+import conclave.protocol.Notification;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Watches the voters, the oracle and the disk for a leader, and makes it step down if it can't
+ * lead.
+ */
+final class LeaderLiveness {
+  private final ReplicaContext context;
+  private final Election election;
+  private final Leading leading;
+
+  /** Servers that have elected this one and vote again, because it hasn't got a quorum yet. */
+  private final Set<Long> revoting = new HashSet<>();
+
+  /** Servers with data of a later epoch that the log has named since they connected. */
+  private final Set<Long> reportedAsLater = new HashSet<>();
+
+  private boolean isReportedAlone;
+
+  LeaderLiveness(ReplicaContext context, Election election, Leading leading) {
+    this.context = context;
+    this.election = election;
+    this.leading = leading;
+  }
+
+  void learnerClosed() {
+    leading.stepDownWithoutQuorumInSight(this::mayStillFollow);
+  }
+
+  void voted(long sid, Notification vote) {
+    if (election.hasElected(sid)) {
+      leading.electorIsLooking(context.nowMs());
+      if (!election.isVoteForResult(vote)) {
+        revoting.add(sid);
+        leading.electorVotesAgain(sid);
+      }
+    }
+    leading.stepDownWithoutQuorumInSight(this::mayStillFollow);
+    boolean isOwnVote = vote.leader() == sid;
+    if (isOwnVote
+        && leading.refuseLaterHistory(sid, vote.peerEpoch(), context.nowMs())
+        && reportedAsLater.add(sid)) {
+      context.host.warn(
+          """
+          Server %d can't follow: its data is of epoch %d, but the ensemble is in epoch %d. Its \
+          dataDir belongs to another ensemble, or a majority of this one was wiped or restored \
+          from older files. To let server %d join with this ensemble's data, stop it and run \
+          `conclave reset-member zoo.cfg` there; that moves its files aside.\
+          """
+              .formatted(sid, vote.peerEpoch(), leading.epoch(), sid));
+    }
+  }
+
+  void peerDisconnected(long sid) {
+    reportedAsLater.remove(sid);
+    leading.stepDownWithoutQuorumInSight(this::mayStillFollow);
+  }
+
+  private boolean mayStillFollow(long voter) {
+    return election.hasElected(voter)
+        && !election.isDisconnected(voter)
+        && !revoting.contains(voter);
+  }
+
+  void oracleAnswered() {
+    leading.oracleSaid(context.nowMs());
+    if (leading.phase() != Leading.Phase.OVER && leading.isAlone() != isReportedAlone) {
+      isReportedAlone = !isReportedAlone;
+      if (isReportedAlone) {
+        context.host.warn("Other voter lost. Continuing as sole voter: permitted by oraclePath.");
+      } else {
+        context.host.info("The other voter follows again.");
+      }
+    }
+  }
+
+  /** This member doesn't vote until its log is durable, so another one is elected. */
+  void stepDownIfDiskHangs() {
+    long syncLimitMs = (long) context.ensemble().syncLimitTicks() * context.config.tickTimeMs();
+    if (context.backlog.isFull() && context.nowMs() - context.backlog.progressMs() >= syncLimitMs) {
+      leading.stepDown("the disk of the transaction log has completed no sync within syncLimit");
+    }
+  }
+}

@@ -1,0 +1,703 @@
+package conclave.replica.role;
+
+import conclave.consensus.Election;
+import conclave.consensus.Following;
+import conclave.consensus.LearnerMaster;
+import conclave.consensus.LearnerPort;
+import conclave.consensus.Membership;
+import conclave.consensus.Proposal;
+import conclave.protocol.Activation;
+import conclave.protocol.ErrorCode;
+import conclave.protocol.JuteReader;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.MalformedRecordException;
+import conclave.protocol.Notification;
+import conclave.protocol.Paths;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.Request;
+import conclave.replica.KeyCall;
+import conclave.replica.ReplicaConfig;
+import conclave.replica.RoleView;
+import conclave.replica.Serving;
+import conclave.replica.Submission;
+import conclave.replica.identity.Introduction;
+import conclave.replica.identity.LeaderCheck;
+import conclave.replica.tracking.SessionTable;
+import conclave.state.Outcome;
+import conclave.state.SessionExpiry;
+import conclave.state.StoredSnapshot;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows or observes a leader: forwards the requests of its clients, and answers them when they
+ * are committed.
+ *
+ * <p>A member with incomplete data joins as an observer without a number, which counts in no
+ * quorum. It rejoins as itself when its data is complete again, see
+ * docs/decisions/incomplete-members.md.
+ *
+ * <p>A member that has promised a later epoch than the leader's also joins like that, and serves
+ * clients. A reconfiguration may have removed it, and it learns that only from the leader.
+ */
+final class LearnerRole extends ServingRole implements LearnerPort {
+  /**
+   * Added to the number of a member that must not count. Negative numbers count in no quorum, in
+   * ZooKeeper either.
+   */
+  private static final long WITHOUT_VOTE = -1_000;
+
+  /** For how long an observer prefers observer masters to the leader. */
+  private static final long TICKS_FOR_OBSERVER_MASTERS = 2;
+
+  private static final String ROLE_CHANGED =
+      "the new configuration changes this server's role; reconnecting to the leader";
+
+  private final long leader;
+  private final boolean observer;
+  private final boolean incomplete;
+
+  /** Whether this member observes because it has promised a later epoch than the leader's. */
+  private final boolean keepsPromise;
+
+  private final Election election;
+  private final Following following;
+  private final LeaderCheck check;
+  private final LeaderConnection connection;
+  private final ForwardedRequests requests = new ForwardedRequests(context, this::send);
+  private final KeyForwarding keys = new KeyForwarding(context, requests);
+  private final LearnerConfiguration configuration = new LearnerConfiguration(context);
+
+  /** Set while this member serves clients and hosts observers. */
+  private @Nullable ObserverMaster observers;
+
+  private boolean isReading = true;
+  private long startedMs;
+  private long nextExpiryMs;
+
+  /** When {@link #showLifeIfDue} acts, while the leader's packets aren't read. */
+  private long nextSignOfLifeMs = Long.MAX_VALUE;
+
+  /** Whether this batch has sent packets to the leader. */
+  private boolean hasSent;
+
+  /** When a member with incomplete data asks for the newest committed zxid. */
+  private long nextSyncMs = Long.MAX_VALUE;
+
+  /** Incomplete data is complete again when the log is durable up to this zxid. */
+  private long completeZxid = Long.MAX_VALUE;
+
+  private boolean isResynchronised;
+  private long successor = NO_SUCCESSOR;
+
+  LearnerRole(
+      ReplicaContext context,
+      ReplicaConfig.Ensemble ensemble,
+      Election election,
+      long leader,
+      boolean incomplete) {
+    super(context, ensemble);
+    this.leader = leader;
+    this.observer = context.isObserver();
+    this.incomplete = incomplete;
+    // A leader that this member has just elected proposes a later epoch, and may need the vote.
+    this.keepsPromise =
+        !incomplete && context.mayOnlyObserve() && !election.hasElected(ensemble.sid());
+    this.election = election;
+    this.check =
+        new LeaderCheck(
+            context,
+            context.commitRecord,
+            context.conflicts,
+            context.announcements,
+            context.commits::run,
+            election,
+            leader);
+    boolean withoutVote = incomplete || keepsPromise;
+    this.following =
+        new Following(
+            new Following.Settings(
+                withoutVote ? WITHOUT_VOTE - ensemble.sid() : ensemble.sid(),
+                observer || withoutVote,
+                context.config.tickTimeMs(),
+                ensemble.initLimitTicks(),
+                ensemble.syncLimitTicks(),
+                context.memberships.current().version(),
+                context.features()),
+            context.history,
+            context.epochs,
+            this);
+    if (context.needsSnapshot()) {
+      following.needSnapshot();
+    }
+    long pauseMs = context.pauseMs(ensemble, ensemble.pauses().connectingMs());
+    // An observer master's history may be older than what this member has served.
+    boolean mayBeHosted =
+        observer
+            && ensemble.observerMasters()
+            && !incomplete
+            && !context.needsSnapshot()
+            && context.conflicts.mismatch().equals(Introduction.Mismatch.NONE);
+    long untilMs =
+        context.nowMs() + pauseMs + TICKS_FOR_OBSERVER_MASTERS * context.config.tickTimeMs();
+    ObserverMasters masters =
+        mayBeHosted
+            ? ObserverMasters.of(
+                context.memberships.current().voters(),
+                leader,
+                ensemble.sid() + context.nextObserverMasterTurn(),
+                untilMs)
+            : ObserverMasters.NONE;
+    this.connection = new LeaderConnection(context, leader, masters, pauseMs);
+  }
+
+  @Override
+  RoleView view() {
+    RoleView.Kind part = observer ? RoleView.Kind.OBSERVING : RoleView.Kind.FOLLOWING;
+    return new RoleView(part, connection.server(), following.epoch(), serving);
+  }
+
+  @Nullable HostedObservers hostedObservers() {
+    return observers == null ? null : observers.observers();
+  }
+
+  /** Whether this member's data was incomplete and is complete again. */
+  boolean isResynchronised() {
+    return isResynchronised;
+  }
+
+  @Override
+  long successor() {
+    return successor;
+  }
+
+  @Override
+  void start() {
+    startedMs = context.nowMs();
+    context.sessions.beginTerm();
+    nextExpiryMs = context.nowMs() + context.config.tickTimeMs();
+
+    connectIfDue();
+  }
+
+  /**
+   * An elected server that votes again has restarted or given up, and will never lead. ZooKeeper's
+   * members notice that when their connections are refused. After a power cut they wouldn't be.
+   */
+  @Override
+  void voted(long sid, Notification vote) {
+    if (sid == leader
+        && serving == Serving.NONE
+        && (hasLedBefore(vote) || isTooLate() || !election.isVoteForResult(vote))) {
+      end("server " + leader + " is in an election itself");
+    }
+  }
+
+  /**
+   * Whether the vote's sender has led this epoch before. The election's round doesn't tell, because
+   * restarted servers begin with the same one.
+   */
+  private boolean hasLedBefore(Notification vote) {
+    return following.epoch() > 0 && vote.peerEpoch() >= following.epoch();
+  }
+
+  /** Whether the vote is too late to belong to the leader's election. */
+  private boolean isTooLate() {
+    return context.nowMs() - startedMs > context.config.tickTimeMs();
+  }
+
+  /**
+   * The leader may have restarted after a power cut and been elected again by the same votes. Then
+   * it doesn't know the connection, and nothing would close that.
+   */
+  @Override
+  void peerConnected(long sid) {
+    if (sid == connection.server() && following.phase() == Following.Phase.DISCOVERY) {
+      connection.close("server " + sid + " may have restarted");
+      connect();
+    }
+  }
+
+  private void connectIfDue() {
+    if (context.nowMs() >= connection.nextAttemptMs()) {
+      connect();
+    }
+  }
+
+  private void connect() {
+    boolean isHosted = connection.open();
+    following.hosted(isHosted);
+    check.hosted(isHosted);
+  }
+
+  @Override
+  void close() {
+    context.needsSnapshot(following.needsSnapshot());
+    context.mayOnlyObserve(following.mayOnlyObserve());
+
+    if (observers != null) {
+      observers.end();
+    }
+    connection.close("this server has stopped following");
+    context.commits.run();
+    stopServing(following.epoch(), following.features());
+  }
+
+  // --- clients
+
+  @Override
+  void answerInTurn(Submission submission, Outcome outcome, SessionExpiry.@Nullable Handle handle) {
+    context.sessions.replies.expect(submission);
+    // Clients must not learn of transactions that are logged and may never be committed.
+    submission.orderedBehind(context.state().lastAppliedZxid());
+    context.sessions.replies.answer(submission, outcome, handle);
+  }
+
+  @Override
+  void order(Submission submission) {
+    Request request = submission.request();
+    if (submission.isUnreadable()) {
+      answerInTurn(submission, submission.unloggedOutcome(), null);
+      return;
+    }
+    if (!check.isLeaderChecking() && setsLineage(request) && context.state().lineage().exists()) {
+      // ZooKeeper and older versions would let the client overwrite the ensemble's id.
+      refuseInTurn(submission, ErrorCode.NO_AUTH);
+      return;
+    }
+    long source = submission.hasClient() ? SessionTable.HERE : SessionTable.NONE;
+    switch (context.sessions.admit(submission.caller().sessionId(), request.op().code(), source)) {
+      case MOVED -> refuseInTurn(submission, ErrorCode.SESSION_MOVED);
+      case EXPIRED -> refuseInTurn(submission, ErrorCode.SESSION_EXPIRED);
+      case OK -> requests.add(submission);
+    }
+  }
+
+  private static boolean setsLineage(Request request) {
+    return request instanceof Request.SetData set && set.path().equals(Paths.ZOOKEEPER)
+        || request instanceof Request.Multi multi
+            && multi.ops().stream().anyMatch(LearnerRole::setsLineage);
+  }
+
+  @Override
+  void renew(Submission renewal) {
+    if (context.sessions.isLocal(renewal.caller().sessionId())) {
+      context.sessions.replies.answer(renewal, Submission.OK, null);
+    } else {
+      requests.addRenewal(renewal);
+    }
+  }
+
+  @Override
+  void submit(KeyCall call) {
+    keys.submit(call);
+  }
+
+  /**
+   * The features for hosted observers. Only the leader can log the moves of their sessions, and
+   * collect announcements.
+   */
+  int hostingFeatures() {
+    return context.features()
+        & (following.features()
+            | ~(QuorumFeatures.KEPT_CONNECTIONS | QuorumFeatures.ANNOUNCEMENTS));
+  }
+
+  /** Whether this member and its leader both have one of the {@link QuorumFeatures}. */
+  boolean leaderHas(int feature) {
+    return (following.features() & feature) != 0;
+  }
+
+  ForwardedRequests requests() {
+    return requests;
+  }
+
+  @Override
+  @Nullable LearnerMaster learners() {
+    return observers == null ? null : observers.learners();
+  }
+
+  // --- the link to the leader
+
+  @Override
+  void leaderConnected(long opened) {
+    if (opened == connection.link()) {
+      isReading = true;
+      following.connected(context.nowMs());
+    } else {
+      context.peers().close(opened, "another link is in use");
+    }
+  }
+
+  @Override
+  @Nullable Following leader(long link) {
+    return link == connection.link() ? following : null;
+  }
+
+  @Override
+  void leaderClosed(long closed, String why) {
+    if (closed != connection.link()) {
+      return;
+    }
+    // Until its first packet, the leader may refuse because it hasn't noticed that it leads.
+    boolean isLost = election.isDisconnected(leader);
+    if (following.epoch() > 0 || connection.isExhausted(isLost)) {
+      if (following.phase() == Following.Phase.DISCOVERY && !isLost) {
+        context.warnOfRefusal(leader);
+      }
+      following.closed(why);
+    } else if (connection.retriesAtOnce()) {
+      connect();
+    }
+  }
+
+  // --- called by Following
+
+  @Override
+  public void send(QuorumPacket packet) {
+    hasSent = true;
+    context.peers().send(connection.link(), packet);
+  }
+
+  @Override
+  public void keeperWritesOffered(boolean areOffered) {
+    context.keeperOffer.update(areOffered);
+    if (!leaderHas(QuorumFeatures.ANNOUNCEMENTS)) {
+      context.announcements.offeredByOlderLeader(areOffered, following.epoch());
+    }
+  }
+
+  @Override
+  public byte[] introduction() {
+    return check.introduction();
+  }
+
+  @Override
+  public @Nullable String refusal(QuorumPacket packet) {
+    return check.refusal(packet);
+  }
+
+  @Override
+  public boolean needsSnapshot() {
+    return check.needsSnapshot();
+  }
+
+  @Override
+  public long verifiedZxid() {
+    return check.verifiedZxid();
+  }
+
+  @Override
+  public void committed(Proposal proposal) {
+    context.commits.add(proposal);
+    if (observers != null) {
+      observers.committed(proposal);
+    }
+  }
+
+  @Override
+  public void truncate(long zxid) {
+    context.commits.run();
+    context.host.info(
+        "The leader's history ends before this server's: truncating the log to 0x"
+            + Long.toHexString(zxid)
+            + ".");
+    check.truncating(zxid);
+    context.truncate(zxid);
+    updateReading();
+  }
+
+  @Override
+  public void install(Object snapshot, long zxid) {
+    context.commits.run();
+    StoredSnapshot stored = (StoredSnapshot) snapshot;
+    String refusal = check.installing(stored.outline());
+    if (refusal != null) {
+      stored.close();
+      end(refusal);
+      return;
+    }
+    configuration.installed(stored.outline());
+    context.install(stored);
+    updateReading();
+  }
+
+  @Override
+  void stateReplaced(boolean succeeded) {
+    updateReading();
+    following.stateReplaced(succeeded, context.nowMs());
+  }
+
+  /** Packets stay at the leader while this member waits for its disk. */
+  private void updateReading() {
+    boolean reads = !context.isReplacingState() && !context.backlog.isFull();
+    if (reads != isReading) {
+      isReading = reads;
+      context.peers().setReading(connection.link(), reads);
+      nextSignOfLifeMs = reads || !following.isServing() ? Long.MAX_VALUE : inHalfATickMs();
+    }
+  }
+
+  /**
+   * A learner that reads no PING can't report its sessions, and the leader lets the sessions of a
+   * silent learner expire ({@code LearnerReports}). So it sends a sync, which every leader accepts.
+   */
+  private void showLifeIfDue() {
+    if (context.nowMs() >= nextSignOfLifeMs) {
+      nextSignOfLifeMs = inHalfATickMs();
+      requests.addSync(() -> {});
+    }
+  }
+
+  private long inHalfATickMs() {
+    return context.nowMs() + Math.max(1, context.config.tickTimeMs() / 2);
+  }
+
+  @Override
+  public Object decode(long zxid, byte[] body) {
+    LoggedTxn txn = LoggedTxn.read(new JuteReader(body));
+    if (txn.zxid() != zxid) {
+      throw new MalformedRecordException(
+          "transaction 0x" + Long.toHexString(txn.zxid()) + " as 0x" + Long.toHexString(zxid));
+    }
+    String refusal = check.preview(txn);
+    if (refusal != null) {
+      throw new MalformedRecordException(refusal);
+    }
+    configuration.check(txn);
+    return txn;
+  }
+
+  @Override
+  public void append(Proposal proposal) {
+    configuration.logged(proposal);
+    context.append(proposal.zxid(), proposal.body());
+  }
+
+  @Override
+  public void configuration(String text) {
+    configuration.newLeader(text);
+  }
+
+  /**
+   * Another configuration is in force. A member whose role it changes reconnects in its new role.
+   * If it has another leader, that is followed without an election.
+   */
+  private void activated(QuorumPacket packet) {
+    long named = Activation.leader(packet.requiredData());
+    Membership next = configuration.activate(packet);
+    if (observers != null) {
+      observers.activated(named);
+    }
+    // Clients get the replies to what was committed before, and to the reconfiguration.
+    if (next != null && named != leader) {
+      context.commits.add(
+          () ->
+              changeLeader(
+                  named, next, "the new configuration makes server " + named + " the leader"));
+    } else if (next != null && (keepsPromise || hasOtherRole())) {
+      context.commits.add(() -> endAsPlanned(ROLE_CHANGED));
+    }
+  }
+
+  private void handedOver(QuorumPacket packet) {
+    long named = Activation.leader(packet.requiredData());
+    // Clients get the replies to what was committed before.
+    context.commits.run();
+    changeLeader(named, context.memberships.current(), "the leader hands over to server " + named);
+  }
+
+  private void changeLeader(long named, Membership members, String why) {
+    successor = !incomplete && members.isVoter(named) ? named : NO_SUCCESSOR;
+    endAsPlanned(why);
+  }
+
+  private boolean hasOtherRole() {
+    return !incomplete && context.isObserver() != observer;
+  }
+
+  @Override
+  public void serve(long epoch) {
+    context.joinedQuorum();
+    configuration.synchronised();
+    if (hasOtherRole()) {
+      endAsPlanned(ROLE_CHANGED);
+      return;
+    }
+    if (incomplete) {
+      nextSyncMs = ensemble.promiseLost() ? endOfPromisesMs() : context.nowMs();
+      logWaiting(nextSyncMs - context.nowMs());
+      syncIfDue();
+      return;
+    }
+    election.established(epoch);
+    context.commits.run();
+    context.host.withTreeLocked(() -> context.state().endCatchingUp());
+    context.configuration(context.memberships.current().text());
+    context.pause.termBegan(epoch, following.features(), connection.server() != leader);
+    serve(Serving.ALL);
+    context.keyCalls.termBegan(epoch);
+    if (context.pause.isActive()) {
+      SessionClaim.send(context, requests, () -> resumeClients(epoch));
+    }
+    if (keepsPromise) {
+      context.host.warn(
+          "This server has no vote until the next election, because its acceptedEpoch "
+              + context.epochs.accepted()
+              + " is later than the leader's epoch "
+              + epoch
+              + ".");
+    } else if (ensemble.observerMasters() && !observer) {
+      observers = new ObserverMaster(context, this, epoch);
+    }
+  }
+
+  /**
+   * When no candidate counts on a promise that this member has lost. A candidate waits for promises
+   * for at most {@code initLimit}, and a quorum that replies later knows its epoch.
+   */
+  private long endOfPromisesMs() {
+    return context.startedMs() + (long) ensemble.initLimitTicks() * context.config.tickTimeMs();
+  }
+
+  private void logWaiting(long waitMs) {
+    if (waitMs > 0) {
+      context.host.info(
+          """
+          This server has the leader's data, but waits for another %d s before it votes and \
+          serves clients, until initLimit has passed since its start. Its acceptedEpoch was lost, \
+          so it may have promised to follow another leader.\
+          """
+              .formatted((waitMs + 999) / 1000));
+    }
+  }
+
+  /** A leader answers a sync only after a quorum has confirmed that it follows this leader. */
+  private void syncIfDue() {
+    if (context.nowMs() < nextSyncMs) {
+      return;
+    }
+    nextSyncMs = Long.MAX_VALUE;
+    requests.addSync(
+        () -> {
+          completeZxid = context.history.lastZxid();
+          completeIfDurable();
+        });
+  }
+
+  @Override
+  public void fromLeader(QuorumPacket packet) {
+    if (packet.is(QuorumPacketType.REVALIDATE)) {
+      requests.validated(packet);
+    } else if (packet.is(QuorumPacketType.HANDOVER)) {
+      handedOver(packet);
+    } else if (packet.is(QuorumPacketType.ANNOUNCEMENTS)) {
+      context.announcements.received(packet);
+      if (observers != null) {
+        observers.passOnAnnouncements();
+      }
+    } else if (!packet.is(QuorumPacketType.SYNC)) {
+      activated(packet);
+    } else if (!requests.synced(packet)) {
+      end("the leader has answered a sync that wasn't sent");
+    }
+  }
+
+  /**
+   * The data must be durable first: the leader may have counted acknowledgements of transactions
+   * that this member has lost.
+   */
+  private void completeIfDurable() {
+    if (!isResynchronised && context.history.durableZxid() >= completeZxid) {
+      isResynchronised = true;
+      context.host.resynchronised();
+      endAsPlanned("resynchronisation complete; rejoining as a voter");
+    }
+  }
+
+  @Override
+  public byte[] touchedSessions() {
+    return context.sessions.timeouts.takeActivity();
+  }
+
+  @Override
+  public void leave(String why) {
+    end(why);
+  }
+
+  // --- time and the log
+
+  @Override
+  void durable(long zxid) {
+    following.durable(zxid);
+    completeIfDurable();
+  }
+
+  @Override
+  boolean isIdle() {
+    return requests.isEmpty();
+  }
+
+  @Override
+  void tick() {
+    connectIfDue();
+    if (context.nowMs() >= nextExpiryMs) {
+      nextExpiryMs = inHalfATickMs();
+      context.sessions.timeouts.expire(link -> false);
+    }
+    syncIfDue();
+    showLifeIfDue();
+    following.tick(context.nowMs());
+    if (observers != null) {
+      observers.tick();
+    }
+  }
+
+  @Override
+  long nextWakeMs() {
+    long next = Math.min(Math.min(connection.nextAttemptMs(), nextSyncMs), following.nextWakeMs());
+    next = Math.min(next, nextSignOfLifeMs);
+    if (ensemble.localSessions()) {
+      // The leader's packets postpone all deadlines of the link.
+      next = Math.min(next, nextExpiryMs);
+    }
+    return observers == null ? next : Math.min(next, observers.nextWakeMs());
+  }
+
+  @Override
+  void finish() {
+    context.flushLog();
+    updateReading();
+    boolean clientsFirst = canAnswerClientsFirst();
+    if (endReason() == null) {
+      following.flush();
+    }
+    if (!clientsFirst) {
+      context.peers().flushLinks();
+    }
+    context.commits.run();
+    String divergence = check.divergence();
+    if (divergence != null) {
+      end(divergence);
+    } else if (following.isServing() && check.isConfirmed()) {
+      context.commitRecord.update(following.epoch());
+    }
+    context.host.flushClients();
+    if (clientsFirst) {
+      context.peers().flushLinks();
+    }
+    hasSent = false;
+  }
+
+  /**
+   * Whether replies to clients can leave before the packets to the leader: those only acknowledge
+   * what a quorum has committed without this member.
+   */
+  private boolean canAnswerClientsFirst() {
+    return !hasSent
+        && observers == null
+        && context.history.durableZxid() <= context.history.committedZxid()
+        && context.commits.isShort();
+  }
+}

@@ -1,0 +1,221 @@
+package conclave.replica.role;
+
+import conclave.consensus.Hosting;
+import conclave.consensus.LearnerMasterPort;
+import conclave.consensus.LearnerView;
+import conclave.consensus.Proposal;
+import conclave.protocol.ForwardedRequest;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.Request;
+import conclave.protocol.SessionTouches;
+import conclave.protocol.Txn;
+import conclave.protocol.Zxid;
+import conclave.replica.features.Announcements;
+import conclave.replica.identity.Introduction;
+import conclave.replica.identity.LearnerCheck;
+import conclave.replica.tracking.SessionTable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The observers that a follower hosts. Forwards their requests to the leader, whose answers arrive
+ * in the same stream as the commits, and leave in that order.
+ *
+ * <p>For the leader, the follower and its observers are one connection. So {@link SessionTable}
+ * also keeps track of sessions that move between them, which ZooKeeper's followers don't do.
+ */
+final class ObserverMaster implements LearnerMasterPort {
+  private final ReplicaContext context;
+  private final LearnerRole follower;
+  private final Hosting hosting;
+  private final HostedObservers observers = new HostedObservers();
+
+  /** A committed configuration, until {@link #activated} names its leader. */
+  private @Nullable Proposal change;
+
+  ObserverMaster(ReplicaContext context, LearnerRole follower, long epoch) {
+    this.context = context;
+    this.follower = follower;
+    this.hosting =
+        new Hosting(
+            follower.leaderSettings(follower.hostingFeatures()),
+            context.memberships,
+            context.history,
+            context.durableLog(),
+            this,
+            epoch,
+            context.nowMs());
+    context.peers().hostObservers(true);
+  }
+
+  HostedObservers observers() {
+    return observers;
+  }
+
+  void end() {
+    context.peers().hostObservers(false);
+    hosting
+        .links()
+        .forEach(link -> context.peers().close(link, "this server has stopped following"));
+  }
+
+  Hosting learners() {
+    return hosting;
+  }
+
+  void tick() {
+    // The leader forgets them earlier, because observers are slower than this follower.
+    if (hosting.endPingRound()) {
+      context.sessions.forgetEnded(context.history.committedZxid());
+    }
+    hosting.tick(context.nowMs());
+  }
+
+  long nextWakeMs() {
+    return hosting.nextWakeMs();
+  }
+
+  @Override
+  public int requiredFeatures() {
+    return context.requiredFeatures();
+  }
+
+  @Override
+  public Answer admit(long sid, byte[] introduction) {
+    Introduction observer = Introduction.read(introduction);
+    long lastZxid = context.state().lastAppliedZxid();
+    if (observer.history().last().zxid() > lastZxid) {
+      // An observer may have later transactions of this epoch, and waits for this member then.
+      lastZxid = Zxid.beginOf(context.epochs.current()) + Zxid.LAST_COUNTER;
+    }
+    return new LearnerCheck(
+            context,
+            context.commitRecord,
+            context.conflicts,
+            context.state().lineage(),
+            lastZxid,
+            true,
+            false)
+        .answer(sid, observer, zxid -> false);
+  }
+
+  @Override
+  public byte[] digest() {
+    return context.digest();
+  }
+
+  @Override
+  public void fromLearner(long link, long sid, QuorumPacket packet) {
+    if (packet.is(QuorumPacketType.REQUEST)) {
+      requested(link, ForwardedRequest.read(packet.data()), packet);
+    } else if (packet.is(QuorumPacketType.REVALIDATE)) {
+      follower.requests().addValidation(link, packet);
+    } else {
+      // The answer to the leader's next PING contains these sessions, too.
+      SessionTouches.read(packet.data(), context.sessions.timeouts::activeElsewhere);
+    }
+  }
+
+  private void requested(long link, ForwardedRequest request, QuorumPacket packet) {
+    if (request.opCode() == OpCode.SYNC.code()) {
+      follower.requests().addSync(link, packet);
+    } else if (request.opCode() == KeyForwarding.OPERATION
+        || context.sessions.admit(request.sessionId(), request.opCode(), link)
+            == SessionTable.Admission.OK) {
+      follower.send(packet);
+    } else {
+      follower.send(refused(request));
+    }
+  }
+
+  /**
+   * Replaces a request from a connection that the session has left. Only the leader can put a
+   * refusal among the transactions, so it is sent a removal of the root, which every leader
+   * refuses.
+   */
+  private static QuorumPacket refused(ForwardedRequest request) {
+    JuteWriter body = new JuteWriter(16);
+    new Request.Delete("/", -1).write(body);
+    return new QuorumPacket(
+        QuorumPacketType.REQUEST,
+        ForwardedRequest.NO_ZXID,
+        ForwardedRequest.toBytes(
+            request.sessionId(),
+            request.cxid(),
+            OpCode.DELETE.code(),
+            body.array(),
+            0,
+            body.length()));
+  }
+
+  // --- called by Hosting and the follower
+
+  void committed(Proposal proposal) {
+    if (proposal.payload() instanceof LoggedTxn txn && txn.txn() instanceof Txn.CloseSession) {
+      context.sessions.closing(txn.header().clientId(), txn.zxid());
+    }
+    if (Configurations.in(proposal) == null) {
+      hosting.committed(proposal);
+    } else {
+      change = proposal;
+    }
+  }
+
+  void passOnAnnouncements() {
+    context.announcements.sendTo(hosting.observers(), this);
+  }
+
+  /** The committed configuration is in force, and names its leader. */
+  void activated(long leader) {
+    if (change != null) {
+      hosting.activated(change, leader);
+      change = null;
+    }
+  }
+
+  @Override
+  public void send(long link, QuorumPacket packet) {
+    context.peers().send(link, packet);
+  }
+
+  @Override
+  public long sendSnapshot(long link) {
+    return context.sendSnapshot(link);
+  }
+
+  @Override
+  public void close(long link, String why) {
+    context.peers().close(link, why);
+  }
+
+  @Override
+  public void learnerReady(long link, long sid) {
+    updateObservers();
+    if (follower.leaderHas(QuorumFeatures.ANNOUNCEMENTS)) {
+      follower.send(Announcements.report(hosting.observers()));
+    }
+    context.logMember(sid, " is synchronised and observes through this server.");
+  }
+
+  @Override
+  public void learnerDisconnected(long link, long sid, boolean wasReady) {
+    updateObservers();
+    if (wasReady) {
+      context.logMember(sid, " has stopped observing through this server.");
+    }
+  }
+
+  private void updateObservers() {
+    observers.ids(
+        hosting.observers().stream().filter(LearnerView::synced).map(LearnerView::sid).toList());
+  }
+
+  @Override
+  public boolean offersKeeperWrites() {
+    return context.keeperOffer.isMade();
+  }
+}

@@ -1,0 +1,63 @@
+package conclave.replica.tracking;
+
+import conclave.protocol.Request;
+import conclave.replica.ReplicaState;
+import conclave.state.Caller;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.LongPredicate;
+
+/** Ends silent sessions, and deletes empty containers and expired TTL znodes. */
+public final class ExpiryTimer {
+  private final ReplicaState replica;
+  private final SessionTable sessions;
+  private final BiConsumer<Caller, Request> requests;
+  private final LongPredicate isLate;
+  private long nextExpiryMs;
+  private long nextCollectionMs;
+
+  /**
+   * @param requests executes this server's own requests
+   * @param isLate see {@link SessionTimeouts#expire}
+   */
+  public ExpiryTimer(
+      ReplicaState replica,
+      SessionTable sessions,
+      BiConsumer<Caller, Request> requests,
+      LongPredicate isLate) {
+    this.isLate = isLate;
+    this.replica = replica;
+    this.sessions = sessions;
+    this.requests = requests;
+    this.nextExpiryMs = replica.nowMs() + replica.config.tickTimeMs();
+    this.nextCollectionMs = replica.nowMs() + replica.config.collectionIntervalMs();
+  }
+
+  public long nextWakeMs() {
+    return Math.min(nextExpiryMs, nextCollectionMs);
+  }
+
+  public void tick() {
+    long nowMs = replica.nowMs();
+    if (nowMs >= nextExpiryMs) {
+      for (long id : sessions.timeouts.expire(isLate)) {
+        replica.host.sessionExpired(id);
+        requests.accept(new Caller(id, 0, List.of()), new Request.CloseSession());
+      }
+      int pauseMs = sessions.timeouts.hasExpired() ? 1 : replica.config.tickTimeMs() / 2;
+      nextExpiryMs = nowMs + Math.max(1, pauseMs);
+    }
+    if (nowMs >= nextCollectionMs) {
+      nextCollectionMs = nowMs + replica.config.collectionIntervalMs();
+      for (Request.DeleteContainer delete :
+          replica
+              .state()
+              .collectable(
+                  replica.wallMs(),
+                  replica.config.collectionsPerRun(),
+                  replica.config.maxNeverUsedIntervalMs())) {
+        requests.accept(new Caller(0, 0, List.of()), delete);
+      }
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package conclave.replica.tracking;
+
+import conclave.protocol.JuteWriter;
+import conclave.protocol.SessionTouches;
+import conclave.replica.tracking.SessionEntries.Entry;
+import conclave.state.SessionExpiry;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+
+/** Finds the sessions that have been silent for their timeout, and reports the active ones. */
+public final class SessionTimeouts {
+  private final SessionEntries entries;
+  private final int tickMs;
+  private final LongSupplier clockMs;
+  private final LongConsumer endLocal;
+  private SessionExpiry expiry;
+
+  /** Activity of sessions that have no connection here, for the next report to the leader. */
+  private JuteWriter activity = new JuteWriter();
+
+  private long reportedMs;
+
+  SessionTimeouts(SessionEntries entries, int tickMs, LongSupplier clockMs, LongConsumer endLocal) {
+    this.entries = entries;
+    this.tickMs = tickMs;
+    this.clockMs = clockMs;
+    this.endLocal = endLocal;
+    this.expiry = new SessionExpiry(tickMs);
+  }
+
+  public void beginTerm() {
+    expiry = new SessionExpiry(tickMs);
+    activity = new JuteWriter();
+    reportedMs = clockMs.getAsLong();
+  }
+
+  /** Monitors a session of the last term, with its whole timeout. */
+  public void adopt(SessionExpiry.Handle handle) {
+    expiry.adopt(handle, clockMs.getAsLong());
+  }
+
+  /** A session has lost its connection with this learner. */
+  public void disconnected(Entry entry) {
+    SessionExpiry.Handle handle = entry.handle;
+    // In the millisecond of the last report, the session may have been active after it.
+    if (handle != null && handle.heardMs() >= reportedMs) {
+      SessionTouches.write(activity, handle.sessionId(), handle.timeoutMs());
+    }
+  }
+
+  SessionExpiry.Handle monitor(Entry entry, long id, int timeoutMs) {
+    SessionExpiry.Handle handle = entry.handle;
+    if (handle == null) {
+      handle = expiry.add(id, timeoutMs, clockMs.getAsLong());
+      entry.handle = handle;
+    }
+    return handle;
+  }
+
+  void stopMonitoring(long id, Entry entry) {
+    SessionExpiry.Handle handle = entry.handle;
+    if (handle != null) {
+      expiry.remove(handle);
+      entry.handle = null;
+    }
+    entries.release(id, entry);
+  }
+
+  /** Whether {@link #expire} has something to do. */
+  boolean hasExpired() {
+    return expiry.isDue(clockMs.getAsLong());
+  }
+
+  /**
+   * Ends silent local sessions, and returns the other silent sessions. May leave some for the next
+   * call.
+   *
+   * @param isLate whether the learner at a link is late with its report, so that its sessions wait
+   */
+  public List<Long> expire(LongPredicate isLate) {
+    List<Long> ids = expiry.expire(clockMs.getAsLong(), id -> isLate.test(entries.of(id).source));
+    ids.removeIf(
+        id -> {
+          Entry entry = entries.of(id);
+          if (entry.isLocal) {
+            endLocal.accept(id);
+            return true;
+          }
+          return entry.isClosing;
+        });
+    return ids;
+  }
+
+  /** A session was active at another member. Returns false if there is no such session. */
+  public boolean touch(long id, int timeoutMs) {
+    Entry entry = entries.byId.get(id);
+    SessionExpiry.Handle handle = entry == null || entry.isClosing ? null : entry.handle;
+    if (handle == null) {
+      return false;
+    }
+    handle.timeoutMs(timeoutMs);
+    handle.touch(clockMs.getAsLong());
+    return true;
+  }
+
+  /** Gives the sessions of a learner their whole timeout. */
+  public void touchAll(long link) {
+    for (Entry entry : entries.byId.values()) {
+      SessionExpiry.Handle handle = entry.handle;
+      if (handle != null && entry.source == link) {
+        handle.touch(clockMs.getAsLong());
+      }
+    }
+  }
+
+  /** A session was active at an observer that this member hosts. */
+  public void activeElsewhere(long id, int timeoutMs) {
+    SessionTouches.write(activity, id, timeoutMs);
+  }
+
+  /** Returns the sessions that were active since the last call, as a PING contains them. */
+  public byte[] takeActivity() {
+    JuteWriter report = activity;
+    entries.byId.forEach(
+        (id, entry) -> {
+          SessionExpiry.Handle handle = entry.handle;
+          if (handle != null && !entry.isLocal && handle.heardMs() >= reportedMs) {
+            SessionTouches.write(report, id, handle.timeoutMs());
+          }
+        });
+    activity = new JuteWriter();
+    reportedMs = clockMs.getAsLong();
+    return report.toByteArray();
+  }
+}

@@ -1,0 +1,267 @@
+package conclave.replica.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.consensus.LeaderSettings;
+import conclave.keyspace.Requester;
+import conclave.protocol.ErrorCode;
+import conclave.protocol.ForwardedRequest;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.LeaderInfo;
+import conclave.protocol.LearnerInfo;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.Request;
+import conclave.protocol.ServerState;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
+import conclave.protocol.Zxid;
+import conclave.replica.Delivery;
+import conclave.replica.KeyCall;
+import conclave.replica.RecordingClient;
+import conclave.replica.ReplicaConfig;
+import conclave.replica.Serving;
+import conclave.replica.Submission;
+import conclave.replica.tracking.SessionMove;
+import conclave.state.Caller;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** Server 1 follows server 3 in epoch 1, and loses it while its client has requests in flight. */
+class ElectionPauseTest extends OneMember {
+  private static final long SESSION = 7;
+  private static final Request WRITE = new Request.SetData("/missing", null, -1);
+  private static final Txn REFUSAL = new Txn.Error(ErrorCode.NO_NODE);
+
+  private final RecordingClient client = new RecordingClient(SESSION);
+  private final Replica member;
+  private long link = -1;
+  private long zxid = Zxid.beginOf(1);
+
+  ElectionPauseTest() {
+    super(false);
+    electionPauseMs = 1_000;
+    member = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    synchronise(member);
+    submit(0, new Request.CreateSession(30_000));
+    commit(txn(0, new Txn.CreateSession(30_000)));
+    client.deliveries.clear();
+    served.clear();
+  }
+
+  @Test
+  void writesInTheNewHistoryAreAnsweredAndTheOthersSentAgain() {
+    Submission committed = submit(1, WRITE);
+    submit(2, WRITE);
+    loseLeader();
+    submit(3, WRITE);
+
+    follow(2, QuorumFeatures.ALL, txn(1, REFUSAL));
+    assertThat(forwarded(OpCode.SET_DATA.code()))
+        .as("before the leader confirms the claim")
+        .isEmpty();
+    confirmClaim();
+
+    assertThat(committed.outcome().error()).isEqualTo(ErrorCode.NO_NODE);
+    assertThat(forwarded(OpCode.SET_DATA.code())).containsExactly(2, 3);
+    assertThat(served).containsExactly(Delivery.Pause.BEGIN, Serving.ALL, Delivery.Pause.RESUME);
+    assertThat(client.isClosed()).isFalse();
+  }
+
+  @Test
+  void equalCxidsAreMatchedInOrder() {
+    Submission first = submit(1, WRITE);
+    Submission second = submit(1, WRITE);
+    loseLeader();
+
+    follow(2, QuorumFeatures.ALL, txn(1, REFUSAL));
+    confirmClaim();
+
+    assertThat(List.of(first.isAnswered(), second.isAnswered())).containsExactly(true, false);
+    assertThat(forwarded(OpCode.SET_DATA.code())).containsExactly(1);
+  }
+
+  @Test
+  void writeThatWasOvertakenClosesTheConnection() {
+    Submission first = submit(1, WRITE);
+    submit(2, WRITE);
+    loseLeader();
+    follow(2, QuorumFeatures.ALL, txn(2, REFUSAL));
+    confirmClaim();
+    assertLost(first);
+  }
+
+  @Test
+  void writeIsNotRepeatedInItsOwnEpoch() {
+    Submission write = submit(1, WRITE);
+    loseLeader();
+    follow(1, QuorumFeatures.ALL);
+    confirmClaim();
+    assertLost(write);
+  }
+
+  @Test
+  void sessionThatHasMovedIsNotTakenBack() {
+    Submission write = submit(1, WRITE);
+    loseLeader();
+    follow(2, QuorumFeatures.ALL, SessionMove.toTxn(SESSION, ++zxid, 0));
+    assertLost(write);
+  }
+
+  @Test
+  void leaderWithoutTheExtensionClosesTheConnection() {
+    Submission write = submit(1, WRITE);
+    loseLeader();
+    follow(2, QuorumFeatures.ALL & ~QuorumFeatures.KEPT_CONNECTIONS);
+    assertLost(write);
+  }
+
+  @Test
+  void missedEpochClosesTheConnection() {
+    Submission write = submit(1, WRITE);
+    loseLeader();
+    follow(3, QuorumFeatures.ALL);
+    assertLost(write);
+  }
+
+  @Test
+  void pauseEndsAfterItsLimit() {
+    Submission write = submit(1, WRITE);
+    loseLeader();
+    pass(member, electionPauseMs - 1);
+    assertThat(client.deliveries).isEmpty();
+    pass(member, 1);
+    assertLost(write);
+    assertThat(served).endsWith(Delivery.Pause.ABORT);
+  }
+
+  @Test
+  void writeOfAClosedConnectionIsNotRepeated() {
+    Submission write = submit(1, WRITE);
+    loseLeader();
+    member.detach(client, SESSION);
+    follow(2, QuorumFeatures.ALL);
+    assertThat(write.isLost()).isTrue();
+    assertThat(forwarded(OpCode.SET_DATA.code())).isEmpty();
+  }
+
+  @Test
+  void changeOfKeysIsRepeatedUnlessItIsCancelled() {
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    Requester impatient =
+        new Requester() {
+          @Override
+          public Object tenantKey() {
+            return "a";
+          }
+
+          @Override
+          public boolean isCancelled() {
+            return isCancelled.get();
+          }
+        };
+    var put = conclave.keyspace.Request.Put.of(new byte[1], new byte[1]);
+    KeyCall cancelled = new KeyCall.Execute(put, impatient, new CompletableFuture<>());
+    KeyCall wanted = new KeyCall.Execute(put, () -> "a", new CompletableFuture<>());
+    member.submit(cancelled);
+    member.submit(wanted);
+    loseLeader();
+    isCancelled.set(true);
+
+    follow(2, QuorumFeatures.ALL);
+
+    assertThat(forwarded(KeyForwarding.OPERATION)).hasSize(1);
+    assertThat(cancelled.answer()).isCompletedExceptionally();
+    assertThat(wanted.answer()).isNotDone();
+  }
+
+  /** etcd#15922, etcd#17642. */
+  @Test
+  void questionsAboutLeasesGoToTheNextLeader() {
+    CompletableFuture<Long> renewal = new CompletableFuture<>();
+    CompletableFuture<Long> remaining = new CompletableFuture<>();
+    member.submit(new KeyCall.KeepAlive(1, renewal));
+    loseLeader();
+    member.submit(new KeyCall.Remaining(1, remaining));
+    follow(2, QuorumFeatures.ALL);
+    confirmClaim();
+
+    receive(QuorumPacketType.SYNC, 0, ByteBuffer.allocate(8).putLong(5).array());
+    receive(QuorumPacketType.SYNC, 0, ByteBuffer.allocate(8).putLong(4_000).array());
+
+    assertThat(renewal).isCompletedWithValue(5L);
+    assertThat(remaining).isCompletedWithValue(4_000L);
+  }
+
+  private void assertLost(Submission write) {
+    assertThat(write.isLost()).isTrue();
+    assertThat(client.isClosed()).isTrue();
+    assertThat(forwarded(OpCode.SET_DATA.code())).isEmpty();
+  }
+
+  private Submission submit(int cxid, Request request) {
+    Submission submission =
+        new Submission(client, new Caller(SESSION, cxid, List.of()), request, 0);
+    member.submit(submission);
+    member.finish();
+    return submission;
+  }
+
+  private LoggedTxn txn(int cxid, Txn txn) {
+    return new LoggedTxn(new TxnHeader(SESSION, cxid, ++zxid, 0), txn, null);
+  }
+
+  private void commit(LoggedTxn txn) {
+    JuteWriter out = new JuteWriter();
+    txn.write(out);
+    receive(QuorumPacketType.PROPOSAL, txn.zxid(), out.toByteArray());
+    receive(QuorumPacketType.COMMIT, txn.zxid(), null);
+    member.durable(txn.zxid());
+  }
+
+  private void loseLeader() {
+    member.leaderClosed(link--, "killed");
+    member.finish();
+    sent.clear();
+  }
+
+  private void follow(long epoch, int leaderFeatures, LoggedTxn... diff) {
+    member.notified(3, notification(ServerState.FOLLOWING, 2));
+    member.notified(2, notification(ServerState.LEADING, 2));
+    member.leaderConnected(link);
+    receive(
+        QuorumPacketType.LEADERINFO,
+        Zxid.beginOf(epoch),
+        new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, leaderFeatures).toBytes());
+    receive(QuorumPacketType.DIFF, zxid, null);
+    List.of(diff).forEach(this::commit);
+    receive(QuorumPacketType.NEWLEADER, Zxid.beginOf(epoch), null);
+    receive(QuorumPacketType.UPTODATE, -1, null);
+    assertThat(member.role().serving()).as("%s", infos).isEqualTo(Serving.ALL);
+  }
+
+  private void confirmClaim() {
+    receive(QuorumPacketType.SYNC, 0, null);
+  }
+
+  private void receive(QuorumPacketType type, long itsZxid, byte[] data) {
+    member.leaderPacket(link, new QuorumPacket(type, itsZxid, data));
+    member.finish();
+  }
+
+  /** The cxids of these requests since the leader was lost. */
+  private List<Integer> forwarded(int opCode) {
+    return sent.stream()
+        .filter(packet -> packet.is(QuorumPacketType.REQUEST))
+        .map(packet -> ForwardedRequest.read(packet.data()))
+        .filter(request -> request.opCode() == opCode)
+        .map(ForwardedRequest::cxid)
+        .toList();
+  }
+}

@@ -1,0 +1,319 @@
+package conclave.replica.role;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import conclave.consensus.LeaderSettings;
+import conclave.keyspace.AuthChange;
+import conclave.keyspace.BcryptSecret;
+import conclave.keyspace.ImportStep;
+import conclave.keyspace.Keyspace;
+import conclave.keyspace.Lease;
+import conclave.keyspace.Refusal;
+import conclave.keyspace.Reply;
+import conclave.keyspace.Request;
+import conclave.keyspace.RequestCodec;
+import conclave.keyspace.UnavailableException;
+import conclave.protocol.AckEpoch;
+import conclave.protocol.ForwardedRequest;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.LearnerInfo;
+import conclave.protocol.MalformedRecordException;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.ServerState;
+import conclave.protocol.Zxid;
+import conclave.replica.KeyCall;
+import conclave.replica.ReplicaConfig;
+import conclave.replica.RoleView;
+import conclave.replica.Serving;
+import conclave.replica.keys.KeyCalls;
+import conclave.state.StateConfig;
+import conclave.state.StateLimits;
+import conclave.state.StateMachine;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Keys of the etcd API on a member: the leader, with server 1 as its follower, or a follower. */
+class KeysTest extends OneMember {
+  private static final long LINK = 5;
+  private static final Request PUT = Request.Put.of("key".getBytes(UTF_8), "value".getBytes(UTF_8));
+
+  private static final Request ADD_BCRYPT_USER =
+      new Request.As(
+          "",
+          new Request.ChangeAuth(
+              AuthChange.withSecret(AuthChange.Kind.ADD_USER, "bob", BcryptSecret.of("$2a$10$"))));
+
+  KeysTest() {
+    super(false);
+  }
+
+  private void connect(Replica leader, long link, long sid, int features) {
+    byte[] info = new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, features).toBytes();
+    leader.learnerConnected(link);
+    leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+    leader.learnerPacket(
+        link, new QuorumPacket(QuorumPacketType.ACKEPOCH, 0, new AckEpoch(0).toBytes()));
+    ack(leader, link, Zxid.beginOf(1));
+  }
+
+  private static void ack(Replica leader, long link, long zxid) {
+    leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.ACK, zxid));
+    leader.finish();
+  }
+
+  /** Server 3 leads. */
+  private Replica leader(int featuresOfServer1, int featuresOfServer2) {
+    Replica leader = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    leader.peerLinkUp(1);
+    leader.notified(1, notification(ServerState.LOOKING, 3));
+    pass(leader, 300);
+    connect(leader, LINK, 1, featuresOfServer1);
+    connect(leader, LINK + 1, 2, featuresOfServer2);
+    return leader;
+  }
+
+  private static CompletableFuture<Reply> execute(Replica member, Request request) {
+    CompletableFuture<Reply> answer = new CompletableFuture<>();
+    member.submit(new KeyCall.Execute(request, answer));
+    member.finish();
+    return answer;
+  }
+
+  @Test
+  void changeIsAnsweredWhenAQuorumHasIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    CompletableFuture<Reply> answer = execute(leader, PUT);
+    assertThat(answer).isNotDone();
+    long zxid = Zxid.beginOf(1) + 1;
+    leader.durable(zxid);
+    leader.finish();
+    assertThat(answer).isNotDone();
+    ack(leader, LINK, zxid);
+    assertThat(answer).isCompletedWithValue(new Reply.Put(2, null));
+    assertThat(leader.state().keys().keyspace().keyCount()).isEqualTo(1);
+    assertThat(called).contains("keysChanged");
+  }
+
+  /** Otherwise a lock doesn't find its own key, and a new watcher gets an earlier change. */
+  @Test
+  void hostIsNotifiedOfAChangeBeforeAnyCallerSeesIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    CompletableFuture<Boolean> wasNotified =
+        execute(leader, PUT).thenApply(reply -> called.contains("keysChanged"));
+    long zxid = Zxid.beginOf(1) + 1;
+    leader.durable(zxid);
+    ack(leader, LINK, zxid);
+    assertThat(wasNotified).isCompletedWithValue(true);
+  }
+
+  @Test
+  void leaderThatServesNoSessionsExecutesChanges() {
+    leaderServes = false;
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    assertThat(leader.role().serving()).isEqualTo(Serving.NONE);
+    assertThat(commit(leader, PUT)).isEqualTo(new Reply.Put(2, null));
+  }
+
+  @Test
+  void firstChangeWaitsUntilAllMembersCanStoreIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.CUMULATIVE);
+    CompletableFuture<Reply> answer = execute(leader, PUT);
+    long zxid = Zxid.beginOf(1) + 1;
+    leader.durable(zxid);
+    ack(leader, LINK, zxid);
+    assertThatThrownBy(answer::join)
+        .hasCause(new UnavailableException(UnavailableException.Reason.UNSUPPORTED));
+    assertThat(leader.state().keys().areUsed()).isFalse();
+  }
+
+  @Test
+  void advertisementIsNeverTheFirstChange() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    execute(leader, new Request.As(null, new Request.Advertise(1, 3, "http://127.0.0.1:2379")));
+    assertThat(leader.state().keys().areUsed()).isFalse();
+  }
+
+  @Test
+  void olderServersAreRefusedAfterTheFirstChange() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    execute(leader, PUT);
+    called.clear();
+    byte[] info = new LearnerInfo(2, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+    leader.learnerConnected(9);
+    leader.learnerPacket(9, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+    assertThat(called).containsExactly("close");
+  }
+
+  @Test
+  void bcryptHashIsRefusedWhileAVoterIsOlderOrDown() {
+    int second = QuorumFeatures.CUMULATIVE | QuorumFeatures.LEADER_ACKS | QuorumFeatures.KEYS;
+    Replica leader = leader(QuorumFeatures.ALL, second);
+    assertThat(commit(leader, PUT)).isInstanceOf(Reply.Put.class);
+    UnavailableException refusal =
+        new UnavailableException(UnavailableException.Reason.BCRYPT_UNSUPPORTED);
+    assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER)).hasCause(refusal);
+    leader.learnerClosed(LINK + 1);
+    assertThatThrownBy(() -> commit(leader, ADD_BCRYPT_USER))
+        .hasRootCauseMessage(refusal.getMessage() + "; server 2 is not connected");
+    assertThat(leader.state().keys().keyspace().auth().users()).isEmpty();
+  }
+
+  @Test
+  void bcryptHashIsStoredIfAllMembersCanCheckIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    commit(leader, ADD_BCRYPT_USER);
+    assertThat(leader.state().keys().keyspace().auth().users()).containsExactly("bob");
+  }
+
+  @Test
+  void forwardedBcryptHashIsUnreadableForAnOlderLeader() {
+    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    synchronise(follower);
+    sent.clear();
+    execute(follower, ADD_BCRYPT_USER);
+    ForwardedRequest forwarded = ForwardedRequest.read(sent.get(0).data());
+    assertThatThrownBy(() -> RequestCodec.read(forwarded.body()))
+        .isInstanceOf(MalformedRecordException.class);
+    assertThat(KeyForwarding.read(forwarded)).usingRecursiveComparison().isEqualTo(ADD_BCRYPT_USER);
+  }
+
+  @Test
+  void callsFailAfterThreeSecondsWithoutALeader() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    CompletableFuture<Reply> change = execute(leader, PUT);
+    CompletableFuture<Keyspace> read = new CompletableFuture<>();
+    leader.submit(new KeyCall.Latest(read));
+    leader.learnerClosed(LINK);
+    leader.learnerClosed(LINK + 1);
+    CompletableFuture<Reply> unsent = execute(leader, PUT);
+    pass(leader, KeyCalls.LEADER_TIMEOUT_MS - 1);
+    assertThat(List.of(change, read, unsent)).noneMatch(CompletableFuture::isDone);
+
+    pass(leader, 1);
+
+    assertThatThrownBy(() -> change.getNow(null))
+        .hasCause(new UnavailableException(UnavailableException.Reason.LEADER_CHANGED));
+    for (CompletableFuture<?> answer : List.of(unsent, read)) {
+      assertThatThrownBy(() -> answer.getNow(null))
+          .hasCause(new UnavailableException(UnavailableException.Reason.NO_LEADER));
+    }
+  }
+
+  @Test
+  void leaseExpiresUnlessItIsKeptAlive() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    commit(leader, new Request.LeaseGrant(7, 4));
+    long zxid = leader.history().lastZxid();
+    for (int i = 0; i < 12; i++) {
+      pass(leader, 1000);
+      CompletableFuture<Long> answer = new CompletableFuture<>();
+      leader.submit(new KeyCall.KeepAlive(7, answer));
+      ack(leader, LINK, zxid);
+    }
+    assertThat(leader.history().lastZxid()).isEqualTo(zxid);
+    for (int i = 0; i < 5; i++) {
+      pass(leader, 1000);
+      ack(leader, LINK, zxid);
+    }
+    assertThat(leader.history().lastZxid()).as("a revocation").isEqualTo(zxid + 1);
+  }
+
+  @Test
+  void shortestLeaseOutlastsAPauseOfTheLeader() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    commit(leader, new Request.LeaseGrant(7, 2));
+    long zxid = leader.history().lastZxid();
+    pass(leader, 500);
+    ack(leader, LINK, zxid);
+    pass(leader, 1900);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+    assertThat(leader.history().lastZxid()).as("no revocation").isEqualTo(zxid);
+  }
+
+  @Test
+  void keysBeyondTheQuotaRaiseTheAlarmAndTheHistoryMakesRoom() {
+    StateLimits limits = new StateLimits(2_000_000, 1_000, 10, 50_000);
+    state = new StateMachine(StateConfig.DEFAULT.withLimits(limits));
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    Request large = Request.Put.of("large".getBytes(UTF_8), new byte[20_000]);
+    for (int i = 0; i < 10; i++) {
+      assertThat(commit(leader, large)).isInstanceOf(Reply.Put.class);
+    }
+    Keyspace keyspace = leader.state().keys().keyspace();
+    assertThat(keyspace.historyBytes()).isLessThan(60_000);
+    assertThat(keyspace.compactRevision()).isPositive();
+    assertThat(warned).singleElement().asString().contains("for lack of memory");
+    warned.clear();
+    Request tooMuch = Request.Put.of("other".getBytes(UTF_8), new byte[30_000]);
+    assertThat(commit(leader, tooMuch)).isEqualTo(new Reply.Refused(Refusal.NO_SPACE));
+    assertThat(warned).hasSize(1);
+    assertThat(commit(leader, PUT)).isEqualTo(new Reply.Refused(Refusal.NO_SPACE));
+    assertThat(warned).hasSize(1);
+  }
+
+  private Reply commit(Replica leader, Request request) {
+    CompletableFuture<Reply> answer = execute(leader, request);
+    pass(leader, 1);
+    long zxid = leader.history().lastZxid();
+    leader.durable(zxid);
+    ack(leader, LINK, zxid);
+    return answer.join();
+  }
+
+  @Test
+  void followerForwardsChangesAndSharesOneSyncBetweenReads() {
+    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    synchronise(follower);
+    sent.clear();
+    execute(follower, PUT);
+    JuteWriter body = new JuteWriter();
+    RequestCodec.write(PUT, body);
+    ForwardedRequest forwarded = ForwardedRequest.read(sent.get(0).data());
+    assertThat(forwarded.opCode()).isEqualTo(KeyForwarding.OPERATION);
+    assertThat(forwarded.data()).endsWith(body.toByteArray());
+    sent.clear();
+    List<CompletableFuture<Keyspace>> reads =
+        List.of(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
+    reads.forEach(read -> follower.submit(new KeyCall.Latest(read)));
+    assertThat(sent).hasSize(1);
+    follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
+    follower.finish();
+    assertThat(reads.get(0)).isCompleted();
+    assertThat(reads.get(1)).isNotDone();
+    assertThat(sent).hasSize(2);
+    follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
+    follower.finish();
+    assertThat(reads.get(2)).isCompleted();
+  }
+
+  private static List<Request.Import> importOfALease() {
+    Keyspace source = Keyspace.of(9, List.of(), List.of(new Lease(7, 2)), Keyspace.EMPTY.auth());
+    return ImportStep.of(source, 1_000).stream().map(Request.Import::new).toList();
+  }
+
+  @Test
+  void importIsRefusedWhileAMemberCannotReadIt() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL & ~QuorumFeatures.KEY_IMPORT);
+    assertThatThrownBy(() -> commit(leader, importOfALease().get(0)))
+        .hasCauseInstanceOf(UnavailableException.class);
+    assertThat(leader.state().keys().areUsed()).isFalse();
+  }
+
+  @Test
+  void importedLeaseExpires() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    importOfALease().forEach(step -> commit(leader, step));
+    assertThat(leader.state().keys().pending().leaseCount()).isOne();
+    long zxid = leader.history().lastZxid();
+    for (int i = 0; i < 3; i++) {
+      pass(leader, 1000);
+      ack(leader, LINK, zxid);
+    }
+    assertThat(leader.state().keys().pending().leaseCount()).isZero();
+  }
+}

@@ -1,0 +1,206 @@
+package conclave.replica.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
+
+import conclave.consensus.LeaderSettings;
+import conclave.protocol.AckEpoch;
+import conclave.protocol.ForwardedRequest;
+import conclave.protocol.LearnerInfo;
+import conclave.protocol.Notification;
+import conclave.protocol.OpCode;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.ServerState;
+import conclave.protocol.Zxid;
+import conclave.replica.ReplicaConfig;
+import conclave.replica.RoleView;
+import conclave.replica.Serving;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Lost, paused and faulty followers of a leader. */
+class LeaderFaultsTest extends OneMember {
+  private static final long LINK = 5;
+
+  LeaderFaultsTest() {
+    super(true);
+  }
+
+  private Replica elected() {
+    Replica leader = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    leader.peerLinkUp(1);
+    leader.notified(1, notification(ServerState.LOOKING, 3));
+    pass(leader, 300);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+    return leader;
+  }
+
+  private static void introduce(Replica leader, long link) {
+    byte[] info = new LearnerInfo(1, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+    leader.learnerConnected(link);
+    leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+  }
+
+  private static void promise(Replica leader, long link) {
+    leader.learnerPacket(
+        link, new QuorumPacket(QuorumPacketType.ACKEPOCH, 0, new AckEpoch(0).toBytes()));
+  }
+
+  private Replica leader() {
+    Replica leader = elected();
+    introduce(leader, LINK);
+    promise(leader, LINK);
+    leader.learnerPacket(LINK, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+    assertThat(served).containsExactly(Serving.ALL);
+    return leader;
+  }
+
+  @Test
+  void stepsDownWhenItsOnlySupporterIsLost() {
+    Replica leader = elected();
+    leader.notified(2, notification(ServerState.LOOKING, 2));
+    assertThat(leader.role().role()).as("1 may still connect").isEqualTo(RoleView.Kind.LEADING);
+    leader.peerLinkDown(1);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+    assertThat(warned).as("no client was served").isEmpty();
+  }
+
+  @Test
+  void lossOfQuorumIsAWarning() {
+    Replica leader = leader();
+    leader.learnerClosed(LINK);
+    assertThat(warned)
+        .containsExactly(
+            "Lost quorum (last follower lost: server 1). Stepped down as leader; starting an"
+                + " election.");
+  }
+
+  @Test
+  void stepsDownWhenItsOnlyFollowerIsLostBeforeTheEpochBegins() {
+    Replica leader = elected();
+    introduce(leader, LINK);
+    promise(leader, LINK);
+    leader.peerLinkDown(1);
+    assertThat(leader.role().role()).as("1 is connected").isEqualTo(RoleView.Kind.LEADING);
+    leader.learnerClosed(LINK);
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+  }
+
+  /** After that time, a voter that has lost its promise votes again. */
+  @Test
+  void countsNoPromiseAfterInitLimit() {
+    Replica leader = elected();
+    introduce(leader, LINK);
+    now += 10 * TICK_MS;
+    leader.begin(now, 0);
+    promise(leader, LINK);
+    assertThat(leader.epochs().current()).isZero();
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+  }
+
+  /** Its election connection and its quorum port both refuse. */
+  @Test
+  void aFollowerDoesNotWaitForALeaderWhoseProcessHasEnded() {
+    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    follower.notified(2, notification(ServerState.FOLLOWING, 3));
+    follower.notified(3, notification(ServerState.LEADING, 3));
+    follower.leaderClosed(-1, "refused");
+    assertThat(follower.role().role()).isEqualTo(RoleView.Kind.FOLLOWING);
+    pass(follower, 200);
+    follower.peerLinkDown(3);
+    follower.leaderClosed(-2, "refused");
+    assertThat(follower.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+  }
+
+  @Test
+  void anUnreadableRequestAtTheEndOfAnEpochEndsTheEpochAndNotTheProcess() {
+    lastCounter = 4;
+    Replica leader = leader();
+    byte[] data = ForwardedRequest.toBytes(77, 1, OpCode.SET_DATA.code(), new byte[] {1}, 0, 1);
+    for (int i = 0; i < 5; i++) {
+      leader.learnerPacket(LINK, new QuorumPacket(QuorumPacketType.REQUEST, -1, data));
+    }
+    leader.finish();
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+  }
+
+  /** The other server would be elected, and acknowledged transactions would be lost. */
+  @Test
+  void aServerWithALaterEpochDoesNotEndTheLeader() {
+    Replica leader = leader();
+    Notification later =
+        new Notification(ServerState.LOOKING, 2, 0x600000001L, 9, 6, Notification.VERSION, "");
+    leader.notified(2, later);
+    byte[] info = new LearnerInfo(2, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+    leader.learnerConnected(6);
+    leader.learnerPacket(6, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, Zxid.beginOf(6), info));
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+    assertThat(called).last().isEqualTo("close");
+    leader.notified(2, later);
+    assertThat(warned)
+        .singleElement(STRING)
+        .startsWith("Server 2 can't follow")
+        .contains("belongs to another ensemble", "conclave reset-member");
+    leader.peerLinkDown(2);
+    leader.notified(2, later);
+    assertThat(warned).as("after a restart").hasSize(2);
+  }
+
+  private static byte[] garbage(SplittableRandom random, int most) {
+    byte[] bytes = new byte[random.nextInt(most)];
+    random.nextBytes(bytes);
+    if (random.nextBoolean()) {
+      // Small numbers pass more checks of lengths and flags than large ones.
+      for (int i = 0; i < bytes.length; i++) {
+        bytes[i] = (byte) (i % 4 == 3 ? bytes[i] & 7 : 0);
+      }
+    }
+    return bytes;
+  }
+
+  @ParameterizedTest
+  @EnumSource(OpCode.class)
+  void noRequestOfALearnerEndsTheProcess(OpCode op) {
+    SplittableRandom random = new SplittableRandom(op.code());
+    Replica leader = leader();
+    long link = LINK;
+    for (int i = 0; i < 300; i++) {
+      byte[] body = garbage(random, 80);
+      byte[] data = ForwardedRequest.toBytes(random.nextInt(3), i, op.code(), body, 0, body.length);
+      leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.REQUEST, -1, data));
+      leader.finish();
+      long last = leader.history().lastZxid();
+      leader.durable(last);
+      leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.ACK, last));
+      leader.finish();
+    }
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+  }
+
+  @ParameterizedTest
+  @EnumSource(QuorumPacketType.class)
+  void noPacketOfALearnerEndsTheProcess(QuorumPacketType type) {
+    SplittableRandom random = new SplittableRandom(type.code());
+    Replica leader = leader();
+    for (int i = 0; i < 300; i++) {
+      long link = 100L + i;
+      leader.learnerConnected(link);
+      if (random.nextInt(4) != 0) {
+        // An observer without a number in the configuration.
+        byte[] info = new LearnerInfo(77, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+        leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.OBSERVERINFO, 0, info));
+        promise(leader, link);
+        leader.learnerPacket(link, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+      }
+      byte[] data = random.nextInt(8) == 0 ? null : garbage(random, 40);
+      long zxid = random.nextBoolean() ? random.nextLong() : random.nextInt(4) - 1;
+      leader.learnerPacket(link, new QuorumPacket(type, zxid, data));
+      leader.finish();
+      leader.learnerClosed(link);
+    }
+    assertThat(leader.leading()).isNotNull();
+  }
+}

@@ -1,0 +1,201 @@
+package conclave.replica.role;
+
+import conclave.consensus.ElectionSettings;
+import conclave.consensus.LeaderSettings;
+import conclave.consensus.Membership;
+import conclave.protocol.AckEpoch;
+import conclave.protocol.LeaderInfo;
+import conclave.protocol.LearnerInfo;
+import conclave.protocol.Notification;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.ServerState;
+import conclave.protocol.Zxid;
+import conclave.replica.Host;
+import conclave.replica.Peers;
+import conclave.replica.ReplicaConfig;
+import conclave.state.CommitMark;
+import conclave.state.StateConfig;
+import conclave.state.StateMachine;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member of an ensemble. The test sends the packets of the others. Servers 1, 2 and 3 vote, 4
+ * observes.
+ */
+public abstract class OneMember {
+  static final Membership MEMBERS =
+      Membership.parse(
+          "server.1=a:1:2\nserver.2=a:1:2\nserver.3=a:1:2\nserver.4=a:1:2:observer\nversion=0");
+
+  static final int TICK_MS = 500;
+
+  /** The names of the host's methods that the replica has called. */
+  final List<String> called = new ArrayList<>();
+
+  final List<QuorumPacket> sent = new ArrayList<>();
+  final List<Notification> votes = new ArrayList<>();
+  final List<Object> served = new ArrayList<>();
+
+  /** What is logged at INFO. */
+  final List<String> infos = new ArrayList<>();
+
+  /** What is logged at WARN. */
+  final List<String> warned = new ArrayList<>();
+
+  public StateMachine state;
+  public long now = 1000;
+
+  /** Whether the disk has lost data. */
+  boolean incomplete;
+
+  /** Whether the accepted epoch is lost. */
+  boolean promiseLost;
+
+  boolean leaderServes = true;
+  int electionPauseMs;
+
+  /** Whether a follower hosts observers. */
+  boolean observerMasters;
+
+  /** The first counter that no zxid has. */
+  long lastCounter = Zxid.LAST_COUNTER;
+
+  long maxBytesInFlight = Long.MAX_VALUE;
+
+  /** Whether the link to the leader is read. */
+  boolean isReading = true;
+
+  /** Without IDENTITY, the zxids of a leader begin with its first request. */
+  int features = QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY;
+
+  CommitMark mark = CommitMark.NONE;
+  private long tokens = 1000;
+
+  /** Null without reconfiguration. */
+  ReplicaConfig.@Nullable Changes changes;
+
+  private final boolean hasAllFeatures;
+
+  private final Host host =
+      (Host)
+          Proxy.newProxyInstance(
+              Host.class.getClassLoader(),
+              new Class<?>[] {Host.class, Peers.class},
+              (proxy, method, arguments) -> {
+                if (method.getName().equals("peers")) {
+                  return proxy;
+                }
+                called.add(method.getName());
+                switch (method.getName()) {
+                  case "send" -> sent.add((QuorumPacket) arguments[1]);
+                  case "sendNotification" -> votes.add((Notification) arguments[1]);
+                  case "warn" -> warned.add((String) arguments[0]);
+                  case "info" -> infos.add((String) arguments[0]);
+                  case "serve", "pause" -> served.add(arguments[0]);
+                  case "setReading" -> isReading = (Boolean) arguments[1];
+                  case "withTreeLocked" -> ((Runnable) arguments[0]).run();
+                  case "features" -> {
+                    return features;
+                  }
+                  case "commitMark" -> {
+                    return mark;
+                  }
+                  case "writeCommitMark" -> mark = (CommitMark) arguments[0];
+                  case "randomToken" -> {
+                    return ++tokens;
+                  }
+                  default -> {}
+                }
+                return null;
+              });
+
+  /**
+   * @param hasAllFeatures with local sessions and read-only mode
+   */
+  public OneMember(boolean hasAllFeatures) {
+    this.hasAllFeatures = hasAllFeatures;
+    this.state = new StateMachine(StateConfig.DEFAULT.withLocalSessions(hasAllFeatures));
+  }
+
+  public final ReplicaConfig config(
+      long sid, LeaderSettings.Options leading, ReplicaConfig.Pauses pauses) {
+    ReplicaConfig.Ensemble ensemble =
+        new ReplicaConfig.Ensemble(
+            sid,
+            MEMBERS,
+            MEMBERS.isObserver(sid),
+            10,
+            5,
+            electionPauseMs,
+            leaderServes,
+            hasAllFeatures,
+            hasAllFeatures,
+            hasAllFeatures,
+            500,
+            1 << 20,
+            incomplete,
+            promiseLost,
+            observerMasters,
+            ElectionSettings.DEFAULT,
+            leading,
+            pauses,
+            changes,
+            lastCounter);
+    return new ReplicaConfig((int) sid, TICK_MS, 60_000, 1, 0, maxBytesInFlight, ensemble);
+  }
+
+  Replica start(long sid, LeaderSettings.Options leading, ReplicaConfig.Pauses pauses) {
+    Replica replica = new Replica(config(sid, leading, pauses), state, 0, 0, 0, host);
+    replica.begin(now, 0);
+    replica.start();
+    replica.finish();
+    return replica;
+  }
+
+  static Notification notification(ServerState state, long leader) {
+    return new Notification(state, leader, 0, 1, 0, Notification.VERSION, MEMBERS.text());
+  }
+
+  /** Lets the member follow server 3 in epoch 1, with the same history. */
+  static void synchronise(Replica member) {
+    member.notified(2, notification(ServerState.FOLLOWING, 3));
+    member.notified(3, notification(ServerState.LEADING, 3));
+    member.leaderConnected(-1);
+    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, QuorumFeatures.ALL).toBytes();
+    member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.LEADERINFO, Zxid.beginOf(1), info));
+    member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.DIFF, 0));
+    member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.NEWLEADER, Zxid.beginOf(1)));
+    member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.UPTODATE, -1));
+    member.finish();
+  }
+
+  /** Lets server 3 lead in epoch 1, with these followers. Their links have their numbers. */
+  static void establish(Replica leader, long... followers) {
+    leader.notified(1, notification(ServerState.LOOKING, 3));
+    leader.notified(2, notification(ServerState.LOOKING, 3));
+    for (long sid : followers) {
+      byte[] info = new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+      leader.learnerConnected(sid);
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+      byte[] ack = new AckEpoch(0).toBytes();
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACKEPOCH, 0, ack));
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+      leader.finish();
+    }
+  }
+
+  /** Lets time pass. As in the server, a tick comes only when the replica needs it. */
+  void pass(Replica replica, long ms) {
+    now += ms;
+    replica.begin(now, 0);
+    if (now >= replica.nextWakeMs()) {
+      replica.tick();
+    }
+    replica.finish();
+  }
+}
