@@ -56,7 +56,9 @@ final class SaslTest extends OneServer {
       return Files.writeString(
           file,
           "Server {\n  org.apache.zookeeper.server.auth.DigestLoginModule required\n"
-              + "  user_bob=\"secret\"\n  user_root=\"toor\";\n};\n");
+              + "  user_bob=\"secret\"\n  user_root=\"toor\";\n"
+              // Stands for Kafka's PlainLoginModule: ZooKeeper needs a class that exists.
+              + "  com.sun.security.auth.module.JndiLoginModule optional user_kafka=\"plain\";\n};\n");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -75,6 +77,11 @@ final class SaslTest extends OneServer {
     Wire superUser = session();
     assertThat(prove(superUser, "root", "toor").err()).isZero();
     superUser.ok(Requests.getData(root + "/mine", false));
+  }
+
+  @Test
+  void usersOfAnotherLoginModuleAuthenticate() throws Exception {
+    assertThat(prove(session(), "kafka", "plain").err()).isZero();
   }
 
   @Test

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * QuorumLearner} has this server's credentials for outgoing connections, {@code QuorumServer}
  * checks incoming ones.
  *
- * <p>DIGEST-MD5 uses the options of ZooKeeper's {@code DigestLoginModule}: {@code username} and
- * {@code password} in the first section, {@code user_<name>="<password>"} in the second. The class
- * itself isn't needed. Kerberos uses the keys of {@code Krb5LoginModule}; as in ZooKeeper, only
- * principals on the members' hosts are accepted.
+ * <p>DIGEST-MD5 uses the options of any login module: {@code username} and {@code password} in the
+ * first section, {@code user_<name>="<password>"} in the second. The class itself isn't needed.
+ * Kerberos uses the keys of {@code Krb5LoginModule}; as in ZooKeeper, only principals on the
+ * members' hosts are accepted.
  */
 public final class QuorumSasl implements AutoCloseable {
 
@@ -110,7 +110,9 @@ public final class QuorumSasl implements AutoCloseable {
           "quorum.auth.enableSasl requires the section " + section + " in the JAAS configuration");
     }
     for (AppConfigurationEntry entry : entries) {
-      if (!isKerberos(entry) && !entry.getLoginModuleName().endsWith(SaslLogin.DIGEST_MODULE)) {
+      if (!isKerberos(entry)
+          && !SaslLogin.isDigest(entry)
+          && !entry.getOptions().containsKey("password")) {
         throw new SaslSetupException(
             "JAAS section %s: login module %s is not supported between servers; use %s or %s"
                 .formatted(

@@ -4,6 +4,7 @@ import conclave.protocol.FileText;
 import conclave.server.config.ServerConfig.Security;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
@@ -14,8 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * SASL authentication of clients, configured by a section of the JAAS file ({@code
  * java.security.auth.login.config}). DIGEST-MD5 uses the options {@code user_<name>="<password>"}
- * of ZooKeeper's {@code DigestLoginModule}; the class itself isn't needed. Kerberos uses the keys
- * of {@code Krb5LoginModule}.
+ * of any login module, as ZooKeeper does; the class itself isn't needed. Kerberos uses the keys of
+ * {@code Krb5LoginModule}.
  *
  * <p>As in ZooKeeper, DIGEST-MD5 is available in fips-mode, too, which restricts only clients.
  */
@@ -35,8 +36,8 @@ public final class SaslLogin {
   /**
    * Reads the section; null if there is none, which disables SASL.
    *
-   * @throws SaslSetupException if the JAAS file is unreadable or lacks a section that is configured
-   *     explicitly, or the Kerberos login fails
+   * @throws SaslSetupException if the JAAS file is unreadable or admits no client although logins
+   *     are required, or the Kerberos login fails
    */
   public static @Nullable SaslLogin open(Security security) throws SaslSetupException {
     AppConfigurationEntry[] entries;
@@ -55,7 +56,19 @@ public final class SaslLogin {
       throw new SaslSetupException(
           "The JAAS file begins with a byte-order mark; save it without one");
     }
+    if (entries == null && security.saslWanted()) {
+      refuseIfRequired(security, "is missing");
+    }
     return entries == null ? null : of(security, entries);
+  }
+
+  private static void refuseIfRequired(Security security, String problem)
+      throws SaslSetupException {
+    if (security.enforcedAuthSchemes().equals(Set.of("sasl"))) {
+      throw new SaslSetupException(
+          "Clients must log in by SASL, but the JAAS section %s %s. It needs options user_NAME=\"PASSWORD\", or %s"
+              .formatted(security.saslSection(), problem, KERBEROS_MODULE));
+    }
   }
 
   private static @Nullable SaslLogin of(Security security, AppConfigurationEntry[] entries)
@@ -64,11 +77,11 @@ public final class SaslLogin {
     boolean digest = false;
     boolean kerberos = false;
     for (AppConfigurationEntry entry : entries) {
-      if (entry.getLoginModuleName().endsWith(DIGEST_MODULE)) {
+      if (entry.getLoginModuleName().endsWith(KERBEROS_MODULE)) {
+        kerberos = true;
+      } else if (isDigest(entry)) {
         digest = true;
         passwords.putAll(passwords(entry));
-      } else if (entry.getLoginModuleName().endsWith(KERBEROS_MODULE)) {
-        kerberos = true;
       } else {
         LOG.warn(
             "JAAS section {}: login module {} is not supported. Supported mechanisms: DIGEST-MD5,"
@@ -84,10 +97,18 @@ public final class SaslLogin {
       // As in ZooKeeper, a server with a principal offers only Kerberos.
       return kerberos(security);
     }
+    if (passwords.isEmpty()) {
+      refuseIfRequired(security, "has no users");
+    }
     Map<String, String> known = Map.copyOf(passwords);
     return digest
         ? new SaslLogin(() -> SaslExchange.digest("zookeeper", "zk-sasl-md5", known))
         : null;
+  }
+
+  /** Whether an entry is meant for passwords. Kafka's users often name its PlainLoginModule. */
+  static boolean isDigest(AppConfigurationEntry entry) {
+    return entry.getLoginModuleName().endsWith(DIGEST_MODULE) || !passwords(entry).isEmpty();
   }
 
   /** The options {@code user_<name>="<password>"} of a section's entry, by name. */

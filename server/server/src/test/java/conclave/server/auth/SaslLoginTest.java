@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** SASL login with various JAAS sections. */
 class SaslLoginTest {
@@ -54,6 +56,43 @@ class SaslLoginTest {
   void unsupportedLoginModuleDisablesSasl() throws Exception {
     section("org.example.OtherModule", Map.of());
     assertThat(SaslLogin.open(security())).isNull();
+  }
+
+  @Test
+  void usersOfAnyLoginModuleAreTaken() throws Exception {
+    section(
+        "org.apache.kafka.common.security.plain.PlainLoginModule", Map.of("user_bob", "secret"));
+    assertThat(SaslLogin.open(security())).isNotNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OtherModule, sessionRequireClientSASLAuth=true",
+    "DigestLoginModule, sessionRequireClientSASLAuth=true",
+    "OtherModule, enforce.auth.enabled=true enforce.auth.schemes=sasl",
+    "OtherModule, sessionRequireClientSASLAuth=true sasl.serverconfig=Missing"
+  })
+  void requiredLoginsWithoutUsersStopTheStart(String module, String settings) throws Exception {
+    section(module, Map.of("username", "bob"));
+    Security security = withSasl(settings);
+    assertThatThrownBy(() -> SaslLogin.open(security))
+        .isInstanceOf(SaslSetupException.class)
+        .hasMessageContaining("user_NAME");
+  }
+
+  @Test
+  void serverStartsIfAnotherSchemeAdmitsClients() throws Exception {
+    section("OtherModule", Map.of());
+    assertThat(
+            SaslLogin.open(withSasl("enforce.auth.enabled=true enforce.auth.schemes=sasl,digest")))
+        .isNull();
+  }
+
+  private static Security withSasl(String settings) throws Exception {
+    String provider = "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider ";
+    return ZooCfg.parse(
+            ("dataDir=/d clientPort=0 " + provider + settings).replace(' ', '\n'), Map.of())
+        .security();
   }
 
   @Test

@@ -50,6 +50,10 @@ class QuorumSaslTest {
                 entry(DIGEST, Map.of("username", "ann", "password", "guess")),
                 "Kerberos",
                 entry("com.sun.security.auth.module.Krb5LoginModule", Map.of()),
+                "Kafka",
+                entry(
+                    "org.apache.kafka.common.security.plain.PlainLoginModule",
+                    Map.of("username", "ann", "password", "secret", "user_ann", "secret")),
                 "Other",
                 entry("org.example.OtherModule", Map.of()))));
   }
@@ -95,6 +99,20 @@ class QuorumSaslTest {
   @Test
   void membersAuthenticate() throws Exception {
     QuorumSecurity both = sasl(true, true, Map.of());
+    two.meet(both, both);
+  }
+
+  @Test
+  void passwordsOfAnyLoginModuleAreTaken() throws Exception {
+    QuorumSecurity both =
+        sasl(
+            true,
+            true,
+            Map.of(
+                "quorum.auth.learner.saslLoginContext",
+                "Kafka",
+                "quorum.auth.server.saslLoginContext",
+                "Kafka"));
     two.meet(both, both);
   }
 

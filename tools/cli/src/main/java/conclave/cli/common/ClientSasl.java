@@ -49,7 +49,7 @@ public final class ClientSasl {
         || !Boolean.parseBoolean(properties.getProperty("zookeeper.sasl.client", "true"))) {
       return null;
     }
-    if (!entries[0].getLoginModuleName().endsWith(".DigestLoginModule")) {
+    if (!usesPassword(entries[0])) {
       String service = properties.getProperty("zookeeper.sasl.client.username", "zookeeper");
       return new SaslOptions.Kerberos(section, service, null);
     }
@@ -60,5 +60,12 @@ public final class ClientSasl {
           ExitCode.USAGE, "The JAAS section " + section + " needs username and password.");
     }
     return new SaslOptions.Digest(user.toString(), password.toString());
+  }
+
+  /** Other modules, such as Kafka's PlainLoginModule, have the options of DigestLoginModule. */
+  private static boolean usesPassword(AppConfigurationEntry entry) {
+    String module = entry.getLoginModuleName();
+    return module.endsWith(".DigestLoginModule")
+        || !module.endsWith(".Krb5LoginModule") && entry.getOptions().containsKey("username");
   }
 }

@@ -71,4 +71,15 @@ class ClientSaslTest {
     assertThatThrownBy(() -> ClientSasl.read(jaas, properties))
         .hasMessageContaining("byte-order mark");
   }
+
+  @Test
+  void readsThePasswordOfKafkasModule() throws Exception {
+    Configuration jaas =
+        section(
+            "Client",
+            "org.apache.kafka.common.security.plain.PlainLoginModule",
+            Map.of("username", "bob", "password", "secret"));
+    assertThat(ClientSasl.read(jaas, properties))
+        .isEqualTo(new SaslOptions.Digest("bob", "secret"));
+  }
 }
