@@ -13,6 +13,9 @@ public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) 
   /** For how long after its last compaction a client is expected to compact again. */
   private static final long CLIENT_PERIOD_MS = 25 * 3_600_000;
 
+  /** etcd counts revisions at this interval, and its clients rely on reading those in between. */
+  private static final long REVISION_PERIOD_MS = 5 * 60_000;
+
   /** Kubernetes writes this key before its first compaction. */
   private static final byte[] KUBERNETES_KEY =
       "compact_rev_key".getBytes(StandardCharsets.US_ASCII);
@@ -31,7 +34,10 @@ public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) 
       // The revision that was current at the start of the period stays readable, as in etcd.
       retained = keyspace.history().lastBefore(nowMs - periodic.periodMs());
     } else if (retention instanceof Retention.Revisions revisions) {
-      retained = keyspace.revision() - revisions.count();
+      retained =
+          Math.min(
+              keyspace.revision() - revisions.count(),
+              keyspace.history().lastBefore(nowMs - REVISION_PERIOD_MS));
     } else if (retention instanceof Retention.UnlessClientsCompact standard
         && clientCompactionMs < nowMs - CLIENT_PERIOD_MS
         && keyspace.get(KUBERNETES_KEY) == null) {

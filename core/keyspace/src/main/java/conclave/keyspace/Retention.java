@@ -10,7 +10,10 @@ public sealed interface Retention {
   /** Keeps the revisions of a period, like etcd's mode {@code periodic}. */
   record Periodic(long periodMs) implements Retention {}
 
-  /** Keeps a number of revisions before the current one, like etcd's mode {@code revision}. */
+  /**
+   * Keeps a number of revisions before the current one, like etcd's mode {@code revision}, and at
+   * least those of five minutes.
+   */
   record Revisions(long count) implements Retention {}
 
   /** Leaves compactions to clients, like etcd by default. */

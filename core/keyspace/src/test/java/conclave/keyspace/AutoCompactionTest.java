@@ -34,7 +34,7 @@ class AutoCompactionTest {
     assertThat(due(Retention.DEFAULT, NEVER, 30)).isEqualTo(20);
     assertThat(due(new Retention.Periodic(5 * MINUTE_MS), NEVER, 30)).isEqualTo(24);
     assertThat(due(new Retention.Periodic(60 * MINUTE_MS), NEVER, 30)).isZero();
-    assertThat(due(new Retention.Revisions(3), NEVER, 30)).isEqualTo(27);
+    assertThat(due(new Retention.Revisions(3), NEVER, 40)).isEqualTo(27);
     assertThat(due(new Retention.Revisions(100), NEVER, 30)).isZero();
     assertThat(due(new Retention.All(), NEVER, 100_000)).isZero();
   }
@@ -65,5 +65,18 @@ class AutoCompactionTest {
     assertThat(due.isForMemory()).isTrue();
     run(new Request.Compact(due.revision()), 30);
     assertThat(keyspace.historyBytes()).isBetween(60_000L, due.maxBytes());
+  }
+
+  @Test
+  void revisionModeKeepsTheLastFiveMinutesWhileMemoryLasts() {
+    Retention one = new Retention.Revisions(1);
+    assertThat(due(one, NEVER, 30)).isEqualTo(24);
+
+    AutoCompaction due =
+        AutoCompaction.of(
+            keyspace, Limits.DEFAULT.within(50_000, 1 << 20), one, NEVER, 30 * MINUTE_MS);
+
+    assertThat(due.revision()).isGreaterThan(24);
+    assertThat(due.isForMemory()).isTrue();
   }
 }
