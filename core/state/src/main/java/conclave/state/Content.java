@@ -30,22 +30,28 @@ final class Content {
 
   private static final int[] OPTIONAL_LENGTH = {0, 20, 8, 28, 4, 24, 12, 32};
 
-  /** What the first change of its data adds to a znode. */
-  static final int MODIFIED_BYTES = OPTIONAL_LENGTH[MODIFIED];
-
-  /** What the first change of its ACL adds to a znode. */
-  static final int AVERSION_BYTES = OPTIONAL_LENGTH[AVERSION];
+  /** The fields that the first changes of data and ACL add. */
+  private static final int VERSIONS = MODIFIED | AVERSION;
 
   private static final byte[] EMPTY = {};
 
   private Content() {}
 
-  /** The length of what {@link #create} returns. */
+  /**
+   * The length after changes that don't lengthen the data. Limits count it, so they never refuse
+   * those.
+   */
+  static int reservedLength(byte[] content) {
+    int fields = content[0] & 7;
+    return content.length - OPTIONAL_LENGTH[fields] + OPTIONAL_LENGTH[fields | VERSIONS];
+  }
+
+  /** The {@link #reservedLength} of what {@link #create} returns. */
   static int lengthOfNew(String path, int dataLength, boolean hasOwner) {
     int nameLength = wireLength(path, path.lastIndexOf('/') + 1, path.length());
     return (nameLength > 255 ? 5 : 2)
         + nameLength
-        + OPTIONAL_LENGTH[hasOwner ? OWNER : 0]
+        + OPTIONAL_LENGTH[VERSIONS | (hasOwner ? OWNER : 0)]
         + dataLength;
   }
 

@@ -354,17 +354,14 @@ final class Preparer {
     if (exceedsQuota(path, moreBytes, 0)) {
       return refuse(ErrorCode.QUOTA_EXCEEDED);
     }
-    long growthBytes =
-        moreBytes + (node.mzxid == node.czxid && node.version == 0 ? Content.MODIFIED_BYTES : 0);
-    if (memory.refuses(
-        path, growthBytes, moreBytes > 0 ? Growth.ORDINARY : Growth.METADATA, caller)) {
+    if (memory.refuses(path, moreBytes, Growth.ORDINARY, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     if (!matches(request.version(), node.version)) {
       return refuse(ErrorCode.BAD_VERSION);
     }
     Txn txn = setData(node, request.data(), next(node.version), zxid, timeMs);
-    overlay.grows(Math.max(0, growthBytes));
+    overlay.grows(Math.max(0, moreBytes));
     return txn;
   }
 
@@ -445,16 +442,14 @@ final class Preparer {
       return refuse(ErrorCode.BAD_VERSION);
     }
     long aclBytes = tree.acls.moreBytesFor(acl);
-    long growthBytes = aclBytes + (node.aversion == 0 ? Content.AVERSION_BYTES : 0);
-    if (memory.refuses(
-        path, growthBytes, aclBytes > 0 ? Growth.ORDINARY : Growth.METADATA, caller)) {
+    if (memory.refuses(path, aclBytes, Growth.ACL, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     PendingZnode changed = overlay.change(node);
     changed.aversion = next(node.aversion);
     changed.acl = acl;
     overlay.put(changed, zxid);
-    overlay.grows(growthBytes);
+    overlay.grows(aclBytes);
     return new Txn.SetAcl(path, acl, changed.aversion);
   }
 

@@ -348,7 +348,9 @@ final class Tree {
   }
 
   private void setContent(Znode node, byte[] content) {
-    int moreBytes = Znode.aligned(content.length) - Znode.aligned(node.content.length);
+    int moreBytes =
+        Znode.aligned(Content.reservedLength(content))
+            - Znode.aligned(Content.reservedLength(node.content));
     if (moreBytes != 0) {
       countInAncestors(node, 0, moreBytes);
       Ephemerals owned = ephemerals.get(Content.owner(content));

@@ -25,8 +25,8 @@ final class TreeLimit {
   /** Why a write needs memory. */
   enum Growth {
     ORDINARY,
-    /** The first change of a znode adds versions and times. It may use the reserve. */
-    METADATA,
+    /** A clean-up may need other permissions first. Leaves half of their memory to containers. */
+    ACL,
     /** Recipes create the parents of their ephemerals as containers. */
     CONTAINER,
     /** Accepted even when the reserve is used up, from sessions that have few. */
@@ -39,11 +39,16 @@ final class TreeLimit {
   private final Supplier<Keyspace> keys;
   private final Notices notices;
 
-  /** The multi that is being prepared, until {@link #freedBytes} is needed. */
+  /** The multi that is being prepared, until {@link #deletedBytes} is needed. */
   private Request.@Nullable Multi uncounted;
 
-  /** What that multi deletes, less what it has added beyond the limit. */
-  private long freedBytes;
+  private long deletedBytes;
+
+  /** By how much the operations so far have shortened data. */
+  private long shortenedBytes;
+
+  /** What they have added beyond the limit. */
+  private long addedBytes;
 
   TreeLimit(
       StateLimits limits, Tree tree, Overlay overlay, Supplier<Keyspace> keys, Notices notices) {
@@ -57,19 +62,22 @@ final class TreeLimit {
   /** The operations of this request follow. */
   void begin(Request request) {
     uncounted = request instanceof Request.Multi multi ? multi : null;
-    freedBytes = 0;
+    deletedBytes = 0;
+    shortenedBytes = 0;
+    addedBytes = 0;
   }
 
   /** Decides an operation that adds {@code moreBytes} at a path, and reports a refusal. */
   boolean refuses(String path, long moreBytes, Growth growth, Caller caller) {
     if (moreBytes <= 0) {
+      shortenedBytes -= moreBytes;
       return false;
     }
     Keyspace keyspace = keys.get();
     long total = tree.memoryBytes() + overlay.growthBytes() + moreBytes;
     long limit = limits.treeBytesBeside(keyspace.compactedBytes());
     if (total <= limit
-        || replacesDeleted(moreBytes)
+        || replacesFreed(moreBytes)
         || fitsReserve(path, moreBytes, growth, caller, total)) {
       return false;
     }
@@ -92,7 +100,7 @@ final class TreeLimit {
     }
     return switch (growth) {
       case ORDINARY -> false;
-      case METADATA -> excess <= reserve;
+      case ACL -> moreBytes <= SMALL_ZNODE_BYTES && excess <= limit / ELECTION_DIVISOR / 2;
       case CONTAINER -> moreBytes <= SMALL_ZNODE_BYTES && excess <= limit / ELECTION_DIVISOR;
       case EPHEMERAL ->
           moreBytes <= SMALL_ZNODE_BYTES
@@ -103,15 +111,16 @@ final class TreeLimit {
   }
 
   /** Applications often clean up with a multi that also records its progress. */
-  private boolean replacesDeleted(long moreBytes) {
+  private boolean replacesFreed(long moreBytes) {
     if (uncounted != null) {
-      freedBytes = bytesDeletedBy(uncounted);
+      deletedBytes = bytesDeletedBy(uncounted);
       uncounted = null;
     }
-    if (moreBytes > freedBytes) {
+    // Not their sum, because a multi can shorten and delete the same znode.
+    if (addedBytes + moreBytes > Math.max(deletedBytes, shortenedBytes)) {
       return false;
     }
-    freedBytes -= moreBytes;
+    addedBytes += moreBytes;
     return true;
   }
 

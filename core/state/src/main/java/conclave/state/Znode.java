@@ -112,9 +112,12 @@ final class Znode {
     return b == null ? 0 : b.descendants;
   }
 
-  /** Approximate memory of this znode, without its ACL and its children. */
+  /**
+   * Approximate memory of this znode with room for its versions, without its ACL and its children.
+   */
   int bytes() {
-    return bytes(content.length, Content.owner(content) != 0) + (branch == null ? 0 : Branch.BYTES);
+    return bytes(Content.reservedLength(content), Content.owner(content) != 0)
+        + (branch == null ? 0 : Branch.BYTES);
   }
 
   /** Approximate memory of a znode without a {@link Branch}. */

@@ -3,17 +3,25 @@ package conclave.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.keyspace.KeyRange;
 import conclave.keyspace.Reply;
+import conclave.keyspace.Request.Alarm;
+import conclave.keyspace.Request.Compact;
+import conclave.keyspace.Request.DeleteRange;
+import conclave.keyspace.Request.LeaseGrant;
+import conclave.keyspace.Request.LeaseRevoke;
 import conclave.keyspace.Request.Put;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -104,24 +112,105 @@ class FullTreeTest {
   }
 
   @Test
-  void firstRewritesEndWithTheReserveAndLeaveRoomForEphemerals() {
-    int count = fill(TreeWrites.EMPTY);
-    for (int i = 0; i < count; i++) {
-      client.set(TreeWrites.name(i), "");
+  void everyZnodeCanBeRewrittenWithinTheLimit() {
+    int count = 0;
+    while (isAccepted(TreeWrites.create(TreeWrites.name(count), 8))) {
+      count++;
     }
 
-    assertThat(client.state.treeBytes()).isBetween(LIMIT + LIMIT / 9, LIMIT + LIMIT / 8 + 8);
-    assertThat(client.set(TreeWrites.name(0), "")).isEqualTo(ErrorCode.OK);
+    for (int i = 0; i < count; i++) {
+      assertThat(client.set(TreeWrites.name(i), "12345678")).isEqualTo(ErrorCode.OK);
+      assertThat(isAccepted(new Request.SetAcl(TreeWrites.name(i), Acl.OPEN, -1))).isTrue();
+    }
+
+    assertThat(client.state.treeBytes()).isLessThanOrEqualTo(LIMIT);
     assertThat(client.error(ephemeral("/app/leader", 100))).isEqualTo(ErrorCode.OK);
+  }
+
+  @Test
+  void treeFarBeyondALoweredLimitCanBeChangedAndEmptied() {
+    int count = fill(TreeWrites.KILOBYTE);
+    StateLimits lower = new StateLimits(1 << 20, Long.MAX_VALUE, 10, LIMIT, LIMIT / 4);
+    Harness smaller =
+        new Harness(Images.reload(client.state, StateConfig.DEFAULT.withLimits(lower)));
+    smaller.open(7);
+    smaller.as(7);
+
+    for (int i = 0; i < count; i++) {
+      String path = TreeWrites.name(i);
+      assertThat(smaller.set(path, "x".repeat(999))).isEqualTo(ErrorCode.OK);
+      assertThat(smaller.error(new Request.SetAcl(path, Acl.OPEN, -1))).isEqualTo(ErrorCode.OK);
+      assertThat(smaller.error(new Request.Delete(path, -1))).isEqualTo(ErrorCode.OK);
+    }
+  }
+
+  @Test
+  void aclsCanBeChangedButDoNotGrowWithoutBound() {
+    int count = fill(TreeWrites.EMPTY);
+
+    for (int i = 0; i < 1000; i++) {
+      assertThat(isAccepted(grant(TreeWrites.name(0), i))).isTrue();
+    }
+    IntStream.range(0, count).forEach(i -> client.run(grant(TreeWrites.name(i), i)));
+
+    assertThat(client.state.treeBytes()).isLessThanOrEqualTo(LIMIT + LIMIT / 64);
+  }
+
+  private static Request grant(String path, int user) {
+    return new Request.SetAcl(
+        path,
+        List.of(new Acl(Acl.ADMIN, Id.ANYONE), new Acl(Acl.ALL, new Id("digest", user + ":x"))),
+        -1);
+  }
+
+  @Test
+  void multiCanUseWhatItsEarlierSetsHaveFreedButOnlyOnce() {
+    fill(TreeWrites.KILOBYTE);
+    client.run(ephemeral("/app/beyond", 3000));
+    Request empty = new Request.SetData(TreeWrites.name(0), new byte[0], -1);
+    Request delete = new Request.Delete(TreeWrites.name(0), -1);
+
+    assertThat(
+            isAccepted(
+                new Request.Multi(List.of(empty, delete, TreeWrites.create("/app/twice", 1800)))))
+        .isFalse();
+    assertThat(
+            isAccepted(
+                new Request.Multi(
+                    List.of(empty, new Request.SetData(TreeWrites.name(1), new byte[2000], -1)))))
+        .isTrue();
+  }
+
+  @Test
+  void keysBesideAFullTreeCanBeChangedAndEmptied() {
+    execute(new LeaseGrant(1, 60));
+    fillKeys();
+    fill(TreeWrites.KILOBYTE);
+
+    assertThat(
+            Stream.of(
+                    new LeaseRevoke(1),
+                    new Compact(5),
+                    new Alarm(false),
+                    Put.of(Harness.bytes("key1"), new byte[1000]),
+                    new Alarm(true),
+                    new DeleteRange(
+                        new KeyRange(Harness.bytes("key"), Harness.bytes("kez")), false))
+                .map(this::execute))
+        .noneMatch(Reply.Refused.class::isInstance);
+    assertThat(client.state.keys().keyspace().keyCount()).isZero();
+  }
+
+  private Reply execute(conclave.keyspace.Request request) {
+    ReplicatedKeys.Prepared prepared =
+        client.state.keys().prepare(request, client.caller, ++client.zxid, 0);
+    client.apply(prepared.txn());
+    return prepared.reply();
   }
 
   private void fillKeys() {
     for (int i = 0; ; i++) {
-      Put put = Put.of(Harness.bytes("key" + i), new byte[1000]);
-      ReplicatedKeys.Prepared prepared =
-          client.state.keys().prepare(put, client.caller, ++client.zxid, 0);
-      client.apply(prepared.txn());
-      if (prepared.reply() instanceof Reply.Refused) {
+      if (execute(Put.of(Harness.bytes("key" + i), new byte[1000])) instanceof Reply.Refused) {
         return;
       }
     }
