@@ -10,6 +10,7 @@ import conclave.replica.admission.MemoryBudget;
 import conclave.server.admin.RefusalLog;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.HandshakeFailure;
+import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.ReplicatedKeyspace;
@@ -161,7 +162,7 @@ final class EtcdPort implements AutoCloseable {
         defaults.maxRequestBytes(),
         config.maxStreams(),
         config.maxWatchers(),
-        Math.min(MAX_BYTES, Runtime.getRuntime().maxMemory() / 8),
+        Math.min(MAX_BYTES, HeapShares.OF_THIS_JVM.etcdPortBytes()),
         defaults.requestTimeoutMs(),
         config.progressIntervalMs(),
         defaults.leaderTimeoutMs());

@@ -214,8 +214,15 @@ final class EnsembleSettings {
         options.property("multiAddress.reachabilityCheckTimeoutMs").decimal().integer(1000, 1),
         options.property("tcpKeepAlive").lenient().flag(false),
         options.property("leader.maxConcurrentDiffSyncs").lenient().integer(100, 1),
-        options.property("observerMaster.sizeLimit").lenient().integer(32 * 1024 * 1024, 1),
+        observerMasterBytes(),
         options.property("forceSnapshotSync").lenient().flag(false));
+  }
+
+  private int observerMasterBytes() {
+    Setting setting = options.property("observerMaster.sizeLimit").lenient();
+    return (int)
+        MemorySettings.capped(
+            setting, setting.integer(32 << 20, 1), HeapShares.OF_THIS_JVM.maxBufferBytes());
   }
 
   private QuorumSecurity quorumSecurity() {

@@ -2,6 +2,7 @@ package conclave.server.config;
 
 import conclave.server.config.ServerConfig.Etcd;
 import conclave.server.config.ServerConfig.Listener;
+import java.net.URL;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,11 @@ final class EtcdSettings {
    * @param port null for none
    * @param metricsPort null for none
    */
-  static Etcd read(SettingLookup options, @Nullable Listener port, @Nullable Listener metricsPort) {
+  static Etcd read(
+      SettingLookup options,
+      @Nullable Listener port,
+      @Nullable Listener metricsPort,
+      long quotaBytes) {
     if (port == null && metricsPort != null) {
       options.inFile("etcdMetricsPort").refuse("set etcdClientPort as well, or remove this");
     }
@@ -24,7 +29,7 @@ final class EtcdSettings {
         localByDefault(metricsPort),
         options.inFile("sslEtcd").flag(false),
         url(options.inFile("etcdAdvertisedClientUrl")),
-        options.property("etcdQuotaBackendBytes").whole(HeapShares.OF_THIS_JVM.keyBytes(), 1),
+        quotaBytes,
         options.property("etcdMaxConcurrentStreams").integer(10_000, 1),
         options.property("etcdMaxWatchers").integer(100_000, 1),
         options.property("etcdProgressNotifyInterval").integer(600_000, 1),

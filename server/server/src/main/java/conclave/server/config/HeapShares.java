@@ -1,11 +1,16 @@
 package conclave.server.config;
 
+import io.netty.util.internal.PlatformDependent;
+
 /**
  * How a server divides its heap. Znodes and keys take most of it, so the buffers for replication
  * shrink with a small heap. See docs/sizing.md.
+ *
+ * @param directBytes the memory for network buffers, outside of the heap
  */
-public record HeapShares(long heapBytes) {
-  public static final HeapShares OF_THIS_JVM = new HeapShares(Runtime.getRuntime().maxMemory());
+public record HeapShares(long heapBytes, long directBytes) {
+  public static final HeapShares OF_THIS_JVM =
+      new HeapShares(Runtime.getRuntime().maxMemory(), PlatformDependent.maxDirectMemory());
 
   private static final long MIB = 1 << 20;
 
@@ -19,11 +24,42 @@ public record HeapShares(long heapBytes) {
     return heapBytes / 4;
   }
 
-  /** The limit for znodes and keys together. An operator who sets both limits gets both. */
+  /**
+   * The limit for znodes and keys together. An operator who sets both limits gets all that fits.
+   */
   public long stateBytes(long maxTreeBytes, long maxKeyBytes) {
-    return maxTreeBytes != treeBytes() && maxKeyBytes != keyBytes()
-        ? Long.MAX_VALUE
+    return areBothChosen(maxTreeBytes, maxKeyBytes)
+        ? maxShareBytes()
         : Math.max(treeBytes(), Math.max(maxTreeBytes, maxKeyBytes));
+  }
+
+  boolean areBothChosen(long maxTreeBytes, long maxKeyBytes) {
+    return maxTreeBytes != treeBytes() && maxKeyBytes != keyBytes();
+  }
+
+  /** The most for {@code maxMemoryBytes}. The server's own objects weigh less in a large heap. */
+  long maxBudgetBytes() {
+    return Math.max(roomBytes(0), heapBytes / 100 * 85 - 64 * MIB);
+  }
+
+  /** The most for one kind of memory, so that its reserves fit into the budget, too. */
+  long maxShareBytes() {
+    return Math.max(treeBytes(), maxBudgetBytes() / 7 * 6);
+  }
+
+  /** The most for a buffer that is copied outside of the budget, such as one request. */
+  long maxBufferBytes() {
+    return Math.max(MIB, heapBytes / 16);
+  }
+
+  /** The direct memory for replies to ZooKeeper's clients. */
+  long clientBufferBytes() {
+    return directBytes / 5 * 3;
+  }
+
+  /** Requests, watchers and unsent replies of etcd's port. */
+  public long etcdPortBytes() {
+    return Math.min(heapBytes / 8, directBytes / 10 * 3);
   }
 
   /** What is free beside znodes and keys of this size, if the garbage collector has enough room. */

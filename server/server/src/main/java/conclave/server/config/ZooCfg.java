@@ -1,8 +1,6 @@
 package conclave.server.config;
 
-import conclave.replica.admission.MemoryBudget;
 import conclave.server.config.ServerConfig.AdminServer;
-import conclave.server.config.ServerConfig.ClientMemory;
 import conclave.server.config.ServerConfig.Compression;
 import conclave.server.config.ServerConfig.ConnectionThrottle;
 import conclave.server.config.ServerConfig.Containers;
@@ -56,10 +54,7 @@ public final class ZooCfg {
   private final boolean mustResolve;
   private final SettingLookup options;
   private final List<String> warnings;
-  private final long heapBytes = Runtime.getRuntime().maxMemory();
-
-  /** By how much limits exceed their defaults. The shared budget must not take that back. */
-  private double raisedBytes;
+  private final MemorySettings memory;
 
   /**
    * @param mustResolve whether an unknown host is an error, as for a flag; otherwise the server
@@ -70,6 +65,7 @@ public final class ZooCfg {
     this.mustResolve = mustResolve;
     this.options = options;
     this.warnings = options.warnings();
+    this.memory = new MemorySettings(options, HeapShares.OF_THIS_JVM);
   }
 
   /**
@@ -179,7 +175,6 @@ public final class ZooCfg {
     Ensemble ensemble = members.ensemble();
     Directories directories = members.directories();
     Ports ports = ports(ensemble, directories.serverId());
-    raisedBytes = Math.max(0, ports.etcd().quotaBytes() - HeapShares.OF_THIS_JVM.keyBytes());
     warnings.addAll(PublicAuthorities.warnings(ports, clientTls, ensemble, adminServer));
     return new ServerConfig(
         file,
@@ -303,7 +298,8 @@ public final class ZooCfg {
         EtcdSettings.read(
             options,
             listener("etcdClientPort", "etcdClientPortAddress"),
-            listener("etcdMetricsPort", "etcdMetricsPortAddress")),
+            listener("etcdMetricsPort", "etcdMetricsPortAddress"),
+            memory.keyBytes),
         options.inFile("clientPortListenBacklog").integer(-1, -1),
         Math.max(0, options.inFile("observerMasterPort").integer(0, -1, 65535)),
         ConsoleSettings.read(options, listener("console.port", "console.address")));
@@ -381,7 +377,10 @@ public final class ZooCfg {
   }
 
   private Limits limits(Features features) {
-    int juteMaxBuffer = options.onCommandLine("jute.maxbuffer").lenient().integer(0xfffff, 1);
+    Setting jute = options.onCommandLine("jute.maxbuffer").lenient();
+    int juteMaxBuffer = jute.integer(0xfffff, 1);
+    long frameBytes =
+        MemorySettings.capped(jute, juteMaxBuffer, HeapShares.OF_THIS_JVM.maxBufferBytes());
     // ZooKeeper raises an extra size below 1024 to 1024.
     int extra =
         Math.max(
@@ -390,8 +389,9 @@ public final class ZooCfg {
         unlimitedIfNegative(options.inFile("maxClientCnxns"), 60),
         unlimitedIfNegative(options.property("maxCnxns"), 0),
         options.property("globalOutstandingLimit").lenient().integer(1000, 1),
-        juteMaxBuffer,
-        extra,
+        (int) frameBytes,
+        // Only requests are capped. Records from files and from other members stay readable.
+        (int) Math.min(Integer.MAX_VALUE, juteMaxBuffer - frameBytes + extra),
         options.property("largeRequestMaxBytes").lenient().integer(100 * 1024 * 1024, 1),
         options.property("largeRequestThreshold").integer(-1, -1),
         options.property("nio.sessionlessCnxnTimeout").lenient().integer(10_000, 1),
@@ -399,29 +399,9 @@ public final class ZooCfg {
         options.property("netty.server.outstandingHandshake.limit").integer(-1, -1),
         options.property("netty.server.earlyDropSecureConnectionHandshakes").lenient().flag(false),
         options.property("clientTcpKeepAlive").lenient().flag(false),
-        memoryLimit("maxUnreadBytes", heapBytes / 4, 1),
+        memory.unreadBytes,
         growth((long) juteMaxBuffer + extra, features.closeSessionTxnEnabled()),
-        clientMemory());
-  }
-
-  private ClientMemory clientMemory() {
-    return new ClientMemory(
-        options.property("maxAuthInfoBytes").integer(64 * 1024, 1),
-        options.property("maxClientWatchBytes").whole(heapBytes / 8, 1),
-        memoryLimit("maxWatchBytes", heapBytes / 4, 1),
-        options.property("maxClientRequestBytes").whole(16 << 20, 1),
-        memoryLimit("maxRequestBytes", heapBytes / 16, 1),
-        memoryLimit("maxSessions", heapBytes / 4096, MemoryBudget.CONNECTION_BYTES),
-        // Last, when all raised limits are known.
-        options
-            .property("maxMemoryBytes")
-            .whole((long) (HeapShares.OF_THIS_JVM.roomBytes(0) + raisedBytes), 1));
-  }
-
-  private long memoryLimit(String key, long byDefault, int unitBytes) {
-    long limit = options.property(key).whole(byDefault, 1);
-    raisedBytes += Math.max(0, limit - byDefault) * (double) unitBytes;
-    return limit;
+        memory.clients);
   }
 
   /**
@@ -433,7 +413,7 @@ public final class ZooCfg {
     return new Growth(
         options.property("ephemeralNodes.total.byte.limit").whole(ephemeralBytes, -1),
         options.property("maxAclEntries").integer(1000, 1),
-        memoryLimit("maxTreeBytes", HeapShares.OF_THIS_JVM.treeBytes(), 1));
+        memory.treeBytes);
   }
 
   private static int unlimitedIfNegative(Setting setting, int byDefault) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The default limits for watches, in a heap of 128 MiB. */
 class WatchLimitTest {
   private static final long MIB = 1 << 20;
-  private static final HeapShares HEAP = new HeapShares(128 * MIB);
+  private static final HeapShares HEAP = new HeapShares(128 * MIB, 128 * MIB);
 
   private final WatchLimit limit = new WatchLimit(16 * MIB, 32 * MIB);
 

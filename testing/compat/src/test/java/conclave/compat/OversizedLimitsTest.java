@@ -1,0 +1,157 @@
+package conclave.compat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.ChildServer;
+import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
+import conclave.harness.RawClient;
+import conclave.protocol.Acl;
+import conclave.protocol.OpCode;
+import conclave.protocol.Request;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server with a heap of 128 MiB survives limits that were chosen for a much larger one. */
+@Timeout(600)
+class OversizedLimitsTest {
+  private static final String HUGE = "=4294967296";
+  private static final byte[] VALUE = new byte[500_000];
+
+  /** So many values exceed the heap. */
+  private static final int MANY = 300;
+
+  @TempDir Path dir;
+
+  private final int etcdPort = FreePorts.next();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private ChildServer server;
+
+  private void start(String... flags) throws IOException {
+    server = new ChildServer(dir, FreePorts.next());
+    List<String> command = Jvm.conclave(flags);
+    command.addAll(1, List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
+    List<String> settings =
+        List.of(
+            "clientPortAddress=127.0.0.1",
+            "admin.enableServer=false",
+            "etcdClientPort=" + etcdPort);
+    command.addAll(List.of("server", server.writeConfig(settings).toString()));
+    server.start(new ProcessBuilder(command));
+    server.awaitServing();
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+    assertThat(server.log())
+        .doesNotContainPattern("OutOf\\w*MemoryError|there is no memory")
+        .contains("doesn't fit");
+  }
+
+  @Test
+  @Tag("full")
+  void historyOfOneKey() throws Exception {
+    start("-Dzookeeper.etcdQuotaBackendBytes" + HUGE);
+    for (int i = 0; i < MANY; i++) {
+      assertThat(put("key")).isEqualTo(200);
+    }
+    server.kill();
+    server.startAgain();
+    server.awaitServing();
+
+    assertThat(put("key")).isEqualTo(200);
+  }
+
+  @Test
+  @Tag("slow")
+  void historyThenZnodesThenKeys() throws Exception {
+    start(
+        "-Dzookeeper.etcdQuotaBackendBytes" + HUGE,
+        "-Dzookeeper.maxTreeBytes" + HUGE,
+        "-Dzookeeper.maxMemoryBytes" + HUGE);
+    for (int i = 0; i < MANY / 2; i++) {
+      assertThat(put("key")).isEqualTo(200);
+    }
+    try (RawClient client = RawClient.connect(server.port())) {
+      for (int i = 0; i < MANY; i++) {
+        client.call(create("/" + i, VALUE));
+      }
+      for (int i = 0; put("key" + i) == 200; i++) {
+        assertThat(i).isLessThan(MANY);
+      }
+      client.ok(new Request.Delete("/0", -1));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void unreadReplies() throws Exception {
+    start("-Dzookeeper.maxUnreadBytes" + HUGE, "-XX:MaxDirectMemorySize=24m");
+    List<RawClient> slow = new ArrayList<>();
+    try (RawClient calm = RawClient.connect(server.port())) {
+      calm.ok(create("/large", new byte[1_000_000]));
+      for (int i = 0; i < 55; i++) {
+        slow.add(RawClient.open(server.port(), 4096).withSession());
+        slow.get(i)
+            .sendBytes(
+                RawClient.frames(1, Collections.nCopies(50, new Request.GetData("/large", false))));
+      }
+      calm.ok(create("/calm", new byte[0]));
+    } finally {
+      for (RawClient client : slow) {
+        client.close();
+      }
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void everLargerRequests() throws Exception {
+    start("-Djute.maxbuffer=1000000000");
+    for (int megabytes = 4; megabytes <= 40; megabytes += 3) {
+      try (RawClient client = RawClient.connect(server.port())) {
+        for (int i = 0; i < 100 / megabytes; i++) {
+          client.call(create("/" + i, new byte[megabytes * 1_000_000]));
+        }
+        for (int i = 0; i < 100 / megabytes; i++) {
+          client.call(new Request.Delete("/" + i, -1));
+        }
+      } catch (IOException tooLarge) {
+        assertThat(megabytes).isGreaterThan(4);
+      }
+    }
+    assertThat(put("key")).isEqualTo(200);
+  }
+
+  private static Request create(String path, byte[] data) {
+    return new Request.Create(OpCode.CREATE, path, data, Acl.OPEN, 0, 0);
+  }
+
+  private int put(String key) throws Exception {
+    Base64.Encoder base64 = Base64.getEncoder();
+    String json =
+        "{\"key\":\"%s\",\"value\":\"%s\"}"
+            .formatted(base64.encodeToString(key.getBytes(UTF_8)), base64.encodeToString(VALUE));
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + etcdPort + "/v3/kv/put"))
+            .POST(HttpRequest.BodyPublishers.ofString(json))
+            .build();
+    return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+  }
+}
