@@ -14,6 +14,7 @@
     <module.name>conclave.admin</module.name>
   </properties>
   <dependencies>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-consensus</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
   </dependencies>

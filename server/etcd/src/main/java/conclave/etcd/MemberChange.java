@@ -1,5 +1,6 @@
 package conclave.etcd;
 
+import conclave.keyspace.UnavailableException;
 import java.util.List;
 
 /** A change of the ensemble that a client of etcd asks for. */
@@ -18,9 +19,14 @@ public sealed interface MemberChange {
   /** The change of this member is committed. */
   record Done(long id) implements Result {}
 
-  /** Nothing has changed. Clients compare the texts of the constants, which are etcd's. */
+  /**
+   * Nothing has changed, except perhaps after a timeout. Clients compare the texts of the
+   * constants, which are etcd's.
+   */
   record Refused(int grpcCode, String why) implements Result {
     public static final Refused NOT_FOUND = new Refused(5, "member not found");
+    public static final Refused TIMED_OUT =
+        new Refused(GrpcStatus.UNAVAILABLE, UnavailableException.Reason.TIMED_OUT.text());
     public static final Refused ID_EXISTS = new Refused("member ID already exist");
     public static final Refused URL_EXISTS = new Refused("Peer URLs already exists");
     public static final Refused BAD_URLS =

@@ -1,10 +1,12 @@
 package conclave.server;
 
+import conclave.consensus.members.MemberProcedure;
+import conclave.consensus.members.MemberStep;
 import conclave.etcd.EtcdHost;
 import conclave.etcd.MemberChange;
 import conclave.etcd.MemberChange.Refused;
 import conclave.etcd.MemberChange.Result;
-import conclave.keyspace.UnavailableException;
+import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Request;
@@ -12,20 +14,21 @@ import conclave.replica.role.LeaderFigures;
 import conclave.server.loop.OwnSession;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes etcd's member commands by {@code reconfig}. Thread-safe. */
+/** Executes etcd's member commands by a {@link MemberProcedure}. Thread-safe. */
 final class EtcdReconfig implements EtcdHost.Members {
   private static final Logger LOG = LoggerFactory.getLogger(EtcdReconfig.class);
 
-  /** For how long a change may take to appear when an election has lost its reply. */
-  private static final long SETTLE_MS = 4_000;
-
-  private static final long POLL_MS = 25;
+  private static final long PAUSE_MS = 100;
   private static final Refused FIXED =
       new Refused(
           "changes of members need an ensemble with reconfigEnabled=true on all servers; otherwise edit their server.N lines and restart them");
@@ -50,23 +53,77 @@ final class EtcdReconfig implements EtcdHost.Members {
       return CompletableFuture.completedStage(
           new Refused("this leader has leaderServes=no: send the command to another member"));
     }
-    EtcdMemberPlan plan = EtcdMemberPlan.of(change, current, this::hasAdvertised, this::isInSync);
-    if (!(plan instanceof EtcdMemberPlan.Step step)) {
-      return CompletableFuture.completedStage(((EtcdMemberPlan.Impossible) plan).refusal());
+    EtcdMemberCall call = EtcdMemberCall.of(change, current, this::hasAdvertised);
+    if (!(call instanceof EtcdMemberCall.Planned planned)) {
+      return CompletableFuture.completedStage(((EtcdMemberCall.Impossible) call).refusal());
     }
-    Request.Reconfig request = step.request(current);
-    LOG.info("etcd's user {} changes the members: {}", user, request);
-    CompletableFuture<Result> result = new CompletableFuture<>();
-    OwnSession.execute(replica, request)
-        .thenAccept(
-            error -> {
-              if (error == ErrorCode.OK || error == ErrorCode.CONNECTION_LOSS) {
-                await(step, SETTLE_MS, result);
-              } else {
-                result.complete(refusal(error));
-              }
-            });
-    return result;
+    Run run = new Run(planned, user);
+    run.attempt();
+    return run.result;
+  }
+
+  /** One call. It continues if its client disconnects. */
+  private final class Run {
+    final CompletableFuture<Result> result = new CompletableFuture<>();
+    private final long id;
+    private final String user;
+    private final MemberProcedure procedure;
+    private Request.@Nullable Reconfig logged;
+
+    Run(EtcdMemberCall.Planned planned, String user) {
+      this.id = planned.id();
+      this.user = user;
+      this.procedure = new MemberProcedure(planned.plan(), 0, nowMs());
+    }
+
+    void attempt() {
+      MembershipText current = Objects.requireNonNull(status.changeableMembers());
+      MemberStep step = procedure.next(current, presumedUp(current), nowMs());
+      if (!(step instanceof MemberStep.Reconfig change)) {
+        proceed(step);
+        return;
+      }
+      Request.Reconfig request = change.request(current);
+      if (!request.equals(logged)) {
+        logged = request;
+        LOG.info("etcd's user {} changes the members: {}", user, request);
+      }
+      OwnSession.execute(replica, request).thenAccept(error -> answered(change, error));
+    }
+
+    /** The leader's check of the quorum covers all servers except observers. */
+    private Set<Long> presumedUp(MembershipText current) {
+      Set<Long> up = new HashSet<>(current.members().keySet());
+      up.add(id);
+      EnsembleMember member = current.members().get(id);
+      if (member != null && member.observer() && !isInSync(id)) {
+        up.remove(id);
+      }
+      return up;
+    }
+
+    private void answered(MemberStep.Reconfig change, ErrorCode error) {
+      MemberStep next = procedure.answered(change, error, nowMs());
+      if (next == null) {
+        result.complete(refusal(error));
+      } else {
+        proceed(next);
+      }
+    }
+
+    private void proceed(MemberStep step) {
+      if (step instanceof MemberStep.Done) {
+        result.complete(new MemberChange.Done(EtcdMembers.id(id)));
+      } else if (step instanceof MemberStep.Refuse refuse) {
+        result.complete(refusal(refuse));
+      } else {
+        replica.runAfter(step instanceof MemberStep.Wait ? PAUSE_MS : 0, this::attempt);
+      }
+    }
+  }
+
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
   /** A member advertises its URL as soon as it has caught up for the first time. */
@@ -82,25 +139,24 @@ final class EtcdReconfig implements EtcdHost.Members {
         : leader.observerIds().contains(id);
   }
 
-  private void await(EtcdMemberPlan.Step step, long leftMs, CompletableFuture<Result> result) {
-    if (step.isIn(Objects.requireNonNull(status.changeableMembers()))) {
-      result.complete(new MemberChange.Done(EtcdMembers.id(step.id())));
-    } else if (leftMs <= 0) {
-      result.completeExceptionally(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
-    } else {
-      replica.runAfter(POLL_MS, () -> await(step, leftMs - POLL_MS, result));
-    }
+  static Refused refusal(MemberStep.Refuse step) {
+    return switch (step.obstacle()) {
+      case ID_IN_USE -> Refused.ID_EXISTS;
+      case ADDRESS_IN_USE -> Refused.URL_EXISTS;
+      case NO_QUORUM -> Refused.NO_QUORUM;
+      case NOT_CAUGHT_UP -> Refused.NOT_IN_SYNC;
+      case NO_ANSWER -> Refused.TIMED_OUT;
+      case CONCURRENT_CHANGE -> new Refused("another change of members is in progress: try again");
+      case INVALID -> new Refused(step.reason());
+    };
   }
 
   private static Refused refusal(ErrorCode error) {
     return switch (error) {
-      case NEW_CONFIG_NO_QUORUM -> Refused.NO_QUORUM;
       case RECONFIG_DISABLED -> FIXED;
-      case RECONFIG_IN_PROGRESS, BAD_VERSION ->
-          new Refused("another change of members is in progress: try again");
       case BAD_ARGUMENTS ->
           new Refused(
-              "reconfig refuses this change: it leaves too few voters, an address is in use or lacks its client port, or the ensemble has groups; use \"conclave reconfig\"");
+              "reconfig refuses this change: it leaves too few voters, or an address is in use; use \"conclave reconfig\"");
       default -> new Refused("reconfig has failed with " + error);
     };
   }

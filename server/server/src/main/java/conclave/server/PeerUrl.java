@@ -59,8 +59,4 @@ record PeerUrl(String host, int quorumPort, int electionPort, int clientPort, in
     return new EnsembleMember.Address(
         host, quorumPort, electionPort > 0 ? electionPort : defaultElectionPort);
   }
-
-  boolean isAt(EnsembleMember.Address address) {
-    return host.equalsIgnoreCase(address.host()) && quorumPort == address.quorumPort();
-  }
 }

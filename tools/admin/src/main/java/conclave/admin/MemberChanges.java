@@ -7,19 +7,24 @@ import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.DeadlineException;
 import conclave.client.RefusedException;
+import conclave.consensus.members.MemberPlan;
+import conclave.consensus.members.MemberProcedure;
+import conclave.consensus.members.MemberStep;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;
+import conclave.protocol.Request;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberChanges {
   private static final long PAUSE_MS = 200;
-
-  /** Members are briefly down during an election, so a refusal must persist for this time. */
-  private static final Duration CONFIRMATION = Duration.ofSeconds(3);
-
-  private static final Set<ErrorCode> TRANSIENT =
-      Set.of(ErrorCode.BAD_VERSION, ErrorCode.RECONFIG_IN_PROGRESS, ErrorCode.NEW_CONFIG_NO_QUORUM);
 
   private final ConclaveClient client;
   private final List<InetSocketAddress> servers;
@@ -116,68 +115,77 @@ public final class MemberChanges {
   }
 
   private Optional<String> run(MemberPlan plan, Duration limit) throws InterruptedException {
-    long beganNanos = System.nanoTime();
-    long acceptedNanos = beganNanos;
-    Set<String> reported = new HashSet<>();
+    MemberProcedure procedure = new MemberProcedure(plan, limit.toMillis(), nowMs());
+    Set<String> reported = new HashSet<>(Set.of(""));
     while (true) {
-      long askedNanos = System.nanoTime();
-      MemberPlan.Step step = attempt(plan);
-      boolean isLate = System.nanoTime() - beganNanos > limit.toNanos();
-      if (step instanceof MemberPlan.Done) {
+      MemberStep step = attempt(procedure, plan.joining());
+      if (step instanceof MemberStep.Done) {
         return Optional.empty();
       }
-      if (!(step instanceof MemberPlan.Refuse refusal)) {
-        acceptedNanos = System.nanoTime();
-      } else if (isLate || askedNanos - acceptedNanos > CONFIRMATION.toNanos()) {
+      if (step instanceof MemberStep.Refuse refusal) {
         return Optional.of(refusal.reason());
       }
-      if (step instanceof MemberPlan.Wait wait) {
-        if (isLate) {
-          return Optional.of(
-              "Not completed within %d s. %s. Repeat the command to continue"
-                  .formatted(limit.toSeconds(), wait.reason()));
-        }
-        if (reported.add(wait.reason())) {
-          progress.accept(wait.reason() + ". Waiting.");
-        }
+      if (step instanceof MemberStep.Reconfig change) {
+        report(change);
+      } else if (step instanceof MemberStep.Wait wait && reported.add(wait.reason())) {
+        progress.accept(wait.reason() + ". Waiting.");
       }
       Thread.sleep(PAUSE_MS);
     }
   }
 
-  private MemberPlan.Step attempt(MemberPlan plan) {
+  private MemberStep attempt(MemberProcedure procedure, @Nullable EnsembleMember candidate) {
     try {
-      Roster roster = roster(plan.joining());
-      MemberPlan.Step step = plan.next(roster);
-      if (step instanceof MemberPlan.Reconfig change) {
-        commit(change, roster.config());
-      }
-      return step;
+      long askedMs = nowMs();
+      Roster roster = roster(candidate);
+      MemberStep step = procedure.next(roster.config(), roster.roles().keySet(), askedMs);
+      return step instanceof MemberStep.Reconfig change
+          ? commit(procedure, change, roster.config())
+          : step;
     } catch (ConnectionLostException | DeadlineException e) {
-      return new MemberPlan.Wait("The ensemble hasn't answered");
-    } catch (RefusedException e) {
-      if (!TRANSIENT.contains(e.error())) {
-        throw e;
-      }
-      return new MemberPlan.Wait("The leader doesn't accept the change yet: " + e.error());
+      return procedure.unanswered(nowMs());
     }
   }
 
-  /** Names all members, because a leader adds a single line only if it has a client port. */
-  private void commit(MemberPlan.Reconfig change, MembershipText config) {
-    EnsembleMember joining = change.joining();
-    Map<Long, EnsembleMember> members = new TreeMap<>(config.members());
-    members.keySet().removeAll(change.leaving());
-    if (joining != null) {
-      members.put(joining.serverId(), joining);
+  private MemberStep commit(
+      MemberProcedure procedure, MemberStep.Reconfig change, MembershipText config) {
+    Request.Reconfig request = change.request(config);
+    ErrorCode error = ErrorCode.OK;
+    RefusedException refusal = null;
+    try {
+      client
+          .blocking()
+          .await(
+              client.reconfigure(
+                  request.joiningServers(),
+                  request.leavingServers(),
+                  request.newMembers(),
+                  request.configVersion()))
+          .orThrow();
+    } catch (ConnectionLostException | DeadlineException e) {
+      error = ErrorCode.CONNECTION_LOSS;
+    } catch (RefusedException e) {
+      error = e.error();
+      refusal = e;
     }
-    String lines = members.values().stream().map(Roster::line).collect(Collectors.joining(","));
-    client.blocking().await(client.reconfigure(null, null, lines, config.version())).orThrow();
+    MemberStep next = procedure.answered(change, error, nowMs());
+    if (next == null) {
+      throw Objects.requireNonNull(refusal);
+    }
+    return next;
+  }
+
+  private void report(MemberStep.Reconfig change) {
+    EnsembleMember joining = change.joining();
     if (joining != null) {
       progress.accept(
           "Server %d is %s."
               .formatted(joining.serverId(), joining.observer() ? "an observer" : "a voter"));
     }
     change.leaving().forEach(id -> progress.accept("Server " + id + " is removed."));
+  }
+
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 }

@@ -96,15 +96,4 @@ public record Roster(MembershipText config, Map<Long, String> roles) {
         .map(EnsembleMember::serverId)
         .collect(Collectors.toCollection(TreeSet::new));
   }
-
-  /** Returns those of these servers that aren't up. */
-  List<Long> down(Set<Long> ids) {
-    return ids.stream().filter(id -> !roles.containsKey(id)).toList();
-  }
-
-  /** Returns a member's line as {@code zoo.cfg} has it. */
-  public static String line(EnsembleMember member) {
-    String text = new MembershipText(0, new TreeMap<>(Map.of(member.serverId(), member))).text();
-    return text.substring(0, text.indexOf('\n'));
-  }
 }

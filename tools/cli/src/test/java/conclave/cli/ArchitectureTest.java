@@ -83,7 +83,7 @@ class ArchitectureTest {
                   "history")),
           Map.entry("harness", List.of("protocol")),
           Map.entry("client", List.of("protocol")),
-          Map.entry("admin", List.of("protocol", "client", "recipes")),
+          Map.entry("admin", List.of("protocol", "consensus", "client", "recipes")),
           Map.entry("recipes", List.of("protocol", "client")),
           Map.entry("failover", List.of("protocol", "client", "recipes", "http")));
 

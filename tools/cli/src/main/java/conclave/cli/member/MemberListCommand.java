@@ -3,6 +3,7 @@ package conclave.cli.member;
 import conclave.admin.Roster;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.VisibleText;
+import conclave.consensus.members.MemberPlan;
 import conclave.protocol.EnsembleMember;
 import conclave.recipes.json.Json;
 import java.util.Collection;
@@ -48,7 +49,7 @@ final class MemberListCommand implements Callable<Integer> {
     System.out.printf(ROW, "ID", "STATE", "CONFIGURATION");
     for (EnsembleMember member : members) {
       System.out.printf(
-          ROW, member.serverId(), state(roster, member), VisibleText.of(Roster.line(member)));
+          ROW, member.serverId(), state(roster, member), VisibleText.of(MemberPlan.line(member)));
     }
   }
 
@@ -61,7 +62,7 @@ final class MemberListCommand implements Callable<Integer> {
         "state",
         state(roster, member),
         "line",
-        Roster.line(member));
+        MemberPlan.line(member));
   }
 
   private static String state(Roster roster, EnsembleMember member) {

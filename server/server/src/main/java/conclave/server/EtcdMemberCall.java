@@ -1,56 +1,45 @@
 package conclave.server;
 
+import conclave.consensus.members.MemberPlan;
 import conclave.etcd.MemberChange;
 import conclave.etcd.MemberChange.Refused;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
-import conclave.protocol.Request;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates a member command of etcd into a {@code reconfig}.
+ * Translates a member command of etcd into a {@link MemberPlan}.
  *
  * <p>A peer URL has a server's host and quorum port. Its query may have {@code electionPort},
  * {@code clientPort} and, for a new member, {@code id}. Without them, a member keeps its ports, and
  * a new member gets those of a member with the same quorum port.
  */
-sealed interface EtcdMemberPlan {
+sealed interface EtcdMemberCall {
   /** The highest id that fits into session ids. */
   long MAX_ID = 254;
 
-  record Impossible(Refused refusal) implements EtcdMemberPlan {}
+  record Impossible(Refused refusal) implements EtcdMemberCall {}
 
   /**
-   * @param member the result; null for a removal
+   * @param id of the server that the call concerns
    */
-  record Step(long id, @Nullable EnsembleMember member) implements EtcdMemberPlan {
-    Request.Reconfig request(MembershipText current) {
-      return member == null
-          ? new Request.Reconfig(null, Long.toString(id), null, current.version())
-          : new Request.Reconfig(
-              "server." + id + "=" + member.text(), null, null, current.version());
-    }
-
-    boolean isIn(MembershipText members) {
-      EnsembleMember found = members.members().get(id);
-      return found == null || member == null
-          ? found == null && member == null
-          : found.text().equals(member.text());
+  record Planned(long id, MemberPlan plan) implements EtcdMemberCall {
+    Planned(EnsembleMember member, MemberPlan.Mode mode) {
+      this(member.serverId(), new MemberPlan(member, Set.of(), mode));
     }
   }
 
   /**
    * @param wasUsed whether a former member had an id
-   * @param isInSync whether an observer has caught up
    */
-  static EtcdMemberPlan of(
-      MemberChange change, MembershipText current, LongPredicate wasUsed, LongPredicate isInSync) {
+  static EtcdMemberCall of(MemberChange change, MembershipText current, LongPredicate wasUsed) {
     if (change instanceof MemberChange.Add add) {
       return add(add, current, wasUsed);
     }
@@ -58,14 +47,16 @@ sealed interface EtcdMemberPlan {
       return withMember(update.id(), current, member -> update(update, member, current));
     }
     if (change instanceof MemberChange.Promote promote) {
-      return withMember(promote.id(), current, member -> promote(member, isInSync));
+      return withMember(promote.id(), current, EtcdMemberCall::promote);
     }
     return withMember(
-        ((MemberChange.Remove) change).id(), current, member -> new Step(member.serverId(), null));
+        ((MemberChange.Remove) change).id(),
+        current,
+        member -> new Planned(member.serverId(), new MemberPlan(null, Set.of(member.serverId()))));
   }
 
-  private static EtcdMemberPlan withMember(
-      long id, MembershipText current, Function<EnsembleMember, EtcdMemberPlan> plan) {
+  private static EtcdMemberCall withMember(
+      long id, MembershipText current, Function<EnsembleMember, EtcdMemberCall> plan) {
     return current.members().values().stream()
         .filter(member -> EtcdMembers.id(member.serverId()) == id)
         .findFirst()
@@ -73,17 +64,15 @@ sealed interface EtcdMemberPlan {
         .orElse(new Impossible(Refused.NOT_FOUND));
   }
 
-  private static EtcdMemberPlan promote(EnsembleMember member, LongPredicate isInSync) {
-    long id = member.serverId();
-    if (!member.observer()) {
-      return new Impossible(Refused.NOT_LEARNER);
-    }
-    return isInSync.test(id)
-        ? new Step(id, new EnsembleMember(id, member.addresses(), false, member.client()))
-        : new Impossible(Refused.NOT_IN_SYNC);
+  private static EtcdMemberCall promote(EnsembleMember member) {
+    return member.observer()
+        ? new Planned(
+            new EnsembleMember(member.serverId(), member.addresses(), false, member.client()),
+            MemberPlan.Mode.CATCH_UP)
+        : new Impossible(Refused.NOT_LEARNER);
   }
 
-  private static EtcdMemberPlan add(
+  private static EtcdMemberCall add(
       MemberChange.Add add, MembershipText current, LongPredicate wasUsed) {
     List<PeerUrl> urls = PeerUrl.parseAll(add.peerUrls());
     if (urls.isEmpty()) {
@@ -109,7 +98,7 @@ sealed interface EtcdMemberPlan {
     return place(id, add.isLearner(), urls, model, current);
   }
 
-  private static EtcdMemberPlan update(
+  private static EtcdMemberCall update(
       MemberChange.Update update, EnsembleMember member, MembershipText current) {
     List<PeerUrl> urls = PeerUrl.parseAll(update.peerUrls());
     return urls.isEmpty()
@@ -120,18 +109,12 @@ sealed interface EtcdMemberPlan {
   /**
    * @param model has the ports that the URLs don't name
    */
-  private static EtcdMemberPlan place(
+  private static EtcdMemberCall place(
       long id,
       boolean isObserver,
       List<PeerUrl> urls,
       @Nullable EnsembleMember model,
       MembershipText current) {
-    if (current.members().values().stream()
-        .filter(other -> other.serverId() != id)
-        .flatMap(other -> other.addresses().stream())
-        .anyMatch(taken -> urls.stream().anyMatch(url -> url.isAt(taken)))) {
-      return new Impossible(Refused.URL_EXISTS);
-    }
     int electionPort = model == null ? 0 : model.addresses().get(0).electionPort();
     List<EnsembleMember.Address> addresses =
         urls.stream().map(url -> url.address(electionPort)).toList();
@@ -149,7 +132,9 @@ sealed interface EtcdMemberPlan {
       return new Impossible(
           new Refused("the quorum port, the election port and the client port must differ"));
     }
-    return new Step(id, new EnsembleMember(id, addresses, isObserver, client));
+    return new Planned(
+        new EnsembleMember(id, addresses, isObserver, client),
+        current.members().containsKey(id) ? MemberPlan.Mode.MOVE : MemberPlan.Mode.AT_ONCE);
   }
 
   /**

@@ -1,7 +1,8 @@
-package conclave.admin;
+package conclave.consensus.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.consensus.Membership;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.MembershipText;
 import java.util.HashSet;
@@ -33,10 +34,8 @@ class MemberPlanTest {
     return 2 * voters.stream().filter(up::contains).count() > voters.size();
   }
 
-  private static Roster roster(SortedMap<Long, EnsembleMember> members, Set<Long> up) {
-    return new Roster(
-        new MembershipText(1, members),
-        up.stream().collect(Collectors.toMap(id -> id, id -> "follower")));
+  private static Set<Long> voters(SortedMap<Long, EnsembleMember> members) {
+    return new Membership(new MembershipText(1, members)).voters();
   }
 
   @Test
@@ -58,14 +57,15 @@ class MemberPlanTest {
     SortedMap<Long, EnsembleMember> members = new TreeMap<>();
     voters.forEach(id -> members.put(id, server(id, false)));
     int steps = 0;
-    while (plan.next(roster(members, up)) instanceof MemberPlan.Reconfig change) {
+    while (plan.next(new MembershipText(1, members), up, false)
+        instanceof MemberStep.Reconfig change) {
       Set<Long> counted = new HashSet<>(up);
       counted.removeIf(id -> members.containsKey(id) && members.get(id).observer());
       members.keySet().removeAll(change.leaving());
       if (change.joining() != null) {
         members.put(NEW, change.joining());
       }
-      assertThat(hasMajority(roster(members, up).voters(), counted)).isTrue();
+      assertThat(hasMajority(voters(members), counted)).isTrue();
       assertThat(++steps).isLessThan(3);
     }
     Set<Long> wanted = new HashSet<>(voters);
@@ -74,8 +74,9 @@ class MemberPlanTest {
       wanted.add(NEW);
     }
     boolean isSafe = hasMajority(wanted, up) && (plan.joining() == null || up.contains(NEW));
-    assertThat(plan.next(roster(members, up)) instanceof MemberPlan.Done).isEqualTo(isSafe);
-    assertThat(roster(members, up).voters()).isEqualTo(isSafe ? wanted : voters);
+    assertThat(plan.next(new MembershipText(1, members), up, false) instanceof MemberStep.Done)
+        .isEqualTo(isSafe);
+    assertThat(voters(members)).isEqualTo(isSafe ? wanted : voters);
   }
 
   @Test
@@ -83,8 +84,11 @@ class MemberPlanTest {
     EnsembleMember other = new EnsembleMember(1, server(2, false).addresses(), false, null);
     assertThat(
             new MemberPlan(other, Set.of())
-                .next(roster(new TreeMap<>(Map.of(1L, server(1, false))), Set.of(1L))))
-        .isInstanceOf(MemberPlan.Refuse.class);
+                .next(
+                    new MembershipText(1, new TreeMap<>(Map.of(1L, server(1, false)))),
+                    Set.of(1L),
+                    false))
+        .isInstanceOf(MemberStep.Refuse.class);
   }
 
   @Test
@@ -92,7 +96,10 @@ class MemberPlanTest {
     EnsembleMember other = new EnsembleMember(2, server(1, false).addresses(), false, null);
     assertThat(
             new MemberPlan(other, Set.of())
-                .next(roster(new TreeMap<>(Map.of(1L, server(1, false))), Set.of(1L))))
-        .isInstanceOf(MemberPlan.Refuse.class);
+                .next(
+                    new MembershipText(1, new TreeMap<>(Map.of(1L, server(1, false)))),
+                    Set.of(1L),
+                    false))
+        .isInstanceOf(MemberStep.Refuse.class);
   }
 }

@@ -2,6 +2,8 @@ package conclave.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.consensus.members.MemberProcedure;
+import conclave.consensus.members.MemberStep;
 import conclave.etcd.MemberChange;
 import conclave.etcd.MemberChange.Refused;
 import conclave.protocol.MembershipText;
@@ -10,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class EtcdMemberPlanTest {
+class EtcdMemberCallTest {
   private static final MembershipText MEMBERS =
       MembershipText.parse(
           """
@@ -21,10 +23,15 @@ class EtcdMemberPlanTest {
 
   /** The server's line, or why the change is refused. A former member had the id 4. */
   private static String plan(MemberChange change) {
-    EtcdMemberPlan plan = EtcdMemberPlan.of(change, MEMBERS, id -> id == 4, id -> true);
-    return plan instanceof EtcdMemberPlan.Step step
-        ? step.request(MEMBERS).joiningServers()
-        : ((EtcdMemberPlan.Impossible) plan).refusal().why();
+    EtcdMemberCall call = EtcdMemberCall.of(change, MEMBERS, id -> id == 4);
+    if (!(call instanceof EtcdMemberCall.Planned planned)) {
+      return ((EtcdMemberCall.Impossible) call).refusal().why();
+    }
+    MemberStep step =
+        new MemberProcedure(planned.plan(), 0, 0).next(MEMBERS, MEMBERS.members().keySet(), 0);
+    return step instanceof MemberStep.Reconfig reconfig
+        ? reconfig.request(MEMBERS).joiningServers()
+        : EtcdReconfig.refusal((MemberStep.Refuse) step).why();
   }
 
   @ParameterizedTest

@@ -1,0 +1,59 @@
+package conclave.consensus.members;
+
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.MembershipText;
+import conclave.protocol.Request;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What a change of members needs next. */
+public sealed interface MemberStep {
+  /** Why a change doesn't proceed. */
+  enum Obstacle {
+    ID_IN_USE,
+    ADDRESS_IN_USE,
+    NO_QUORUM,
+    NOT_CAUGHT_UP,
+    CONCURRENT_CHANGE,
+    NO_ANSWER,
+    INVALID
+  }
+
+  /** The members are as requested. */
+  record Done() implements MemberStep {}
+
+  /**
+   * The caller asks again after a pause.
+   *
+   * @param reason empty if there is nothing to report yet
+   */
+  record Wait(Obstacle obstacle, String reason) implements MemberStep {}
+
+  /** The change has ended without success. */
+  record Refuse(Obstacle obstacle, String reason) implements MemberStep {}
+
+  /** The caller sends the {@link #request}. */
+  record Reconfig(@Nullable EnsembleMember joining, Set<Long> leaving) implements MemberStep {
+    /** Returns a request that applies only to this version of the configuration. */
+    public Request.Reconfig request(MembershipText config) {
+      if (joining == null || joining.client() != null) {
+        String ids = leaving.stream().map(String::valueOf).collect(Collectors.joining(","));
+        return new Request.Reconfig(
+            joining == null ? null : MemberPlan.line(joining),
+            ids.isEmpty() ? null : ids,
+            null,
+            config.version());
+      }
+      // A leader adds a single line only if it has a client port.
+      Map<Long, EnsembleMember> members = new TreeMap<>(config.members());
+      members.keySet().removeAll(leaving);
+      members.put(joining.serverId(), joining);
+      String lines =
+          members.values().stream().map(MemberPlan::line).collect(Collectors.joining(","));
+      return new Request.Reconfig(null, null, lines, config.version());
+    }
+  }
+}

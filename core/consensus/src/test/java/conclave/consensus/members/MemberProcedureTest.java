@@ -1,0 +1,104 @@
+package conclave.consensus.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.consensus.Membership;
+import conclave.consensus.Memberships;
+import conclave.consensus.Reconfiguration;
+import conclave.consensus.members.MemberStep.Done;
+import conclave.consensus.members.MemberStep.Reconfig;
+import conclave.consensus.members.MemberStep.Refuse;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.ErrorCode;
+import java.util.HashSet;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Promotions against the leader's real checks, by a caller that takes every server to be up. */
+class MemberProcedureTest {
+  private static final long LEARNER = 9;
+
+  private final Set<Long> up = new HashSet<>();
+  private Membership members;
+
+  private static String line(long id) {
+    return "server.%d=zk%1$d:1:2%s;3\n".formatted(id, id == LEARNER ? ":observer" : "");
+  }
+
+  private void begin(int voters, int down) {
+    members =
+        Membership.parse(
+            LongStream.rangeClosed(1, voters).mapToObj(id -> line(id)).collect(Collectors.joining())
+                + line(LEARNER));
+    up.clear();
+    LongStream.rangeClosed(1, voters - down).forEach(up::add);
+  }
+
+  private ErrorCode execute(Reconfig step) {
+    Reconfiguration result =
+        Reconfiguration.of(
+            step.request(members.config()),
+            Memberships.fixed(members),
+            members.version() + 1,
+            false,
+            false,
+            next -> next.quorum().isQuorum(id -> up.contains(id) && !members.isObserver(id)));
+    members = result.next() == null ? members : result.next();
+    return result.error();
+  }
+
+  /** Loses a fifth of the requests, and a fifth of the replies. */
+  private MemberStep promote(long learnerUpMs, Random random) {
+    EnsembleMember learner = members.member(LEARNER);
+    EnsembleMember voter =
+        new EnsembleMember(LEARNER, learner.addresses(), false, learner.client());
+    Set<Long> all = Set.copyOf(members.config().members().keySet());
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(voter, Set.of()), 0, 0);
+    for (long nowMs = 0; nowMs < 60_000; nowMs += 100) {
+      if (nowMs >= learnerUpMs) {
+        up.add(LEARNER);
+      }
+      MemberStep step = procedure.next(members.config(), all, nowMs);
+      if (step instanceof Reconfig change) {
+        ErrorCode error = random.nextInt(5) == 0 ? ErrorCode.CONNECTION_LOSS : execute(change);
+        step =
+            procedure.answered(
+                change, random.nextInt(5) == 0 ? ErrorCode.CONNECTION_LOSS : error, nowMs);
+      }
+      if (step instanceof Done || step instanceof Refuse) {
+        return step;
+      }
+    }
+    throw new AssertionError("no end with " + members);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0", "2, 0", "3, 0", "3, 1", "4, 1", "5, 2"})
+  void runningLearnerIsPromotedWheneverThereIsAQuorum(int voters, int down) {
+    for (int seed = 0; seed < 20; seed++) {
+      begin(voters, down);
+
+      assertThat(promote(0, new Random(seed))).isEqualTo(new Done());
+      assertThat(members.voters()).hasSize(voters + 1);
+    }
+  }
+
+  @Test
+  void lateLearnerStaysAMemberAndTheResultIsTrue() {
+    Set<Boolean> results = new HashSet<>();
+    for (int seed = 0; seed < 100; seed++) {
+      begin(3, 1);
+
+      boolean isDone = promote(3_900 + 5 * seed, new Random(seed)) instanceof Done;
+
+      assertThat(members.member(LEARNER).observer()).isEqualTo(!isDone);
+      results.add(isDone);
+    }
+    assertThat(results).hasSize(2);
+  }
+}
