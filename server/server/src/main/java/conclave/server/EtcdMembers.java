@@ -99,14 +99,16 @@ final class EtcdMembers {
         : servers.stream().map(this::member).toList();
   }
 
+  /** As in etcd, a member that has never started has no name and no client URL. */
   private KeyspaceService.Member member(ServerConfig.EnsembleServer server) {
+    boolean isUnstarted = server.id() != ownId() && tree.announced().isUnstarted(server.id());
     return new KeyspaceService.Member(
         id(server.id()),
-        "server." + server.id(),
+        isUnstarted ? "" : "server." + server.id(),
         server.addresses().stream()
             .map(at -> "http://" + new HostPort(at.host(), at.quorumPort()))
             .toList(),
-        List.of(server.id() == ownId() ? ownUrl() : urlOf(server)),
+        isUnstarted ? List.of() : List.of(server.id() == ownId() ? ownUrl() : urlOf(server)),
         server.observer());
   }
 

@@ -2,6 +2,7 @@ package conclave.replica.features;
 
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Zxid;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,6 +22,15 @@ public record FeatureTable(long version, SortedMap<Long, Integer> features) {
     return next.equals(features)
         ? this
         : new FeatureTable(Math.max(version + 1, Zxid.beginOf(epoch)), next);
+  }
+
+  /**
+   * Whether a member has never connected. False if unknown, because the leader collects no
+   * features.
+   */
+  public boolean isUnstarted(long sid) {
+    return !features.containsKey(sid)
+        && features.values().stream().anyMatch(bits -> (bits & QuorumFeatures.ANNOUNCEMENTS) != 0);
   }
 
   /** A member that has never announced anything has no features. */

@@ -180,11 +180,16 @@ final class ServerHost implements Host {
 
   @Override
   public byte @Nullable [] announcements() {
-    return storage.announcements().read();
+    byte[] table = storage.announcements().read();
+    if (table != null) {
+      parts.tree().publishAnnounced(table);
+    }
+    return table;
   }
 
   @Override
   public void writeAnnouncements(byte[] table) {
+    parts.tree().publishAnnounced(table);
     log.execute(
         () -> {
           try {
