@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,6 +223,10 @@ class ChildTable {
 
   private int salted(int hash) {
     return salt == 0 ? hash : (int) Hashes.add((long) salt << 32, hash);
+  }
+
+  long count(Predicate<Znode> filter) {
+    return Arrays.stream(table).filter(node -> node != null && filter.test(node)).count();
   }
 
   /** The children, unordered. */

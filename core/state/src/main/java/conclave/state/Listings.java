@@ -1,5 +1,6 @@
 package conclave.state;
 
+import conclave.protocol.ChildFilter;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
@@ -51,14 +52,19 @@ final class Listings {
     if (request instanceof Request.ListRecursive list) {
       return (long) Znode.REFERENCE_BYTES * mostDescendants(parent, list);
     }
-    int childBytes = Znode.REFERENCE_BYTES;
-    int sections = 1;
+    long bytes = ReplySection.BYTES + Znode.REFERENCE_BYTES * children;
     if (request instanceof Request.FilteredList list && list.op() == OpCode.LIST_WITH_DATA) {
-      childBytes += list.withStat() ? ReplySection.Metadata.ELEMENT_BYTES : 0;
-      childBytes += list.withData() ? ReplySection.Data.ELEMENT_BYTES : 0;
-      sections += 2;
+      Branch branch = parent.branch;
+      long listed =
+          branch == null || list.filter() == ChildFilter.ALL
+              ? children
+              : branch.count(filterOf(list));
+      bytes +=
+          ReplySection.BYTES + (list.withStat() ? ReplySection.Metadata.ELEMENT_BYTES * listed : 0);
+      bytes +=
+          ReplySection.BYTES + (list.withData() ? ReplySection.Data.ELEMENT_BYTES * listed : 0);
     }
-    return childBytes * children + (long) ReplySection.BYTES * sections;
+    return bytes;
   }
 
   /** Adds nothing to {@code out} unless the result is OK. */

@@ -222,6 +222,10 @@ final class Quotas {
     return all;
   }
 
+  int size() {
+    return limited.size();
+  }
+
   private boolean exceeds(String prefix, String what, long wouldBe, long soft, long hard) {
     boolean isHard = hard > -1;
     long limit = isHard ? hard : soft;

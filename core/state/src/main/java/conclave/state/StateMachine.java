@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -531,18 +530,17 @@ public final class StateMachine {
 
   /** The paths of ephemerals, by session id. */
   public Map<Long, List<String>> ephemerals() {
-    Map<Long, List<String>> all = new TreeMap<>();
-    for (long owner : tree.ephemeralOwners()) {
-      ZnodeSet owned = tree.ephemeralsOf(owner);
-      if (owned != null) {
-        List<String> paths = new ArrayList<>(owned.size());
-        for (Znode node : owned.toArray()) {
-          paths.add(node.path());
-        }
-        all.put(owner, paths);
-      }
-    }
-    return all;
+    return captureEphemerals().paths();
+  }
+
+  /** Like {@link #ephemerals}, for a long answer. */
+  public PathsBySession captureEphemerals() {
+    return PathsBySession.ofEphemerals(tree);
+  }
+
+  /** The number of paths that have a quota. */
+  public int quotaCount() {
+    return quotas.size();
   }
 
   /** The number of one session's ephemerals. */

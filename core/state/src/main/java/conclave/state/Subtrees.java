@@ -17,11 +17,22 @@ public final class Subtrees {
    */
   public record Size(String path, int znodes, long bytes) {}
 
+  /** Longer names are abbreviated or left out of metrics, which repeat them on many lines. */
+  public static final int MAX_NAME_LENGTH = 255;
+
   private final @Nullable Znode[] slots;
 
   Subtrees(Znode root) {
     Branch branch = root.branch;
     slots = branch == null ? new Znode[0] : branch.copyOfSlots();
+  }
+
+  private static String label(Znode top) {
+    String name = top.name();
+    return "/"
+        + (name.length() <= MAX_NAME_LENGTH
+            ? name
+            : name.substring(0, MAX_NAME_LENGTH) + "..." + Integer.toHexString(top.hash));
   }
 
   /** Returns the subtrees that occupy the most memory, the largest first; any thread. */
@@ -31,7 +42,7 @@ public final class Subtrees {
     for (Znode top : slots) {
       if (top != null
           && (largest.size() < most || top.subtreeBytes() > largest.element().bytes())) {
-        largest.add(new Size(top.path(), 1 + top.descendants(), top.subtreeBytes()));
+        largest.add(new Size(label(top), 1 + top.descendants(), top.subtreeBytes()));
         if (largest.size() > most) {
           largest.remove();
         }

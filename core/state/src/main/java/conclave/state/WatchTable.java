@@ -3,11 +3,15 @@ package conclave.state;
 import conclave.protocol.EventType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,8 @@ public final class WatchTable {
   /** Approximate memory for a watched path in addition to its characters. */
   private static final int PATH_BYTES = 200;
 
+  private static final int STRING_BYTES = 48;
+
   /** Approximate memory for each watch. */
   private static final int WATCH_BYTES = 24;
 
@@ -75,6 +81,9 @@ public final class WatchTable {
   private final Map<Watcher, Long> renewals = new IdentityHashMap<>();
 
   private long renewedBytes;
+
+  /** The memory of the strings of all paths that are no longer watched. Any thread may read it. */
+  private final AtomicLong droppedBytes = new AtomicLong();
 
   /** The watchers by number. Firing a watch needs no other field of theirs. */
   private @Nullable Watcher[] watcherOf = new Watcher[8];
@@ -262,12 +271,17 @@ public final class WatchTable {
     if (watched.watchers.isEmpty()) {
       byPath.remove(watched.path);
       bytes -= pathBytes(watched.path);
+      droppedBytes.setRelease(droppedBytes.getPlain() + stringBytes(watched.path));
       paths.free(watched.number);
     }
   }
 
   private static long pathBytes(String path) {
     return PATH_BYTES + 2L * path.length();
+  }
+
+  private static long stringBytes(String path) {
+    return STRING_BYTES + 2L * path.length();
   }
 
   private static int has(int modes, int bits) {
@@ -404,28 +418,44 @@ public final class WatchTable {
   /**
    * The paths of data watches by session, as in ZooKeeper's {@code wchc}. Under the exclusive lock.
    */
-  public Map<Long, List<String>> dataWatchesBySession() {
+  public PathsBySession dataWatchesBySession() {
     Map<Long, List<String>> all = new TreeMap<>();
     for (Watched watched : byPath.values()) {
       for (long session : dataWatchers(watched)) {
         all.computeIfAbsent(session, s -> new ArrayList<>()).add(watched.path);
       }
     }
-    return all;
+    long allStrings = byPath.keySet().stream().mapToLong(WatchTable::stringBytes).sum();
+    return new PathsBySession(all, new RetainedBytes(droppedBytes::get, () -> allStrings, 0));
   }
 
   /**
-   * The sessions of data watches by path, as in ZooKeeper's {@code wchp}. Under the exclusive lock.
+   * Counts the sessions, distinct paths and watches of ZooKeeper's {@code wchs}. Under the
+   * exclusive lock.
    */
-  public Map<String, List<Long>> dataWatchesByPath() {
-    Map<String, List<Long>> all = new TreeMap<>();
-    for (Watched watched : byPath.values()) {
-      List<Long> sessions = dataWatchers(watched);
-      if (!sessions.isEmpty()) {
-        all.put(watched.path, sessions);
+  public static Counts countDataWatches(Collection<WatchTable> tables) {
+    Set<Long> sessions = new HashSet<>();
+    List<WatchTable> earlier = new ArrayList<>();
+    int paths = 0;
+    int watches = 0;
+    for (WatchTable table : tables) {
+      for (Watched watched : table.byPath.values()) {
+        List<Long> ofPath = table.dataWatchers(watched);
+        sessions.addAll(ofPath);
+        if (!ofPath.isEmpty()
+            && earlier.stream().noneMatch(other -> other.hasDataWatch(watched.path))) {
+          paths++;
+        }
       }
+      watches += table.dataWatches;
+      earlier.add(table);
     }
-    return all;
+    return new Counts(sessions.size(), paths, watches, 0);
+  }
+
+  private boolean hasDataWatch(String path) {
+    Watched watched = byPath.get(path);
+    return watched != null && !dataWatchers(watched).isEmpty();
   }
 
   private List<Long> dataWatchers(Watched watched) {

@@ -4,6 +4,7 @@ import conclave.protocol.ChildOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -90,6 +91,11 @@ final class WideBranch extends Branch {
       page.addAll(table(i).after(name, limit - page.size()));
     }
     return page;
+  }
+
+  @Override
+  long count(Predicate<Znode> filter) {
+    return parts.stream().mapToLong(part -> part.table.count(filter)).sum();
   }
 
   @Override

@@ -134,12 +134,12 @@ class WatchTableTest {
     table.add("/a/b", v, Mode.PERSISTENT);
     table.add("/a/b", w, Mode.PERSISTENT_RECURSIVE);
     assertThat(table.counts()).isEqualTo(new WatchTable.Counts(2, 2, 3, 2));
-    assertThat(table.dataWatchesByPath())
-        .hasSize(2)
-        .containsEntry("/a", List.of(1L))
-        .hasEntrySatisfying(
-            "/a/b", sessions -> assertThat(sessions).containsExactlyInAnyOrder(1L, 2L));
-    assertThat(table.dataWatchesBySession())
+    WatchTable other = new WatchTable();
+    other.add("/a", v, Mode.DATA);
+    other.add("/c", v, Mode.CHILD);
+    assertThat(WatchTable.countDataWatches(List.of(table, other)))
+        .isEqualTo(new WatchTable.Counts(2, 2, 4, 0));
+    assertThat(table.dataWatchesBySession().paths())
         .hasSize(2)
         .containsEntry(2L, List.of("/a/b"))
         .hasEntrySatisfying(1L, paths -> assertThat(paths).containsExactlyInAnyOrder("/a", "/a/b"));

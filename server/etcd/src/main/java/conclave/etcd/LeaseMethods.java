@@ -136,7 +136,8 @@ final class LeaseMethods {
     List<ByteString> keys = Responses.keys(keyspace.keysOfLease(response.getID()));
     if (denial != null) {
       replies.end(GrpcStatus.of(denial));
-    } else if (keys.size() < LargeResponses.MANY_ITEMS) {
+    } else if (keys.size() < LargeResponses.MANY_ITEMS
+        && keys.stream().mapToLong(ByteString::size).sum() < PieceEncoder.PIECE_BYTES) {
       replies.reply(response.addAllKeys(keys).build());
     } else {
       replies.reply(

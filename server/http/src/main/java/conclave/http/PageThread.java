@@ -36,7 +36,7 @@ public final class PageThread implements AutoCloseable {
   /**
    * @throws RejectedExecutionException if too many tasks are waiting
    */
-  void execute(Runnable task) {
+  public void execute(Runnable task) {
     executor.execute(task);
   }
 

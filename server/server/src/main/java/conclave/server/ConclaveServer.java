@@ -3,6 +3,7 @@ package conclave.server;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.admission.Admission;
+import conclave.replica.admission.Budget;
 import conclave.replica.role.Replica;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.DiskForecast;
@@ -338,6 +339,11 @@ public final class ConclaveServer implements AutoCloseable {
   /** The port for Prometheus; -1 if there is none. */
   public int metricsPort() {
     return http.metricsPort();
+  }
+
+  /** The memory for a console in this process. */
+  public Budget consoleMemory() {
+    return status.admission().console();
   }
 
   /** Stops accepting clients, answers pending requests, syncs the log and ends all threads. */

@@ -25,6 +25,7 @@ import conclave.server.quorum.LearnerTraffic;
 import conclave.server.quorum.QuorumNetwork;
 import conclave.server.transport.IoLoops;
 import conclave.state.Lineage;
+import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.SessionExpiry;
 import conclave.state.StateMachine;
@@ -40,7 +41,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -481,8 +481,13 @@ final class ServerStatus implements ServerView {
   }
 
   @Override
-  public Map<Long, ? extends Collection<String>> ephemerals() {
-    return tree.look(StateMachine::ephemerals);
+  public PathsBySession ephemerals() {
+    return tree.look(StateMachine::captureEphemerals);
+  }
+
+  @Override
+  public int quotaCount() {
+    return tree.look(StateMachine::quotaCount);
   }
 
   @Override
@@ -492,20 +497,18 @@ final class ServerStatus implements ServerView {
 
   @Override
   public WatchSummary dataWatchSummary() {
-    Map<Long, List<String>> watches = dataWatches();
-    List<String> paths = watches.values().stream().flatMap(List::stream).toList();
-    return new WatchSummary(watches.size(), new HashSet<>(paths).size(), paths.size());
+    WatchTable.Counts counts =
+        tree.lookAlone(state -> WatchTable.countDataWatches(loops.watchTables()));
+    return new WatchSummary(counts.watchers(), counts.paths(), counts.dataWatches());
   }
 
   /** Reads each event loop's watches separately, because clients wait meanwhile. */
   @Override
-  public Map<Long, List<String>> dataWatches() {
-    Map<Long, List<String>> all = new TreeMap<>();
-    for (WatchTable table : loops.watchTables()) {
-      tree.lookAlone(state -> table.dataWatchesBySession())
-          .forEach((id, paths) -> all.computeIfAbsent(id, n -> new ArrayList<>()).addAll(paths));
-    }
-    return all;
+  public PathsBySession dataWatches() {
+    return loops.watchTables().stream()
+        .map(table -> tree.lookAlone(state -> table.dataWatchesBySession()))
+        .reduce(PathsBySession::absorb)
+        .orElseThrow();
   }
 
   @Override

@@ -7,6 +7,9 @@ import conclave.console.ConsoleOptions;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
 import conclave.console.web.JsonEndpoint;
+import conclave.console.web.SharedHeap;
+import conclave.http.HttpLimits;
+import conclave.replica.admission.Budget;
 import conclave.server.ConclaveServer;
 import conclave.server.auth.ClientTls;
 import conclave.server.config.ServerConfig;
@@ -69,12 +72,20 @@ final class ServerConsole {
     JsonEndpoint etcd = etcd();
     var archive =
         new BoundedArchive(config.directories().dataDir(), config.directories().dataLogDir());
+    Budget memory = server.consoleMemory();
+    SharedHeap heap =
+        new SharedHeap(HttpLimits.Memory.of(memory::take, memory::release), memory::limit);
     Console console =
         Consoles.open(
             config,
             port ->
                 new ConsoleOptions(
-                    port, Consoles.backend(servers, client, config), this::members, etcd, archive));
+                    port,
+                    Consoles.backend(servers, client, config),
+                    this::members,
+                    etcd,
+                    archive,
+                    heap));
     if (config.ports().console().port() != null) {
       console.startMonitoring(MONITORING_DELAY);
     }

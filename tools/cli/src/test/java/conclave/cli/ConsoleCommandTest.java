@@ -8,6 +8,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.client.TlsOptions;
 import conclave.console.Console;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
 import conclave.harness.Await;
@@ -156,9 +157,9 @@ class ConsoleCommandTest {
 
       assertThat(call("GET", "/keys", "")).contains("names");
       JsonEndpoint etcd = Consoles.endpoint("127.0.0.1", etcdPort, "/v3/auth", tls);
-      etcd.post("/user/add", "", Map.of("name", "root", "password", "r"));
-      etcd.post("/user/grant", "", Map.of("user", "root", "role", "root"));
-      etcd.post("/enable", "", Map.of());
+      etcd.post("/user/add", "", Map.of("name", "root", "password", "r"), CallMemory.unlimited());
+      etcd.post("/user/grant", "", Map.of("user", "root", "role", "root"), CallMemory.unlimited());
+      etcd.post("/enable", "", Map.of(), CallMemory.unlimited());
       assertThat(call("GET", "/keys", "")).contains("unauthenticated");
     }
   }

@@ -3,6 +3,7 @@ package conclave.console;
 import conclave.console.web.BodyMemory;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
+import conclave.console.web.SharedHeap;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.http.Page;
@@ -32,7 +33,7 @@ public final class Console implements AutoCloseable {
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("conclave-console", true), NioIoHandler.newFactory());
-  private final BodyMemory memory = new BodyMemory();
+  private final BodyMemory memory = new BodyMemory(SharedHeap.UNLIMITED);
   private final HttpPort port;
 
   /** Written by the event loop. */

@@ -3,6 +3,7 @@ package conclave.console;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.web.JsonEndpoint;
+import conclave.console.web.SharedHeap;
 import conclave.history.Archive;
 import conclave.http.HttpPort;
 import java.net.InetSocketAddress;
@@ -23,7 +24,18 @@ public record ConsoleOptions(
     Backend backend,
     Supplier<List<Member>> members,
     @Nullable JsonEndpoint etcd,
-    @Nullable Archive archive) {
+    @Nullable Archive archive,
+    SharedHeap heap) {
+  /** For a console in a process of its own. */
+  public ConsoleOptions(
+      Port port,
+      Backend backend,
+      Supplier<List<Member>> members,
+      @Nullable JsonEndpoint etcd,
+      @Nullable Archive archive) {
+    this(port, backend, members, etcd, archive, SharedHeap.UNLIMITED);
+  }
+
   /**
    * What the console offers to whom.
    *

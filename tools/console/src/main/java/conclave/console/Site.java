@@ -51,7 +51,7 @@ final class Site implements AutoCloseable {
         new OriginGuard(
             port.scheme(), port.address().getHostString(), port.origins(), port.corsOrigins());
     visitors = new Visitors(options.backend());
-    router = new Router(workers, memory, port.isReadOnly());
+    router = new Router(workers, memory, options.heap(), port.isReadOnly());
     Members members = new Members(options.members(), options.backend().client(), workers.probes());
     sampler = new Sampler(members);
     Gateway gateway = new Gateway(options.etcd(), visitors);

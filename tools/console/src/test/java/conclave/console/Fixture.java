@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.client.ConclaveClient;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
 import conclave.history.Archive;
@@ -63,7 +64,8 @@ final class Fixture implements AutoCloseable {
 
   static Fields call(JsonEndpoint etcd, String method, Object... namesAndValues)
       throws IOException {
-    JsonEndpoint.Answer answer = etcd.post("/v3/" + method, "none", Json.object(namesAndValues));
+    JsonEndpoint.Answer answer =
+        etcd.post("/v3/" + method, "none", Json.object(namesAndValues), CallMemory.unlimited());
     assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
     return answer.json();
   }

@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * and the rates of tenants. Thread-safe.
  */
 public final class Admission {
+  /** The console may have this fraction of {@code maxMemoryBytes}, also beside a full tree. */
+  private static final int CONSOLE_DIVISOR = 6;
+
   private final ServerLimits limits;
+  private final Budget console = new Budget(Long.MAX_VALUE);
   private final List<Tenants> loops = new CopyOnWriteArrayList<>();
   private final ConcurrentMap<String, TenantRates> rates = new ConcurrentHashMap<>();
 
@@ -40,6 +44,12 @@ public final class Admission {
     this.throttle = new ConnectionThrottle(limits.sessionRate(), random);
     this.unread = new UnreadBytes(limits.maxUnreadBytes(), memory);
     memory.measure(MemoryBudget.Use.UNREAD, unread::bytes);
+    memory.measure(MemoryBudget.Use.CONSOLE, console::used);
+    console.limit(
+        () ->
+            Math.max(
+                memory.maxBytes() / CONSOLE_DIVISOR,
+                memory.limitBytes(MemoryBudget.Use.CONSOLE) - unread.bytes()));
     this.watches = new WatchLimit(limits.maxClientWatchBytes(), limits.maxWatchBytes());
   }
 
@@ -98,6 +108,11 @@ public final class Admission {
   /** The budget that all kinds of memory share. */
   public MemoryBudget memory() {
     return memory;
+  }
+
+  /** The memory for the requests to a console inside the server. */
+  public Budget console() {
+    return console;
   }
 
   /** The memory that all connections together occupy. */

@@ -37,6 +37,8 @@ public final class MemoryBudget {
     SESSIONS(true),
     /** Watchers and replies of etcd's port. */
     ETCD_PORT(true),
+    /** Requests to a console inside the server. */
+    CONSOLE(false),
     /** Unsent replies, unanswered requests and identities. */
     UNREAD(false);
 

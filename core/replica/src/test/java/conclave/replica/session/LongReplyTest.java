@@ -172,6 +172,19 @@ class LongReplyTest {
   }
 
   @Test
+  void childrenThatAFilterLeavesOutNeedNoMemoryForTheirData() {
+    fill(1600, 0);
+    Reader reader =
+        new Reader()
+            .ask(
+                1,
+                new Request.FilteredList(
+                    OpCode.LIST_WITH_DATA, "/a", false, ChildFilter.EPHEMERAL, true, true));
+    assertThat(reader.readAll()).containsExactly("1@1");
+    assertThat(reader.error()).isZero();
+  }
+
+  @Test
   void replyThatIsTooLongSetsNoWatch() {
     fill(70, 1_000_000);
     assertThat(new Reader().ask(1, withData(true)).error())

@@ -8,17 +8,12 @@ import conclave.state.Lineage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
-import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +69,7 @@ public final class FourLetterWords {
    * @param letters a word as in {@link #wordOf}
    * @param argument the eight bytes after the word as a big-endian number, for {@code stmk}
    */
-  public String answer(int letters, long argument, ServerView view) {
+  public Report answer(int letters, long argument, ServerView view) {
     String word = wordOf(letters);
     if (word == null) {
       throw new IllegalArgumentException(
@@ -83,13 +78,55 @@ public final class FourLetterWords {
     if (word.equals("stmk") && enabled.contains(word)) {
       // The mask is stored but has no effect, because there is no trace log.
       traceMask = argument;
-      return Long.toString(argument);
+      return Report.of(Long.toString(argument));
     }
     return answer(word, view);
   }
 
   /** The answer to a word. Calls only those methods of {@code view} that the word needs. */
-  public String answer(String word, ServerView view) {
+  public Report answer(String word, ServerView view) {
+    boolean isServing = view.isServing();
+    Report listing = isServing && enabled.contains(word) ? listing(word, view) : null;
+    return listing != null ? listing : Report.of(shortAnswer(word, view, isServing));
+  }
+
+  /** Returns null unless the answer grows with the clients or their data. */
+  private static @Nullable Report listing(String word, ServerView view) {
+    return switch (word) {
+      case "cons" ->
+          report(Listed.CONNECTIONS, view, kept -> ClientListings.connections(view, false));
+      case "stat" ->
+          report(
+              Listed.CONNECTIONS,
+              view,
+              kept ->
+                  Text.of(header(view) + "Clients:\n")
+                      .then(ClientListings.connections(view, true))
+                      .then(statistics(view)));
+      case "dump" ->
+          report(
+              Listed.SESSIONS, view, kept -> ClientListings.dump(view, kept.of(view.ephemerals())));
+      case "mntr" -> report(Listed.METRICS, view, kept -> Text.of(MonitorLines.text(view)));
+      case "wchc" ->
+          report(
+              Listed.WATCHES,
+              view,
+              kept -> ClientListings.watchesBySession(kept.of(view.dataWatches())));
+      case "wchp" ->
+          report(
+              Listed.WATCHES,
+              view,
+              kept -> ClientListings.watchesByPath(kept.of(view.dataWatches())));
+      default -> null;
+    };
+  }
+
+  private static Report report(
+      Listed listed, ServerView view, Function<Report.Retention, Text> text) {
+    return new Report(listed.memoryBytes(view), text.andThen(Text::pieces));
+  }
+
+  private String shortAnswer(String word, ServerView view, boolean isServing) {
     if (word.equals(ENSEMBLE) && enabled.contains("srvr")) {
       return ensemble(view);
     }
@@ -106,7 +143,7 @@ public final class FourLetterWords {
       case "isro" -> !view.isServing() ? "null" : view.isReadOnly() ? "ro" : "rw";
       // Without a line end, as in ZooKeeper.
       case "hash" -> view.isServing() ? digests(view) : NOT_SERVING;
-      default -> view.isServing() ? answerServing(word, view) : NOT_SERVING + "\n";
+      default -> isServing ? answerServing(word, view) : NOT_SERVING + "\n";
     };
   }
 
@@ -131,7 +168,6 @@ public final class FourLetterWords {
   private static String answerServing(String word, ServerView view) {
     return switch (word) {
       case "conf" -> configuration(view);
-      case "cons" -> connections(view, false) + "\n";
       case "crst" -> {
         view.resetConnectionStats();
         yield "Connection stats reset.\n";
@@ -139,18 +175,12 @@ public final class FourLetterWords {
       case "dirs" ->
           "datadir_size: %s\nlogdir_size: %s\n"
               .formatted(view.dataDirSizeBytes(), view.logDirSizeBytes());
-      case "dump" -> dump(view);
-      case "mntr" -> MonitorLines.text(view);
       case "srst" -> {
         view.metrics().reset();
         yield "Server stats reset.\n";
       }
       case "srvr" -> header(view) + statistics(view);
-      case "stat" ->
-          header(view) + "Clients:\n" + connections(view, true) + "\n" + statistics(view);
       case "wchs" -> watchSummary(view);
-      case "wchc" -> groups(view.dataWatches(), FourLetterWords::hex, path -> path) + "\n";
-      case "wchp" -> groups(byPath(view.dataWatches()), path -> path, FourLetterWords::hex) + "\n";
       default ->
           throw new IllegalArgumentException(
               "word=" + word + " is not one of " + FourLetterWordNames.ALL);
@@ -251,115 +281,10 @@ public final class FourLetterWords {
     return first + "/" + second + "/" + third;
   }
 
-  private static String connections(ServerView view, boolean brief) {
-    StringBuilder out = new StringBuilder();
-    for (ConnectionView connection : view.connections()) {
-      connection(out, connection, brief);
-    }
-    return out.toString();
-  }
-
-  private static void connection(StringBuilder out, ConnectionView connection, boolean brief) {
-    out.append(' ').append(connection.remoteAddress());
-    out.append('[').append(Integer.toHexString(connection.interestOps()));
-    out.append("](queued=").append(connection.outstandingRequests());
-    out.append(",recved=").append(connection.packetsReceived());
-    out.append(",sent=").append(connection.packetsSent());
-    if (!brief && connection.sessionId() != 0) {
-      out.append(",sid=").append(hex(connection.sessionId()));
-      out.append(",lop=").append(connection.lastOperation());
-      out.append(",est=").append(connection.establishedEpochMs());
-      out.append(",to=").append(connection.sessionTimeoutMs());
-      if (connection.lastCxid() >= 0) {
-        out.append(",lcxid=").append(hex(connection.lastCxid()));
-      }
-      out.append(",lzxid=").append(hex(connection.lastZxid()));
-      out.append(",lresp=").append(connection.lastResponseMs());
-      out.append(",llat=").append(connection.lastLatencyMs());
-      out.append(",minlat=").append(connection.minLatencyMs());
-      out.append(",avglat=").append(connection.avgLatencyMs());
-      out.append(",maxlat=").append(connection.maxLatencyMs());
-    }
-    out.append(")\n");
-  }
-
-  private static String dump(ServerView view) {
-    Map<Long, ? extends Collection<String>> ephemerals = view.ephemerals();
-    return "SessionTracker dump:\n"
-        + sessions(view)
-        + "ephemeral nodes dump:\nSessions with Ephemerals (%s):\n".formatted(ephemerals.size())
-        + groups(ephemerals, session -> hex(session) + ":", path -> path)
-        + "Connections dump:\nConnections "
-        + expirySets(
-            view.connections(),
-            ConnectionView::expiresAtEpochMs,
-            connection ->
-                "ip: " + connection.remoteAddress() + " sessionId: " + hex(connection.sessionId()));
-  }
-
-  /** Lists the sessions. Only a leader knows when they expire; other members list the timeouts. */
-  private static String sessions(ServerView view) {
-    ServerView.MemberView member = view.member();
-    List<SessionView> local = view.localSessions();
-    StringBuilder out = new StringBuilder(local == null ? "" : "Local " + sessionSets(local));
-    if (member == null || !member.isLearner()) {
-      return out.append(local == null ? "" : "Global ")
-          .append(sessionSets(view.sessions()))
-          .toString();
-    }
-    SortedMap<Long, Integer> timeouts = view.sessionTimeouts();
-    out.append("Global Sessions(").append(timeouts.size()).append("):\n");
-    timeouts.forEach(
-        (id, timeoutMs) -> out.append(hex(id)).append('\t').append(timeoutMs).append("ms\n"));
-    return out.toString();
-  }
-
-  private static String sessionSets(List<SessionView> sessions) {
-    return "Session "
-        + expirySets(sessions, SessionView::expiresAtEpochMs, session -> hex(session.sessionId()));
-  }
-
-  /** Groups items by their expiry time. */
-  private static <T> String expirySets(
-      List<T> items, Function<T, Long> expiresAt, Function<T, String> show) {
-    SortedMap<Long, List<T>> sets =
-        items.stream().collect(Collectors.groupingBy(expiresAt, TreeMap::new, Collectors.toList()));
-    StringBuilder out = new StringBuilder("Sets (%s)/(%s):\n".formatted(sets.size(), items.size()));
-    sets.forEach(
-        (time, set) -> {
-          out.append(set.size()).append(" expire at ").append(new Date(time)).append(":\n");
-          set.forEach(item -> out.append('\t').append(show.apply(item)).append('\n'));
-        });
-    return out.toString();
-  }
-
   private static String watchSummary(ServerView view) {
     ServerView.WatchSummary summary = view.dataWatchSummary();
     return "%s connections watching %s paths\nTotal watches:%s\n"
         .formatted(summary.connections(), summary.paths(), summary.watches());
-  }
-
-  private static <K, V> String groups(
-      Map<K, ? extends Collection<V>> groups,
-      Function<K, String> showKey,
-      Function<V, String> showValue) {
-    StringBuilder out = new StringBuilder();
-    groups.forEach(
-        (key, values) -> {
-          out.append(showKey.apply(key)).append('\n');
-          values.forEach(value -> out.append('\t').append(showValue.apply(value)).append('\n'));
-        });
-    return out.toString();
-  }
-
-  /** The sessions that watch each path. */
-  public static Map<String, List<Long>> byPath(Map<Long, ? extends Collection<String>> bySession) {
-    Map<String, List<Long>> byPath = new LinkedHashMap<>();
-    bySession.forEach(
-        (session, paths) ->
-            paths.forEach(
-                path -> byPath.computeIfAbsent(path, p -> new ArrayList<>()).add(session)));
-    return byPath;
   }
 
   private static String digests(ServerView view) {
@@ -368,7 +293,7 @@ public final class FourLetterWords {
         .collect(Collectors.joining());
   }
 
-  private static String hex(long number) {
+  static String hex(long number) {
     return "0x" + Long.toHexString(number);
   }
 }

@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.state.Subtrees;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class NamespaceCells {
   private @Nullable SummaryCells find(String path) {
     int end = path.indexOf('/', 1);
     String name = path.length() < 2 ? "" : path.substring(1, end < 0 ? path.length() : end);
-    if (name.isEmpty()) {
+    if (name.isEmpty() || name.length() > Subtrees.MAX_NAME_LENGTH) {
       return null;
     }
     SummaryCells cells = byName.get(name);

@@ -5,6 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** All metrics of a server: the sum of the {@link Recorder}s of its threads. Thread-safe. */
 public final class ServerMetrics {
@@ -69,6 +70,13 @@ public final class ServerMetrics {
       recorder.addTo(summary, total);
     }
     return total;
+  }
+
+  /** The names in {@link #read(NamespaceMetric)}. */
+  Stream<String> namespaces(NamespaceMetric metric) {
+    return recorders.stream()
+        .flatMap(recorder -> recorder.namespaces(metric).keySet().stream())
+        .distinct();
   }
 
   /** The summaries by namespace, sorted by name. */

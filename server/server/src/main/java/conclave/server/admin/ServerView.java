@@ -5,12 +5,12 @@ import conclave.replica.admission.Admission;
 import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
 import conclave.server.config.ServerConfig;
+import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;
 import conclave.state.ZxidDigest;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,15 +200,18 @@ public interface ServerView {
   SortedMap<Long, Integer> sessionTimeouts();
 
   /** The paths of ephemerals, by session id; without sessions that have none. */
-  Map<Long, ? extends Collection<String>> ephemerals();
+  PathsBySession ephemerals();
 
   /** Limits and use of all quotas, summed by the first segment of their paths. */
   SortedMap<String, QuotaUse> quotas();
 
+  /** The number of paths that have a quota. */
+  int quotaCount();
+
   WatchSummary dataWatchSummary();
 
-  /** The paths of data and persistent watches, by session id. */
-  Map<Long, ? extends Collection<String>> dataWatches();
+  /** The paths of data and persistent watches, by session id, in lists that the caller may sort. */
+  PathsBySession dataWatches();
 
   /** Some recent digests of the tree, oldest first. */
   List<ZxidDigest> digestLog();

@@ -1,14 +1,19 @@
 package conclave.server.http;
 
-import conclave.http.Page;
+import conclave.http.Exchange;
+import conclave.http.PageThread;
+import conclave.keyspace.MappedList;
 import conclave.protocol.Zxid;
 import conclave.replica.admission.TenantUsage;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.Counter;
 import conclave.server.admin.FourLetterWords;
+import conclave.server.admin.Listed;
 import conclave.server.admin.MonitorLines;
+import conclave.server.admin.Report;
 import conclave.server.admin.ServerView;
 import conclave.server.admin.SessionView;
+import conclave.server.admin.SessionsByPath;
 import conclave.server.admin.Summary;
 import conclave.server.admin.SummaryValues;
 import conclave.server.config.Secrets;
@@ -27,6 +32,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +53,14 @@ public final class AdminCommands {
     void run(Map<String, @Nullable Object> members, Map<String, String> parameters);
   }
 
-  private record Command(String name, boolean needsServing, Action action) {}
+  private interface Capture {
+    void run(
+        Map<String, @Nullable Object> members,
+        Map<String, String> parameters,
+        Report.Retention retention);
+  }
+
+  private record Command(String name, boolean needsServing, Listed listed, Capture capture) {}
 
   /**
    * @param words share their trace mask with the commands
@@ -72,28 +85,37 @@ public final class AdminCommands {
     return listings.contains(name);
   }
 
-  /** Runs the command of that name. */
-  Page run(String name, Map<String, String> parameters) {
+  /** Runs the command of that name on a thread, and answers with its result. */
+  void run(String name, Exchange exchange, PageThread thread) {
     Command command = byName.get(name);
     if (command == null) {
-      return AdminSite.answer(200, name, "Unknown command: " + name);
+      exchange.respond(AdminSite.answer(200, name, "Unknown command: " + name));
+    } else if (command.needsServing() && !view.isServing()) {
+      exchange.respond(AdminSite.answer(200, name, FourLetterWords.NOT_SERVING));
+    } else {
+      new ReportResponse(exchange, AdminSite.JSON, why -> AdminSite.answer(503, name, why))
+          .start(report(command, exchange.request().parameters()), view, thread);
     }
-    if (command.needsServing() && !view.isServing()) {
-      return AdminSite.answer(200, name, FourLetterWords.NOT_SERVING);
-    }
-    Map<String, @Nullable Object> members = new LinkedHashMap<>();
-    command.action().run(members, parameters);
-    members.put("command", command.name());
-    members.putIfAbsent("error", null);
-    return AdminSite.json(200, members);
+  }
+
+  private Report report(Command command, Map<String, String> parameters) {
+    return new Report(
+        command.listed().memoryBytes(view),
+        retention -> {
+          Map<String, @Nullable Object> members = new LinkedHashMap<>();
+          command.capture().run(members, parameters, retention);
+          members.put("command", command.name());
+          members.putIfAbsent("error", null);
+          return new Json(members);
+        });
   }
 
   private void registerAll() {
     serving((m, p) -> configuration(m), "configuration", "conf", "config");
     serving((m, p) -> view.resetConnectionStats(), "connection_stat_reset", "crst");
-    listing((m, p) -> connections(m, true), "connections", "cons");
+    listing(Listed.CONNECTIONS, (m, p, r) -> connections(m, true), "connections", "cons");
     serving((m, p) -> directories(m), "dirs");
-    listing((m, p) -> dump(m), "dump");
+    listing(Listed.SESSIONS, (m, p, r) -> dump(m, r), "dump");
     always((m, p) -> environment(m), "environment", "env", "envi");
     always((m, p) -> m.put("tracemask", words.traceMask()), "get_trace_mask", "gtmk");
     serving((m, p) -> digests(m), "hash");
@@ -104,7 +126,8 @@ public final class AdminCommands {
     serving((m, p) -> m.put("read_only", view.isReadOnly()), "is_read_only", "isro");
     serving((m, p) -> lastSnapshot(m), "last_snapshot", "lsnp");
     serving((m, p) -> leader(m), "leader", "lead");
-    always((m, p) -> MonitorLines.request(view, m::put), "monitor", "mntr");
+    register(
+        false, Listed.METRICS, (m, p, r) -> MonitorLines.request(view, m::put), "monitor", "mntr");
     serving((m, p) -> view.resetObserverStats(), "observer_connection_stat_reset", "orst");
     serving((m, p) -> observers(m), "observers", "obsr");
     serving((m, p) -> {}, "ruok");
@@ -112,20 +135,29 @@ public final class AdminCommands {
     always(this::setTraceMask, "set_trace_mask", "stmk");
     serving((m, p) -> view.metrics().reset(), "stat_reset", "srst");
     listing(
-        (m, p) -> {
+        Listed.CONNECTIONS,
+        (m, p, r) -> {
           statistics(m);
           connections(m, false);
         },
         "stats",
         "stat");
     always((m, p) -> systemProperties(m), "system_properties", "sysp");
-    listing((m, p) -> tenants(m), "tenants");
+    listing(Listed.TENANTS, (m, p, r) -> tenants(m), "tenants");
     serving((m, p) -> m.put("current_config", votingView()), "voting_view");
-    listing((m, p) -> watchSummary(m), "watch_summary", "wchs");
-    listing((m, p) -> m.put("session_id_to_watched_paths", view.dataWatches()), "watches", "wchc");
+    listing(Listed.NOTHING, (m, p, r) -> watchSummary(m), "watch_summary", "wchs");
     listing(
-        (m, p) ->
-            m.put("path_to_session_ids", new TreeMap<>(FourLetterWords.byPath(view.dataWatches()))),
+        Listed.WATCHES,
+        (m, p, r) -> m.put("session_id_to_watched_paths", r.of(view.dataWatches())),
+        "watches",
+        "wchc");
+    listing(
+        Listed.WATCHES,
+        (m, p, r) ->
+            m.put(
+                "path_to_session_ids",
+                new Json.Members(
+                    new SessionsByPath(r.of(view.dataWatches()), Comparator.naturalOrder()))),
         "watches_by_path",
         "wchp");
     always((m, p) -> zabState(m), "zabstate");
@@ -134,20 +166,20 @@ public final class AdminCommands {
   }
 
   private void serving(Action action, String... itsNames) {
-    register(true, action, itsNames);
+    register(true, Listed.NOTHING, (m, p, r) -> action.run(m, p), itsNames);
   }
 
-  private void listing(Action action, String... itsNames) {
-    register(true, action, itsNames);
+  private void listing(Listed listed, Capture capture, String... itsNames) {
+    register(true, listed, capture, itsNames);
     listings.addAll(List.of(itsNames));
   }
 
   private void always(Action action, String... itsNames) {
-    register(false, action, itsNames);
+    register(false, Listed.NOTHING, (m, p, r) -> action.run(m, p), itsNames);
   }
 
-  private void register(boolean needsServing, Action action, String... itsNames) {
-    Command command = new Command(itsNames[0], needsServing, action);
+  private void register(boolean needsServing, Listed listed, Capture capture, String... itsNames) {
+    Command command = new Command(itsNames[0], needsServing, listed, capture);
     names.add(command.name());
     for (String name : itsNames) {
       byName.put(name, command);
@@ -173,13 +205,14 @@ public final class AdminCommands {
   }
 
   private void connections(Map<String, @Nullable Object> members, boolean whole) {
-    List<Object> plain = new ArrayList<>();
-    List<Object> secure = new ArrayList<>();
-    for (ConnectionView connection : view.connections()) {
-      (connection.secure() ? secure : plain).add(connection(connection, whole));
+    Map<Boolean, List<ConnectionView>> bySecurity =
+        view.connections().stream().collect(Collectors.partitioningBy(ConnectionView::secure));
+    for (boolean secure : List.of(false, true)) {
+      members.put(
+          secure ? "secure_connections" : "connections",
+          new MappedList<>(
+              bySecurity.getOrDefault(secure, List.of()), each -> connection(each, whole)));
     }
-    members.put("connections", plain);
-    members.put("secure_connections", secure);
   }
 
   private static Map<String, Object> connection(ConnectionView of, boolean whole) {
@@ -213,10 +246,9 @@ public final class AdminCommands {
         Comparator.comparingLong(tenant -> tenant.getValue().cost());
     members.put(
         "tenants",
-        view.tenants().entrySet().stream()
-            .sorted(byCost.reversed())
-            .map(tenant -> tenant(tenant.getKey(), tenant.getValue()))
-            .toList());
+        new MappedList<>(
+            view.tenants().entrySet().stream().sorted(byCost.reversed()).toList(),
+            tenant -> tenant(tenant.getKey(), tenant.getValue())));
     members.put("subtrees", view.largestSubtrees().stream().map(AdminCommands::subtree).toList());
   }
 
@@ -248,7 +280,7 @@ public final class AdminCommands {
     members.put("logdir_size", view.logDirSizeBytes());
   }
 
-  private void dump(Map<String, @Nullable Object> members) {
+  private void dump(Map<String, @Nullable Object> members, Report.Retention retention) {
     Map<Long, List<Long>> expiring = new TreeMap<>();
     ServerView.MemberView member = view.member();
     // As in ZooKeeper, a learner lists no sessions, because the leader expires them.
@@ -259,7 +291,7 @@ public final class AdminCommands {
           .add(session.sessionId());
     }
     members.put("expiry_time_to_session_ids", expiring);
-    members.put("session_id_to_ephemeral_paths", view.ephemerals());
+    members.put("session_id_to_ephemeral_paths", retention.of(view.ephemerals()));
   }
 
   private void environment(Map<String, @Nullable Object> members) {

@@ -1,8 +1,8 @@
 package conclave.server.http;
 
+import conclave.http.Exchange;
 import conclave.http.Page;
 import conclave.http.PageThread;
-import conclave.http.RequestHead;
 import conclave.http.Routes;
 import conclave.server.admin.DaemonThreads;
 import java.util.LinkedHashMap;
@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Each kind of work has its own thread, so that a health check never waits behind a snapshot.
  */
 public final class AdminSite implements AutoCloseable {
+  static final String JSON = "application/json; charset=utf-8";
+
   private final PageThread small = new PageThread(DaemonThreads.named("conclave-admin"));
   private final PageThread listings = new PageThread(DaemonThreads.named("conclave-admin-listing"));
   private final PageThread snapshots =
@@ -51,8 +53,8 @@ public final class AdminSite implements AutoCloseable {
         .add(Routes.GET, command(AdminSnapshot.NAMES::contains), snapshots.running(snapshot::show))
         .add(Routes.READ, command(String::isEmpty), small.running(request -> listing()))
         .add(Routes.READ, AdminProbes::isProbe, probes::serve)
-        .add(Routes.READ, command(commands::isListing), listings.running(this::run))
-        .add(Routes.READ, command(name -> true), small.running(this::run));
+        .add(Routes.READ, command(commands::isListing), exchange -> run(exchange, listings))
+        .add(Routes.READ, command(name -> true), exchange -> run(exchange, small));
   }
 
   /** Matches the paths of the commands whose names match. */
@@ -63,8 +65,8 @@ public final class AdminSite implements AutoCloseable {
     };
   }
 
-  private Page run(RequestHead request) {
-    return commands.run(Objects.requireNonNull(nameOf(request.path())), request.parameters());
+  private void run(Exchange exchange, PageThread thread) {
+    commands.run(Objects.requireNonNull(nameOf(exchange.request().path())), exchange, thread);
   }
 
   /** Ends the threads. Close the port first. */
@@ -103,6 +105,6 @@ public final class AdminSite implements AutoCloseable {
   }
 
   static Page json(int status, Map<String, @Nullable Object> members) {
-    return new Page(status, "application/json; charset=utf-8", Json.of(members));
+    return new Page(status, JSON, Json.of(members));
   }
 }

@@ -6,10 +6,15 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import conclave.server.admin.Report;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -17,26 +22,78 @@ import org.jspecify.annotations.Nullable;
  * Writes JSON in Jackson's default layout, as ZooKeeper's AdminServer does. Maps become objects,
  * other iterables arrays; finite numbers, booleans and null stay; everything else becomes a string.
  */
-final class Json {
+final class Json implements Iterator<byte[]> {
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder().enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8).build();
 
-  private Json() {}
+  /** An object whose members are made only when they are written. */
+  record Members(Iterator<? extends Map.Entry<?, ?>> entries) {}
 
-  static String of(@Nullable Object value) {
-    // The generator for bytes escapes unpaired surrogates, which UTF-8 can't encode.
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
-      out.setPrettyPrinter(
-          new DefaultPrettyPrinter().withObjectIndenter(new DefaultIndenter("  ", "\n")));
-      write(out, value);
+  private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+  private final JsonGenerator out;
+
+  /** The rest of each open object and array, the innermost first. */
+  private final Deque<Iterator<?>> open = new ArrayDeque<>();
+
+  /** Encodes a value piece by piece. */
+  Json(@Nullable Object value) {
+    try {
+      // The generator for bytes escapes unpaired surrogates, which UTF-8 can't encode.
+      out = FACTORY.createGenerator(bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return bytes.toString(StandardCharsets.UTF_8);
+    out.setPrettyPrinter(
+        new DefaultPrettyPrinter().withObjectIndenter(new DefaultIndenter("  ", "\n")));
+    open.push(Collections.singleton(value).iterator());
   }
 
-  private static void write(JsonGenerator out, @Nullable Object value) throws IOException {
+  static String of(@Nullable Object value) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    new Json(value).forEachRemaining(all::writeBytes);
+    return all.toString(StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public boolean hasNext() {
+    return !open.isEmpty();
+  }
+
+  @Override
+  public byte[] next() {
+    try {
+      while (bytes.size() < Report.PIECE_BYTES && hasNext()) {
+        step();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    byte[] piece = bytes.toByteArray();
+    bytes.reset();
+    return piece;
+  }
+
+  private void step() throws IOException {
+    boolean isInObject = out.getOutputContext().inObject();
+    if (!open.element().hasNext()) {
+      open.pop();
+      if (open.isEmpty()) {
+        out.close();
+      } else if (isInObject) {
+        out.writeEndObject();
+      } else {
+        out.writeEndArray();
+      }
+    } else if (isInObject) {
+      Map.Entry<?, ?> member = (Map.Entry<?, ?>) open.element().next();
+      out.writeFieldName(String.valueOf(member.getKey()));
+      begin(member.getValue());
+    } else {
+      begin(open.element().next());
+    }
+  }
+
+  private void begin(@Nullable Object value) throws IOException {
     if (value == null) {
       out.writeNull();
     } else if (value instanceof Boolean bool) {
@@ -44,18 +101,13 @@ final class Json {
     } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
       out.writeNumber(number.toString());
     } else if (value instanceof Map<?, ?> members) {
+      begin(new Members(members.entrySet().iterator()));
+    } else if (value instanceof Members members) {
       out.writeStartObject();
-      for (Map.Entry<?, ?> member : members.entrySet()) {
-        out.writeFieldName(String.valueOf(member.getKey()));
-        write(out, member.getValue());
-      }
-      out.writeEndObject();
+      open.push(members.entries());
     } else if (value instanceof Iterable<?> items) {
       out.writeStartArray();
-      for (Object item : items) {
-        write(out, item);
-      }
-      out.writeEndArray();
+      open.push(items.iterator());
     } else {
       out.writeString(value.toString());
     }

@@ -1,5 +1,6 @@
 package conclave.server.http;
 
+import conclave.http.Exchange;
 import conclave.http.Metric;
 import conclave.http.Page;
 import conclave.http.PageThread;
@@ -8,13 +9,16 @@ import conclave.http.Routes;
 import conclave.server.admin.Counter;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.Gauge;
+import conclave.server.admin.Listed;
 import conclave.server.admin.MetricSink;
 import conclave.server.admin.Monitor;
 import conclave.server.admin.NamespaceMetric;
 import conclave.server.admin.RecentQuantiles;
+import conclave.server.admin.Report;
 import conclave.server.admin.ServerView;
 import conclave.server.admin.Summary;
 import conclave.server.admin.SummaryValues;
+import conclave.server.admin.Text;
 import conclave.server.admin.TextMetric;
 import conclave.state.Subtrees;
 import java.util.List;
@@ -40,10 +44,14 @@ public final class PrometheusSite implements AutoCloseable {
 
   public Routes routes() {
     return new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
-        .add(
-            Routes.READ,
-            "/metrics"::equals,
-            thread.running(request -> new Page(200, PrometheusText.CONTENT_TYPE, metrics())));
+        .add(Routes.READ, "/metrics"::equals, this::serve);
+  }
+
+  private void serve(Exchange exchange) {
+    Report report =
+        new Report(Listed.METRICS.memoryBytes(view), retention -> Text.of(metrics()).pieces());
+    new ReportResponse(exchange, PrometheusText.CONTENT_TYPE, why -> Page.plain(503, why + ".\n"))
+        .start(report, view, thread);
   }
 
   /** Ends the thread. Close the port first. */

@@ -1,5 +1,7 @@
 package conclave.server.transport;
 
+import static java.util.Objects.requireNonNull;
+
 import conclave.protocol.BigEndian;
 import conclave.protocol.Id;
 import conclave.protocol.JuteReader;
@@ -18,6 +20,7 @@ import conclave.server.admin.ConnectionView;
 import conclave.server.admin.Counter;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.NamespaceMetric;
+import conclave.server.admin.ReportTransfer;
 import conclave.server.auth.HandshakeFailure;
 import conclave.server.auth.Identities;
 import conclave.state.Outcome;
@@ -34,7 +37,6 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -83,6 +85,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private boolean paused;
 
   private boolean isTls;
+  private boolean isAnsweringWord;
   private int lastReplyBytes;
 
   /** Bytes of unfinished frames, requests and identities, as counted in {@link #occupiedBytes}. */
@@ -245,11 +248,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     stats.packetReceived();
     loop.recorder().packetReceived(Integer.BYTES);
     long rest = end - offset >= Long.BYTES ? BigEndian.getLong(bytes, offset) : 0;
-    byte[] answer = server.words().answer(letters, rest).getBytes(StandardCharsets.UTF_8);
-    send(answer, answer.length);
-    closeAfterReplies();
-    // Not later: a client that has sent its last byte is closed before the next flush.
-    flush();
+    isAnsweringWord = true;
+    session.close();
+    WordAnswer answer =
+        new WordAnswer(requireNonNull(FourLetterWords.wordOf(letters)), this, channel);
+    new ReportTransfer(
+            server.words().answer(letters, rest),
+            answer,
+            server.admission().unread(),
+            loop.eventLoop(),
+            Runnable::run,
+            server.config().limits().sessionlessCnxnTimeoutMs())
+        .start();
   }
 
   @Override
@@ -319,7 +329,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     send(frame, frame.length);
   }
 
-  private void send(byte[] bytes, int length) {
+  void send(byte[] bytes, int length) {
     countPacket();
     output.write(bytes, length);
   }
@@ -480,7 +490,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       if (nowNanos - closingSinceNanos > limitNanos) {
         close();
       }
-    } else if (!session.hasSession() && nowNanos - acceptedNanos > limitNanos) {
+    } else if (!session.hasSession() && !isAnsweringWord && nowNanos - acceptedNanos > limitNanos) {
       loop.recorder().count(Counter.SESSIONLESS_CONNECTIONS_EXPIRED);
       refuse("a connection without a session after " + limitNanos / 1_000_000 + " ms");
     } else if (frames.isWaiting() && !paused) {
@@ -561,7 +571,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   /** The client sends no more, and may still read an answer to a four-letter word. */
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-    if (event instanceof ChannelInputShutdownEvent && !closing) {
+    if (event instanceof ChannelInputShutdownEvent && !closing && !isAnsweringWord) {
       session.inputEnded();
       loop.finishLater();
     }

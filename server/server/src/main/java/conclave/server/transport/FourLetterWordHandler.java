@@ -1,5 +1,7 @@
 package conclave.server.transport;
 
+import conclave.server.admin.Report;
+
 /**
  * Answers four-letter words. The first four bytes of a connection are a word or the length of a
  * frame; as a length, every word exceeds the limit.
@@ -12,5 +14,5 @@ public interface FourLetterWordHandler {
    *
    * @param rest the eight bytes behind the word as a long, or 0 if they haven't arrived
    */
-  String answer(int letters, long rest);
+  Report answer(int letters, long rest);
 }

@@ -6,12 +6,14 @@ import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
 import conclave.server.config.AdmissionSettings;
 import conclave.server.config.ServerConfig;
+import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;
 import conclave.state.ZxidDigest;
 import java.net.InetAddress;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -213,8 +215,13 @@ class FakeServer implements ServerView {
   }
 
   @Override
-  public Map<Long, ? extends Collection<String>> ephemerals() {
-    return ephemerals;
+  public PathsBySession ephemerals() {
+    return new PathsBySession(ephemerals, () -> 0);
+  }
+
+  @Override
+  public int quotaCount() {
+    return quotas.size();
   }
 
   @Override
@@ -223,8 +230,10 @@ class FakeServer implements ServerView {
   }
 
   @Override
-  public Map<Long, ? extends Collection<String>> dataWatches() {
-    return dataWatches;
+  public PathsBySession dataWatches() {
+    Map<Long, List<String>> copy = new LinkedHashMap<>(dataWatches);
+    copy.replaceAll((session, paths) -> new ArrayList<>(paths));
+    return new PathsBySession(copy, () -> 0);
   }
 
   @Override

@@ -1,10 +1,12 @@
 package conclave.server.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
 import conclave.state.ZxidDigest;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -26,7 +28,13 @@ class FourLetterWordsTest {
   private final FourLetterWords words = new FourLetterWords(FourLetterWordNames.ALL);
 
   private String answer(String word) {
-    return words.answer(word, server);
+    return text(words.answer(word, server));
+  }
+
+  static String text(Report report) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    report.capture().apply(new Report.Retention()).forEachRemaining(all::writeBytes);
+    return all.toString(UTF_8);
   }
 
   private static InetSocketAddress client(int port) {
@@ -64,11 +72,11 @@ class FourLetterWordsTest {
   void wordsOutsideTheWhitelistAreNotExecuted() {
     FourLetterWords few = new FourLetterWords(Set.of("srvr"));
 
-    assertThat(few.answer("ruok", server))
+    assertThat(text(few.answer("ruok", server)))
         .isEqualTo("ruok is not executed because it is not in the whitelist.\n");
-    assertThat(few.answer(STMK, 1, server))
+    assertThat(text(few.answer(STMK, 1, server)))
         .isEqualTo("stmk is not executed because it is not in the whitelist.\n");
-    assertThat(few.answer("crst", server)).contains("whitelist");
+    assertThat(text(few.answer("crst", server))).contains("whitelist");
     assertThat(server.resets).isZero();
   }
 
@@ -106,7 +114,7 @@ class FourLetterWordsTest {
 
   @Test
   void traceMaskIsRemembered() {
-    assertThat(words.answer(STMK, 307, server)).isEqualTo("307");
+    assertThat(text(words.answer(STMK, 307, server))).isEqualTo("307");
     assertThat(answer("gtmk")).isEqualTo("307");
   }
 
@@ -315,7 +323,7 @@ class FourLetterWordsTest {
     server.watchSummary = new ServerView.WatchSummary(2, 3, 4);
 
     assertThat(answer("wchc")).isEqualTo("0x1b\n\t/a\n\t/t\n0x1a\n\t/a\n\t/nope\n\n");
-    assertThat(answer("wchp")).isEqualTo("/a\n\t0x1b\n\t0x1a\n/t\n\t0x1b\n/nope\n\t0x1a\n\n");
+    assertThat(answer("wchp")).isEqualTo("/a\n\t0x1a\n\t0x1b\n/t\n\t0x1b\n/nope\n\t0x1a\n\n");
     assertThat(answer("wchs")).isEqualTo("2 connections watching 3 paths\nTotal watches:4\n");
   }
 

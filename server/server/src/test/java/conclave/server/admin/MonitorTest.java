@@ -21,8 +21,7 @@ class MonitorTest {
 
   private Map<String, String> mntr() {
     Map<String, String> values = new LinkedHashMap<>();
-    new FourLetterWords(FourLetterWordNames.ALL)
-        .answer("mntr", server)
+    FourLetterWordsTest.text(new FourLetterWords(FourLetterWordNames.ALL).answer("mntr", server))
         .lines()
         .map(line -> line.split("\t", -1))
         .forEach(parts -> assertThat(values.put(parts[0], parts[1])).as(parts[0]).isNull());

@@ -2,6 +2,7 @@ package conclave.server.transport;
 
 import conclave.replica.Serving;
 import conclave.replica.admission.Admission;
+import conclave.server.admin.Report;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.auth.Identities;
 import conclave.server.config.AdmissionSettings;
@@ -61,7 +62,7 @@ final class OneLoop implements AutoCloseable {
                 replica,
                 new Identities(config.security(), metrics),
                 new Admission(AdmissionSettings.of(config), () -> 0),
-                (letters, rest) -> "",
+                (letters, rest) -> Report.of(""),
                 null,
                 null,
                 Clock.SYSTEM));

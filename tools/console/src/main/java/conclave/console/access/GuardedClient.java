@@ -7,7 +7,9 @@ import conclave.client.Children;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.client.Outcome;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
+import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
@@ -116,8 +118,26 @@ public final class GuardedClient {
     return checked(path, client.getData(path));
   }
 
-  public CompletableFuture<Children> children(String path) {
-    return checked(path, client.getChildren(path));
+  /** Reads all names at one moment, after it has reserved their memory. */
+  public CompletableFuture<List<String>> children(String path, CallMemory memory) {
+    return firstPage(path, Limits.PAGE_ITEMS)
+        .thenCompose(
+            first -> {
+              // The reply's frame, the names, and their sorted copies.
+              memory.reserve(3 * bytesOfAllNames(first));
+              return first.hasMore()
+                  ? checked(path, client.getChildren(path)).thenApply(Children::names)
+                  : completedFuture(first.names());
+            });
+  }
+
+  /**
+   * Estimates the memory of a whole list. Pages are ordered by hash, so each is a random sample.
+   */
+  public static long bytesOfAllNames(ChildPage first) {
+    return CallMemory.bytesOf(first.names())
+        * first.stat().numChildren()
+        / Math.max(1, first.names().size());
   }
 
   public CompletableFuture<ChildPage> firstPage(String path, int limit) {

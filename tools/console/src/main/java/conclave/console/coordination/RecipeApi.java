@@ -3,12 +3,12 @@ package conclave.console.coordination;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.client.Children;
 import conclave.client.Node;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
 import conclave.console.format.DataJson;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
@@ -46,11 +46,11 @@ public record RecipeApi(Visitors visitors) {
     GuardedClient client = visitors.client(call);
     client.sync().join();
     List<String> names =
-        Problem.tolerating(client.children(call.path()), Kind.NO_NODE)
+        Problem.tolerating(client.children(call.path(), call.memory()), Kind.NO_NODE)
             .join()
-            .map(Children::names)
             .orElse(List.of());
-    return Replies.json(200, describe(client, call.path(), names, Limits.PAGE_ITEMS));
+    return Replies.json(
+        200, describe(client, call.memory(), call.path(), names, Limits.PAGE_ITEMS));
   }
 
   private Page find(Call call) {
@@ -58,6 +58,7 @@ public record RecipeApi(Visitors visitors) {
     TreeWalk<Stat> walk =
         new TreeWalk<>(
             client,
+            call.memory(),
             call.path(),
             call.query().text("after", ""),
             (path, children) -> completedFuture(children.stat()));
@@ -67,21 +68,21 @@ public record RecipeApi(Visitors visitors) {
             visit -> {
               Stat stat = visit.value();
               if (Layout.of(visit.children()) != null) {
+                call.memory().reserve(CallMemory.bytesOf(visit.children()));
                 // Pages don't show one moment.
                 found.put(
                     visit.path(),
                     visit.isWide()
-                        ? GuardedClient.ifVisible(client.children(visit.path()))
+                        ? GuardedClient.ifVisible(client.children(visit.path(), call.memory()))
                             .join()
-                            .map(Children::names)
                             .orElse(List.of())
                         : visit.children());
               } else if (stat != null
                   && stat.ephemeralOwner() != 0
                   && !found.containsKey(Paths.parent(visit.path()))) {
-                GuardedClient.ifVisible(client.children(Paths.parent(visit.path())))
+                GuardedClient.ifVisible(client.children(Paths.parent(visit.path()), call.memory()))
                     .join()
-                    .ifPresent(siblings -> found.put(Paths.parent(visit.path()), siblings.names()));
+                    .ifPresent(siblings -> found.put(Paths.parent(visit.path()), siblings));
               }
               if (Layout.of(visit.children()) == Layout.QUEUE) {
                 walk.skipChildren();
@@ -91,16 +92,31 @@ public record RecipeApi(Visitors visitors) {
     return Replies.object(
         "recipes",
         found.entrySet().stream()
-            .map(each -> describe(client, each.getKey(), each.getValue(), ENTRIES_IN_SEARCH))
+            .map(
+                each ->
+                    describe(
+                        client, call.memory(), each.getKey(), each.getValue(), ENTRIES_IN_SEARCH))
             .toList(),
         "next",
         next);
   }
 
-  private static Object describe(GuardedClient client, String path, List<String> names, int limit) {
+  private static Object describe(
+      GuardedClient client, CallMemory memory, String path, List<String> names, int limit) {
+    try (CallMemory children = memory.part()) {
+      Object recipe = describeLayout(client, children, path, names, limit);
+      memory.reserve(
+          CallMemory.JSON_COPIES
+              * CallMemory.bytesOf(names.subList(0, Math.min(limit, names.size()))));
+      return recipe;
+    }
+  }
+
+  private static Object describeLayout(
+      GuardedClient client, CallMemory memory, String path, List<String> names, int limit) {
     Layout layout = Layout.of(names);
     if (layout == null) {
-      return describeGroup(client, path, names, limit);
+      return describeGroup(client, memory, path, names, limit);
     }
     List<String> inOrder = layout.inOrder(names);
     Set<String> holders =
@@ -113,16 +129,16 @@ public record RecipeApi(Visitors visitors) {
         "total",
         inOrder.size(),
         "entries",
-        read(client, path, inOrder, limit).stream()
+        read(client, memory, path, inOrder, limit).stream()
             .map(child -> entry(child, holders.contains(child.name())))
             .toList());
   }
 
   /** Children beyond the first page count as members without being read. */
   private static Object describeGroup(
-      GuardedClient client, String path, List<String> names, int limit) {
+      GuardedClient client, CallMemory memory, String path, List<String> names, int limit) {
     List<Child> members =
-        read(client, path, names.stream().sorted().toList(), Limits.PAGE_ITEMS).stream()
+        read(client, memory, path, names.stream().sorted().toList(), Limits.PAGE_ITEMS).stream()
             .filter(child -> child.stat().ephemeralOwner() != 0 || instance(child) != null)
             .toList();
     String kind = members.stream().anyMatch(child -> instance(child) != null) ? "service" : "group";
@@ -138,23 +154,27 @@ public record RecipeApi(Visitors visitors) {
   }
 
   private static List<Child> read(
-      GuardedClient client, String parent, List<String> names, int limit) {
+      GuardedClient client, CallMemory memory, String parent, List<String> names, int limit) {
     var reads =
         names.stream()
             .limit(limit)
-            .map(name -> GuardedClient.ifVisible(child(client, Paths.child(parent, name))))
+            .map(name -> GuardedClient.ifVisible(child(client, memory, Paths.child(parent, name))))
             .toList();
     return reads.stream().flatMap(read -> read.join().stream()).toList();
   }
 
-  private static CompletableFuture<Child> child(GuardedClient client, String path) {
+  private static CompletableFuture<Child> child(
+      GuardedClient client, CallMemory memory, String path) {
     return client
         .stat(path)
         .thenCompose(
-            stat ->
-                stat.dataLength() == 0 || stat.dataLength() > MOST_READ_BYTES
-                    ? completedFuture(new Node(null, stat))
-                    : client.node(path))
+            stat -> {
+              if (stat.dataLength() == 0 || stat.dataLength() > MOST_READ_BYTES) {
+                return completedFuture(new Node(null, stat));
+              }
+              memory.reserve(2L * stat.dataLength());
+              return client.node(path);
+            })
         .thenApply(
             node ->
                 new Child(

@@ -5,6 +5,7 @@ import conclave.console.access.GuardedClient;
 import conclave.console.ensemble.MemberClients.Connection;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Limits;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
@@ -91,7 +92,7 @@ public final class ClientsApi {
 
   private Page list(Call call) {
     administrators.require(call);
-    Census census = census();
+    Census census = census(call.memory());
     TextMatch match = new TextMatch(call.query().text("contains", ""));
     Set<String> ids = Set.copyOf(call.exchange().request().parameters("session"));
     // A disconnected session keeps its ephemerals until it expires.
@@ -125,7 +126,7 @@ public final class ClientsApi {
   private Page read(Call call) {
     GuardedClient client = administrators.require(call);
     long id = call.query().hex("session");
-    Census census = census();
+    Census census = census(call.memory());
     return Replies.object(
         "session",
         census.summary(id),
@@ -153,12 +154,12 @@ public final class ClientsApi {
     return checks.stream().flatMap(check -> check.join().stream()).toList();
   }
 
-  private synchronized Census census() {
+  private synchronized Census census(CallMemory memory) {
     long startNanos = System.nanoTime();
     Census census = latest.get();
     if (census == null || startNanos - staleAtNanos > 0) {
       census = new Census();
-      members.ask(this::ask).forEach(census::add);
+      members.ask(member -> ask(member, memory)).forEach(census::add);
       long nowNanos = System.nanoTime();
       staleAtNanos =
           nowNanos + Math.min(REUSE_FACTOR * (nowNanos - startNanos), TimeUnit.SECONDS.toNanos(10));
@@ -167,8 +168,8 @@ public final class ClientsApi {
     return census;
   }
 
-  private OfMember ask(Member member) {
-    MemberClients clients = new MemberClients(members, member);
+  private OfMember ask(Member member, CallMemory memory) {
+    MemberClients clients = new MemberClients(members, member, memory);
     Optional<List<Connection>> connections = clients.connections();
     return connections.isEmpty()
         ? new OfMember(member.name(), connections, Optional.empty(), Optional.empty(), List.of())

@@ -1,5 +1,6 @@
 package conclave.console.ensemble;
 
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
 import io.netty.util.NetUtil;
@@ -23,11 +24,11 @@ public record Member(InetSocketAddress address, @Nullable JsonEndpoint commands)
   }
 
   /** Runs a command of the AdminServer; empty if it is missing or fails. Blocks. */
-  Optional<Fields> command(String name) {
+  Optional<Fields> command(String name, CallMemory memory) {
     try {
       return commands == null
           ? Optional.empty()
-          : Optional.of(commands.get("/" + name, TIMEOUT_MS).json())
+          : Optional.of(commands.get("/" + name, TIMEOUT_MS, memory).json())
               .filter(answer -> answer.has("command") && !answer.has("error"));
     } catch (IOException e) {
       return Optional.empty();

@@ -1,7 +1,9 @@
 package conclave.console.ensemble;
 
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.Limits;
+import conclave.console.web.Problem;
 import conclave.recipes.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Asks one member about its clients: through its AdminServer, or else with four-letter words. */
-record MemberClients(Members members, Member member) {
+record MemberClients(Members members, Member member, CallMemory memory) {
   private static final Pattern CONNECTION =
       Pattern.compile(
           "/(\\S+)\\[\\w+]\\(queued=(-?\\d+),recved=(\\d+),.*?sid=0x(\\w+),lop=([^,]*),est=(\\d+),to=(\\d+)");
@@ -51,7 +53,7 @@ record MemberClients(Members members, Member member) {
 
   Optional<List<Connection>> connections() {
     return member
-        .command("connections")
+        .command("connections", memory)
         .map(
             answer ->
                 Stream.of("connections", "secure_connections")
@@ -103,10 +105,17 @@ record MemberClients(Members members, Member member) {
 
   private Optional<Map<Long, List<String>>> pathsBySession(
       String command, String field, String word) {
-    return member
-        .command(command)
-        .map(answer -> pathsBySession(answer.object(field)))
-        .or(() -> members.word(member, word).map(MemberClients::pathsBySession));
+    CallMemory listing = memory.part();
+    try {
+      return member
+          .command(command, listing)
+          .map(answer -> pathsBySession(answer.object(field)))
+          .or(() -> members.word(member, word).map(MemberClients::pathsBySession));
+    } catch (Problem noMemory) {
+      // The member counts as silent, and its connections are still shown.
+      listing.close();
+      return Optional.empty();
+    }
   }
 
   private static Map<Long, List<String>> pathsBySession(Fields json) {
@@ -132,7 +141,7 @@ record MemberClients(Members members, Member member) {
 
   /** Returns the totals of each tenant on this member. ZooKeeper has none. */
   List<?> tenants() {
-    return member.command("tenants").orElse(Fields.NONE).objects("tenants").stream()
+    return member.command("tenants", memory).orElse(Fields.NONE).objects("tenants").stream()
         .limit(Limits.PAGE_ITEMS)
         .map(
             each ->

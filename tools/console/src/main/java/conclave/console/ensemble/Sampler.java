@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import conclave.admin.EnsembleProbe;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberStatus;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
@@ -142,7 +143,7 @@ public final class Sampler implements AutoCloseable {
     }
     Map<String, String> metrics = new HashMap<>(status.monitored());
     member
-        .command("monitor")
+        .command("monitor", CallMemory.unlimited())
         .ifPresent(
             answer ->
                 answer

@@ -30,8 +30,12 @@ public record Past(
             throw Kind.NOT_CONFIGURED.because(
                 "The console has no logs. Start it with --from, or inside a server.");
           }
+          GuardedClient client = administrators.require(call);
+          if (archive instanceof BoundedArchive bounded) {
+            call.memory().reserve(bounded.maxStateBytes());
+          }
           try {
-            return handler.serve(call, archive, administrators.require(call));
+            return handler.serve(call, archive, client);
           } catch (HistoryException e) {
             throw switch (e.kind()) {
               case INVALID -> Kind.BAD_REQUEST.because(e.text());

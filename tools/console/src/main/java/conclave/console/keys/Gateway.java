@@ -4,6 +4,7 @@ import conclave.console.access.Credentials;
 import conclave.console.access.Credentials.Account;
 import conclave.console.access.Visitors;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
 import conclave.console.web.Kind;
@@ -33,7 +34,7 @@ public final class Gateway {
 
   public Keys keys(Call call) {
     requireEndpoint();
-    return new Keys(this, visitors.credentials(call).in(Credentials.Scheme.ETCD));
+    return new Keys(this, visitors.credentials(call).in(Credentials.Scheme.ETCD), call.memory());
   }
 
   /** Whether the visitor has the role root, or needs none. */
@@ -58,7 +59,8 @@ public final class Gateway {
             "auth/authenticate",
             INVALID_TOKEN,
             Map.of("name", account.user(), "password", account.password()),
-            false);
+            false,
+            CallMemory.unlimited());
     if (answer.status() == 400) {
       throw Kind.UNAUTHENTICATED.because(message(answer));
     }
@@ -70,16 +72,22 @@ public final class Gateway {
     return token;
   }
 
-  Fields call(@Nullable Account account, String method, Object request, boolean isWrite) {
+  Fields call(
+      @Nullable Account account,
+      String method,
+      Object request,
+      boolean isWrite,
+      CallMemory memory) {
     JsonEndpoint.Answer answer =
         send(
             method,
             account == null ? INVALID_TOKEN : tokens.getOrDefault(account, INVALID_TOKEN),
             request,
-            isWrite);
+            isWrite,
+            memory);
     return result(
         answer.status() == 401 && account != null
-            ? send(method, token(account), request, isWrite)
+            ? send(method, token(account), request, isWrite, memory)
             : answer,
         isWrite);
   }
@@ -92,9 +100,10 @@ public final class Gateway {
     return endpoint;
   }
 
-  private JsonEndpoint.Answer send(String method, String token, Object request, boolean isWrite) {
+  private JsonEndpoint.Answer send(
+      String method, String token, Object request, boolean isWrite, CallMemory memory) {
     try {
-      return requireEndpoint().post("/v3/" + method, token, request);
+      return requireEndpoint().post("/v3/" + method, token, request, memory);
     } catch (IOException e) {
       throw isWrite && !(e instanceof ConnectException)
           ? Problem.unknownOutcome(e)

@@ -1,9 +1,11 @@
 package conclave.console.keys;
 
 import conclave.console.access.Credentials;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
+import conclave.console.web.Problem;
 import conclave.history.KeyClient;
 import conclave.history.KeyUndo;
 import conclave.keyspace.KeyRange;
@@ -26,16 +28,28 @@ public final class Keys implements KeyClient {
 
   private static final long MOST_LISTED_BYTES = 32 << 20;
 
+  /** The memory of a key beside its name and value. */
+  private static final int KEY_BYTES = 100;
+
   private final Gateway gateway;
   private final Credentials.@Nullable Account account;
 
-  Keys(Gateway gateway, Credentials.@Nullable Account account) {
+  private final CallMemory memory;
+
+  /** The memory of the last answer, which callers don't keep beyond the next request. */
+  private CallMemory answer;
+
+  Keys(Gateway gateway, Credentials.@Nullable Account account, CallMemory memory) {
+    this.memory = memory;
+    this.answer = memory.part();
     this.gateway = gateway;
     this.account = account;
   }
 
   Fields read(String method, Object request) {
-    return gateway.call(account, method, request, false);
+    answer.close();
+    answer = memory.part();
+    return gateway.call(account, method, request, false, answer);
   }
 
   private Fields range(KeyRange range, Object... options) {
@@ -79,16 +93,18 @@ public final class Keys implements KeyClient {
   /** Passes on the keys of a range at one revision, until the visitor returns false. */
   void scan(KeyRange range, boolean withValues, Predicate<KeyValue> visitor) {
     long revision = 0;
+    int limit = withValues ? VALUES_PER_PAGE : Limits.PAGE_ITEMS;
     for (KeyRange rest = range; ; ) {
-      Fields page =
-          range(
-              rest,
-              "keys_only",
-              !withValues,
-              "limit",
-              withValues ? VALUES_PER_PAGE : Limits.PAGE_ITEMS,
-              "revision",
-              revision);
+      Fields page;
+      try {
+        page = range(rest, "keys_only", !withValues, "limit", limit, "revision", revision);
+      } catch (Problem problem) {
+        if (problem.kind() != Kind.TOO_LARGE || limit == 1) {
+          throw problem;
+        }
+        limit /= 2;
+        continue;
+      }
       List<KeyValue> keys = parse(page);
       if (!keys.stream().allMatch(visitor) || !page.isTrue("more")) {
         return;
@@ -115,6 +131,7 @@ public final class Keys implements KeyClient {
             throw Kind.TOO_LARGE.because(
                 "These are too many keys for the console. Use the command line.");
           }
+          memory.reserve((long) KEY_BYTES + key.key().length + key.value().length);
           return all.add(key);
         });
     return new Listing(count(range).clusterId(), all);
@@ -151,7 +168,12 @@ public final class Keys implements KeyClient {
 
   private boolean commit(List<Object> conditions, List<Object> operations) {
     return gateway
-        .call(account, "kv/txn", Map.of("compare", conditions, "success", operations), true)
+        .call(
+            account,
+            "kv/txn",
+            Map.of("compare", conditions, "success", operations),
+            true,
+            CallMemory.unlimited())
         .isTrue("succeeded");
   }
 

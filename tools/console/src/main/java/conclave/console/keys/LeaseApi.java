@@ -1,6 +1,7 @@
 package conclave.console.keys;
 
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
@@ -40,7 +41,7 @@ public record LeaseApi(Gateway gateway) {
     List<Object> leases = new ArrayList<>();
     Set<String> queues = new TreeSet<>();
     for (long id : ids.subList(0, Math.min(ids.size(), call.limit()))) {
-      ifPermitted(() -> leases.add(lease(keys, id, queues)));
+      ifPermitted(() -> leases.add(lease(keys, id, queues, call.memory())));
     }
     List<Object> recipes = new ArrayList<>();
     queues.stream()
@@ -66,7 +67,7 @@ public record LeaseApi(Gateway gateway) {
   }
 
   /** etcd's clients name a contender's key after its lease. Adds the prefixes of such keys. */
-  private static Object lease(Keys keys, long id, Set<String> queues) {
+  private static Object lease(Keys keys, long id, Set<String> queues, CallMemory memory) {
     Fields lease = keys.read("lease/timetolive", Map.of("ID", Long.toString(id), "keys", true));
     List<String> names =
         lease.list("keys").stream()
@@ -76,6 +77,8 @@ public record LeaseApi(Gateway gateway) {
     names.stream()
         .filter(name -> name.endsWith("/" + Long.toString(id, 16)))
         .forEach(name -> queues.add(name.substring(0, name.lastIndexOf('/') + 1)));
+    List<String> shown = names.stream().limit(SHOWN_KEYS).toList();
+    memory.reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(shown));
     return Json.object(
         "id",
         Replies.hex(id),
@@ -86,7 +89,7 @@ public record LeaseApi(Gateway gateway) {
         "keyCount",
         names.size(),
         "keys",
-        names.stream().limit(SHOWN_KEYS).toList());
+        shown);
   }
 
   /** The oldest key holds the lock. Only candidates of an election have values. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import conclave.console.format.DataJson;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.ExportFile;
 import conclave.console.web.ExportFile.Existing;
 import conclave.console.web.Fields;
@@ -56,7 +57,10 @@ public record PrefixApi(Gateway gateway) {
             : KeyText.prefix(prefix);
     while (names.size() <= limit) {
       List<KeyValue> page = keys.names(rest, NAMES_PER_READ);
-      page.stream().map(key -> firstSegment(relative(prefix, key))).distinct().forEach(names::add);
+      List<String> more =
+          page.stream().map(key -> firstSegment(relative(prefix, key))).distinct().toList();
+      call.memory().reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(more));
+      names.addAll(more);
       if (page.size() < NAMES_PER_READ) {
         break;
       }
@@ -111,7 +115,7 @@ public record PrefixApi(Gateway gateway) {
         call.query().has("after")
             ? Keys.after(all, KeyText.parse(call.query().text("after")))
             : all;
-    SearchResult result = new SearchResult();
+    SearchResult result = new SearchResult(call.memory());
     AtomicReference<@Nullable String> next = new AtomicReference<>();
     long startNanos = System.nanoTime();
     gateway
@@ -135,7 +139,7 @@ public record PrefixApi(Gateway gateway) {
   /** Keys with a lease are left out, like ephemeral znodes. */
   private Page export(Call call) {
     String prefix = prefix(call);
-    ExportFile file = new ExportFile(FORMAT, prefix, "keys");
+    ExportFile file = new ExportFile(FORMAT, prefix, "keys", call.memory());
     gateway
         .keys(call)
         .scan(
@@ -143,9 +147,13 @@ public record PrefixApi(Gateway gateway) {
             true,
             key -> {
               if (key.lease() == 0) {
-                var json = Json.object("key", relative(prefix, key));
-                DataJson.put(json, key.value());
-                file.add(json);
+                file.add(
+                    (long) key.key().length + key.value().length,
+                    () -> {
+                      var json = Json.object("key", relative(prefix, key));
+                      DataJson.put(json, key.value());
+                      return json;
+                    });
               }
               return true;
             });

@@ -7,13 +7,27 @@ import java.util.concurrent.Semaphore;
 public final class BodyMemory implements HttpLimits.Memory {
   private final Semaphore free = new Semaphore(Limits.ALL_BODIES_BYTES);
 
+  private final HttpLimits.Memory heap;
+
+  public BodyMemory(SharedHeap heap) {
+    this.heap = heap.memory();
+  }
+
   @Override
   public boolean take(long bytes) {
-    return free.tryAcquire(Math.toIntExact(bytes));
+    if (!free.tryAcquire(Math.toIntExact(bytes))) {
+      return false;
+    }
+    boolean fits = heap.take(bytes);
+    if (!fits) {
+      free.release(Math.toIntExact(bytes));
+    }
+    return fits;
   }
 
   @Override
   public void release(long bytes) {
+    heap.release(bytes);
     free.release(Math.toIntExact(bytes));
   }
 }

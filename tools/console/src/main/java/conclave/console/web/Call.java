@@ -20,11 +20,13 @@ public final class Call {
   private final String path;
   private final Fields query;
   private final byte[] body;
+  private final CallMemory memory;
   private final Map<String, String> replyHeaders;
   private final CompletableFuture<Void> answered = new CompletableFuture<>();
   private final AuditEntry audit = new AuditEntry();
 
-  Call(Exchange exchange, String path, Map<String, String> replyHeaders) {
+  Call(Exchange exchange, String path, Map<String, String> replyHeaders, CallMemory memory) {
+    this.memory = memory;
     this.exchange = exchange;
     this.path = path;
     this.query = new Fields(exchange.request().parameters());
@@ -131,6 +133,10 @@ public final class Call {
     return replyHeaders;
   }
 
+  public CallMemory memory() {
+    return memory;
+  }
+
   public AuditEntry audit() {
     return audit;
   }
@@ -141,6 +147,7 @@ public final class Call {
   }
 
   void markAnswered() {
+    memory.close();
     answered.complete(null);
   }
 

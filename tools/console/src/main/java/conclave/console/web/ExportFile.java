@@ -4,11 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.http.Page;
 import conclave.recipes.json.Json;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 
 /** Collects an export, with one item on each line. It is never too large to be imported. */
 public final class ExportFile {
   private static final byte[] END = "\n]}\n".getBytes(UTF_8);
+
+  /** The memory of a line beside its bytes. */
+  private static final int LINE_BYTES = 24;
 
   /** What an import does with a znode or key that exists. */
   public enum Existing {
@@ -17,14 +23,17 @@ public final class ExportFile {
     OVERWRITE
   }
 
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final CallMemory memory;
+  private final List<byte[]> lines = new ArrayList<>();
+  private int bytes = END.length;
   private String separator = "\n";
 
   /**
    * @param items the name of the array
    */
-  public ExportFile(String format, String path, String items) {
-    out.writeBytes(
+  public ExportFile(String format, String path, String items, CallMemory memory) {
+    this.memory = memory;
+    append(
         "{\"format\":\"%s\",\"path\":%s,\"%s\":["
             .formatted(format, Json.line(path), items)
             .getBytes(UTF_8));
@@ -37,16 +46,28 @@ public final class ExportFile {
             + " bytes. Export a part, or use the command line.");
   }
 
-  public void add(Object item) {
-    out.writeBytes((separator + Json.line(item)).getBytes(UTF_8));
+  /** Adds an item with so many bytes of name and data. */
+  public void add(long itemBytes, Supplier<Object> item) {
+    try (CallMemory encoding = memory.part()) {
+      encoding.reserve(CallMemory.JSON_COPIES * itemBytes);
+      append((separator + Json.line(item.get())).getBytes(UTF_8));
+    }
     separator = ",\n";
-    if (out.size() + END.length > Limits.BODY_BYTES) {
+  }
+
+  private void append(byte[] line) {
+    bytes += line.length;
+    if (bytes > Limits.BODY_BYTES) {
       throw tooLarge();
     }
+    memory.reserve((long) LINE_BYTES + line.length);
+    lines.add(line);
   }
 
   public Page finish() {
-    out.writeBytes(END);
-    return Replies.download(Replies.JSON, out.toByteArray());
+    memory.reserve(bytes);
+    ByteBuffer file = ByteBuffer.allocate(bytes);
+    lines.forEach(file::put);
+    return Replies.download(Replies.JSON, file.put(END).array());
   }
 }

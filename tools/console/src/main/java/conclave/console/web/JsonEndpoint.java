@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.client.TlsOptions;
 import conclave.recipes.json.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,6 +12,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.util.stream.IntStream;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +26,19 @@ import org.jspecify.annotations.Nullable;
 public record JsonEndpoint(URI url, @Nullable TlsOptions tls) {
   private static final int CONNECT_MS = 2_000;
   private static final int MOST_BYTES = 32 << 20;
+  private static final int CHUNK_BYTES = 8 << 10;
+
+  /** An answer is in a growing buffer, in a string, and in the parsed values. */
+  private static final int COPIES = 4;
+
+  /** The objects of a parsed value, which a comma or a brace announces. */
+  private static final int VALUE_BYTES = 120;
 
   /** A status, and a body that is empty if there was none. */
   public record Answer(int status, Fields json) {}
 
-  public Answer get(String path, int timeoutMs) throws IOException {
-    return read(open(path, timeoutMs));
+  public Answer get(String path, int timeoutMs, CallMemory memory) throws IOException {
+    return read(open(path, timeoutMs), memory);
   }
 
   /**
@@ -37,7 +46,8 @@ public record JsonEndpoint(URI url, @Nullable TlsOptions tls) {
    *
    * @throws ConnectException if the request was not sent
    */
-  public Answer post(String path, String authorization, Object body) throws IOException {
+  public Answer post(String path, String authorization, Object body, CallMemory memory)
+      throws IOException {
     byte[] bytes = Json.line(body).getBytes(UTF_8);
     HttpURLConnection http = open(path, Limits.REQUEST_MS);
     http.setRequestProperty("Authorization", authorization);
@@ -52,7 +62,7 @@ public record JsonEndpoint(URI url, @Nullable TlsOptions tls) {
     try (OutputStream out = http.getOutputStream()) {
       out.write(bytes);
     }
-    return read(http);
+    return read(http, memory);
   }
 
   private HttpURLConnection open(String path, int timeoutMs) throws IOException {
@@ -72,19 +82,30 @@ public record JsonEndpoint(URI url, @Nullable TlsOptions tls) {
     return http;
   }
 
-  private Answer read(HttpURLConnection http) throws IOException {
+  private Answer read(HttpURLConnection http, CallMemory memory) throws IOException {
     int status = http.getResponseCode();
     try (InputStream in = status < 400 ? http.getInputStream() : http.getErrorStream()) {
       if (in == null) {
         return new Answer(status, Fields.NONE);
       }
-      byte[] body = in.readNBytes(MOST_BYTES);
-      if (body.length == MOST_BYTES) {
-        throw new IOException("the answer of " + url + " exceeds " + MOST_BYTES + " bytes");
-      }
-      return new Answer(status, new Fields(Json.parseObject(new String(body, UTF_8))));
+      return new Answer(status, new Fields(Json.parseObject(text(in, memory))));
     } catch (IllegalArgumentException e) {
       throw new IOException(url + " answered " + status + " without JSON", e);
     }
+  }
+
+  private String text(InputStream in, CallMemory memory) throws IOException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    byte[] chunk = new byte[CHUNK_BYTES];
+    for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
+      if (body.size() + length >= MOST_BYTES) {
+        throw new IOException("the answer of " + url + " exceeds " + MOST_BYTES + " bytes");
+      }
+      long values =
+          IntStream.range(0, length).filter(i -> chunk[i] == ',' || chunk[i] == '{').count();
+      memory.reserve((long) COPIES * length + VALUE_BYTES * values);
+      body.write(chunk, 0, length);
+    }
+    return body.toString(UTF_8);
   }
 }

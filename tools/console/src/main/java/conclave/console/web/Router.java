@@ -38,10 +38,13 @@ public final class Router {
   private final Map<String, Function<Call, CompletableFuture<Page>>> handlers = new HashMap<>();
   private final Workers workers;
   private final BodyMemory memory;
-  private final BodyMemory unsent = new BodyMemory();
+  private final BodyMemory unsent;
+  private final SharedHeap heap;
   private final boolean isReadOnly;
 
-  public Router(Workers workers, BodyMemory memory, boolean isReadOnly) {
+  public Router(Workers workers, BodyMemory memory, SharedHeap heap, boolean isReadOnly) {
+    this.heap = heap;
+    this.unsent = new BodyMemory(heap);
     this.workers = workers;
     this.memory = memory;
     this.isReadOnly = isReadOnly;
@@ -119,7 +122,12 @@ public final class Router {
       exchange.respond(noOperation(methods.keySet()).withHeaders(headers));
       return;
     }
-    Call call = new Call(exchange, slash < 0 ? Paths.ROOT : rest.substring(slash), headers);
+    Call call =
+        new Call(
+            exchange,
+            slash < 0 ? Paths.ROOT : rest.substring(slash),
+            headers,
+            new CallMemory(heap));
     completedFuture(call)
         .thenCompose(same -> run(operation, call))
         .whenCompleteAsync(
@@ -183,6 +191,7 @@ public final class Router {
       throw Kind.LIMIT.because("Too many large requests are in flight. Try again later.");
     }
     call.onAnswered(() -> memory.release(bytes));
+    call.memory().reserve((long) CallMemory.JSON_COPIES * bytes);
     return requireNonNull(handlers.get(operation.id())).apply(call);
   }
 }

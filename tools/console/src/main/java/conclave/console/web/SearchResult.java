@@ -12,9 +12,16 @@ public final class SearchResult {
   private int searched;
   private int unreadable;
 
+  private final CallMemory memory;
+
+  public SearchResult(CallMemory memory) {
+    this.memory = memory;
+  }
+
   public void add(String path, boolean matchesName, boolean matchesValue) {
     searched++;
     if (matchesName || matchesValue) {
+      memory.reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(path));
       hits.add(Json.object("path", path, "in", matchesName ? "name" : "value"));
     }
   }

@@ -5,6 +5,7 @@ import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Limits;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
@@ -42,10 +43,11 @@ public final class ChildrenApi {
     GuardedClient client = ZnodeApi.forRead(visitors, call).join();
     String after = call.query().text("after", "");
     NameWindow window =
-        window(client, path, call.query().text("contains", ""), after, call.limit());
+        window(client, path, call.query().text("contains", ""), after, call.limit(), call.memory());
     List<String> names = window.names();
     int from = window.indexAfter(after);
     int to = Math.min(names.size(), from + call.limit());
+    call.memory().reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(names.subList(from, to)));
     var children = names.subList(from, to).stream().map(name -> child(client, path, name)).toList();
     return Replies.object(
         "children",
@@ -64,11 +66,11 @@ public final class ChildrenApi {
   }
 
   private NameWindow window(
-      GuardedClient client, String path, String part, String after, int count) {
+      GuardedClient client, String path, String part, String after, int count, CallMemory memory) {
     Predicate<String> wanted = part.isEmpty() ? name -> true : new TextMatch(part)::isIn;
     Stat stat = client.stat(path).join();
     if (stat.numChildren() <= Limits.PAGE_ITEMS) {
-      return NameWindow.read(client.firstPage(path, NameWindow.PAGE).join(), after, wanted);
+      return NameWindow.read(client.firstPage(path, NameWindow.PAGE).join(), after, wanted, memory);
     }
     // One at a time, which bounds the memory for long lists.
     synchronized (this) {
@@ -80,7 +82,8 @@ public final class ChildrenApi {
           || !known.window().covers(after, count)) {
         ChildPage first = client.firstPage(path, NameWindow.PAGE).join();
         known =
-            new Listing(path, first.stat().pzxid(), part, NameWindow.read(first, after, wanted));
+            new Listing(
+                path, first.stat().pzxid(), part, NameWindow.read(first, after, wanted, memory));
         lastLong = new SoftReference<>(known);
       }
       return known.window();

@@ -2,6 +2,8 @@ package conclave.console.znodes;
 
 import conclave.client.ChildPage;
 import conclave.client.Refusal;
+import conclave.console.access.GuardedClient;
+import conclave.console.web.CallMemory;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
@@ -20,11 +22,21 @@ record NameWindow(String after, List<String> names, int offset, int total, Strin
   static final int PAGE = 10_000;
 
   private static final long MAX_BYTES = 16L << 20;
-  private static final int BYTES_PER_NAME = 48;
+
+  /** A window has at most this fraction of the memory for all requests. */
+  private static final int MEMORY_DIVISOR = 8;
 
   /** Reads the first names after {@code after}, as if only the wanted ones existed. Blocks. */
-  static NameWindow read(ChildPage first, String after, Predicate<String> wanted) {
-    return read(first, after, wanted, MAX_BYTES);
+  static NameWindow read(
+      ChildPage first, String after, Predicate<String> wanted, CallMemory memory) {
+    long maxBytes = Math.min(MAX_BYTES, memory.limitBytes() / MEMORY_DIVISOR);
+    NameWindow window;
+    try (CallMemory sorting = memory.part()) {
+      sorting.reserve(2 * Math.min(maxBytes, GuardedClient.bytesOfAllNames(first)));
+      window = read(first, after, wanted, maxBytes);
+    }
+    memory.reserve(CallMemory.bytesOf(window.names()));
+    return window;
   }
 
   static NameWindow read(ChildPage first, String after, Predicate<String> wanted, long maxBytes) {
@@ -44,13 +56,13 @@ record NameWindow(String after, List<String> names, int offset, int total, Strin
           offset++;
         } else if (firstDropped == null || name.compareTo(firstDropped) < 0) {
           kept.add(name);
-          bytes += BYTES_PER_NAME + name.length();
+          bytes += CallMemory.bytesOf(name);
         }
       }
       while (bytes > maxBytes && kept.size() > 1) {
         firstDropped = kept.last();
         kept.remove(firstDropped);
-        bytes -= BYTES_PER_NAME + firstDropped.length();
+        bytes -= CallMemory.bytesOf(firstDropped);
       }
     }
     return new NameWindow(after, List.copyOf(kept), offset, total, greatest);

@@ -91,7 +91,7 @@ public final class QuotaApi {
           new Write.SetData(
               limits, encode(body, Quota.parse(before.data())), before.stat().version()));
     } else {
-      refuseNesting(client, path);
+      refuseNesting(call, client, path);
       List<Write> writes = writer.missingAncestors(limits, Acl.OPEN);
       writes.add(Write.Create.persistent(limits, encode(body, Quota.NONE), Acl.OPEN));
       writes.add(
@@ -114,11 +114,16 @@ public final class QuotaApi {
   }
 
   /** Servers apply only one quota between a znode and the root. */
-  private static void refuseNesting(GuardedClient client, String path) {
+  private static void refuseNesting(Call call, GuardedClient client, String path) {
     String other = limitedAtOrAbove(client, path);
     if (other == null && client.exists(Quota.place(path)).join()) {
       TreeWalk<Boolean> walk =
-          new TreeWalk<>(client, Quota.place(path), "", (each, children) -> completedFuture(true));
+          new TreeWalk<>(
+              client,
+              call.memory(),
+              Quota.place(path),
+              "",
+              (each, children) -> completedFuture(true));
       for (var visit = walk.next(); visit != null && other == null; visit = walk.next()) {
         other =
             visit.children().stream().anyMatch(Quota::isLimits) ? Quota.pathOf(visit.path()) : null;

@@ -9,6 +9,7 @@ import conclave.console.access.Visitors;
 import conclave.console.access.Write;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
@@ -51,13 +52,14 @@ public final class SubtreeApi {
     TreeWalk<Boolean> walk =
         new TreeWalk<>(
             client,
+            call.memory(),
             call.path(),
             call.query().text("after", ""),
             (path, children) ->
                 readsData && children.stat().dataLength() > 0
                     ? client.node(path).thenApply(node -> match.isInData(node.data()))
                     : completedFuture(false));
-    SearchResult result = new SearchResult();
+    SearchResult result = new SearchResult(call.memory());
     return result.page(
         walk.visitForAWhile(
             visit -> {
@@ -86,7 +88,7 @@ public final class SubtreeApi {
               + Limits.SUBTREE_ZNODES
               + " znodes. Use conclave delete -r.");
     }
-    List<Write> writes = deletions(client, top);
+    List<Write> writes = deletions(call, client, top);
     int count = writes.size();
     if (call.query().number("count", count, 0, Integer.MAX_VALUE) != count) {
       throw Kind.CHANGED.because(top + " has " + count + " znodes, not the expected number.");
@@ -96,11 +98,12 @@ public final class SubtreeApi {
   }
 
   /** Returns the deletions, children first. Fails if an ACL would stop them halfway. */
-  private static List<Write> deletions(GuardedClient client, String top) {
+  private static List<Write> deletions(Call call, GuardedClient client, String top) {
     requireDeletion(client, Paths.parent(top)).join();
     TreeWalk<Boolean> walk =
         new TreeWalk<>(
             client,
+            call.memory(),
             top,
             "",
             (path, children) ->
@@ -110,6 +113,7 @@ public final class SubtreeApi {
       if (visit.value() == null) {
         throw Problem.of(ErrorCode.NO_AUTH, visit.path());
       }
+      call.memory().reserve(2 * CallMemory.bytesOf(visit.path()));
       writes.add(new Write.Delete(visit.path(), ConclaveClient.ANY_VERSION));
     }
     Collections.reverse(writes);

@@ -46,6 +46,7 @@ public final class TransferApi {
     TreeWalk<Entry> walk =
         new TreeWalk<>(
             client,
+            call.memory(),
             top,
             "",
             (path, children) -> {
@@ -54,7 +55,7 @@ public final class TransferApi {
               }
               return client.node(path).thenCombine(client.acl(path), Entry::new);
             });
-    ExportFile file = new ExportFile(Export.FORMAT, top, "znodes");
+    ExportFile file = new ExportFile(Export.FORMAT, top, "znodes", call.memory());
     for (var visit = walk.next(); visit != null; visit = walk.next()) {
       Entry entry = visit.value();
       if (top.equals(Paths.ROOT) && visit.path().equals(Paths.ZOOKEEPER)) {
@@ -66,8 +67,10 @@ public final class TransferApi {
                 + " or its whole ACL.");
       } else if (entry.node().stat().ephemeralOwner() == 0
           && !Export.standsForKeys(visit.path(), entry.acl())) {
+        String path = Export.relative(top, visit.path());
         file.add(
-            Export.object(Export.relative(top, visit.path()), entry.node().data(), entry.acl()));
+            (long) path.length() + entry.node().stat().dataLength(),
+            () -> Export.object(path, entry.node().data(), entry.acl()));
       }
     }
     return file.finish();

@@ -3,6 +3,7 @@ package conclave.console.znodes;
 import conclave.client.ChildPage;
 import conclave.console.access.GuardedClient;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TreeWalk<T> {
   private static final int READ_AHEAD = 256;
+
+  /** A walk reads ahead with at most this fraction of the memory for all requests. */
+  private static final int MEMORY_DIVISOR = 16;
 
   /** Reads a znode. For one without children, the walk has not checked the visitor's rights. */
   public interface Reader<T> {
@@ -49,12 +53,48 @@ public final class TreeWalk<T> {
     }
   }
 
+  /**
+   * A znode that is being read. If it doesn't fit beside the others, it is read again in its turn.
+   */
+  private final class Fetch {
+    final String path;
+    final CallMemory part;
+    final boolean isAhead;
+    final CompletableFuture<Optional<Visit<T>>> visit;
+    volatile boolean isPostponed;
+    volatile long bytes;
+
+    Fetch(String path, boolean isAhead) {
+      this.path = path;
+      this.isAhead = isAhead;
+      this.part = isAhead ? ahead : memory;
+      this.visit = request(path, this::reserve);
+    }
+
+    private boolean reserve(ChildPage page) {
+      long wanted = CallMemory.bytesOf(page.names()) + page.stat().dataLength();
+      if (isAhead) {
+        isPostponed = !part.tryReserve(wanted, memory.limitBytes() / MEMORY_DIVISOR);
+      } else {
+        part.reserve(wanted);
+      }
+      bytes = isPostponed ? 0 : wanted;
+      return !isPostponed;
+    }
+
+    @Nullable Visit<T> take() {
+      Visit<T> read = visit.join().orElse(null);
+      part.release(bytes);
+      return isPostponed ? new Fetch(path, false).take() : read;
+    }
+  }
+
   /** Siblings that are still to be visited. */
   private final class Level {
     final String parent;
     NameWindow window;
     int next;
-    final Deque<CompletableFuture<Optional<Visit<T>>>> requested = new ArrayDeque<>();
+    final Deque<Fetch> requested = new ArrayDeque<>();
 
     Level(String parent, NameWindow window) {
       this.parent = parent;
@@ -64,10 +104,15 @@ public final class TreeWalk<T> {
     /** Reads the next window if necessary, and returns whether a sibling remains. */
     boolean advance() {
       if (next == window.names().size() && window.hasMore()) {
+        release();
         window = windowAfter(parent, window.names().get(next - 1));
         next = 0;
       }
       return next < window.names().size();
+    }
+
+    void release() {
+      memory.release(CallMemory.bytesOf(window.names()));
     }
 
     String take() {
@@ -77,17 +122,23 @@ public final class TreeWalk<T> {
 
   private final GuardedClient client;
   private final Reader<T> reader;
+  private final CallMemory memory;
+  private final CallMemory ahead;
   private final Deque<Level> levels = new ArrayDeque<>();
   private @Nullable Visit<T> last;
 
   /**
    * @param after the path after which to continue; empty to begin with {@code top}
    */
-  public TreeWalk(GuardedClient client, String top, String after, Reader<T> reader) {
+  public TreeWalk(
+      GuardedClient client, CallMemory memory, String top, String after, Reader<T> reader) {
     this.client = client;
     this.reader = reader;
+    this.memory = memory;
+    this.ahead = memory.part();
     client.stat(top).join();
     if (after.isEmpty()) {
+      memory.reserve(CallMemory.bytesOf(Paths.name(top)));
       levels.push(
           new Level(
               Paths.parent(top),
@@ -117,10 +168,10 @@ public final class TreeWalk<T> {
         name);
   }
 
-  private static NameWindow window(@Nullable ChildPage first, String after) {
+  private NameWindow window(@Nullable ChildPage first, String after) {
     return first == null
         ? new NameWindow(after, List.of(), 0, 0, "")
-        : NameWindow.read(first, after, name -> true);
+        : NameWindow.read(first, after, name -> true, memory);
   }
 
   /** Leaves out the descendants of the znode that was visited last. */
@@ -138,13 +189,13 @@ public final class TreeWalk<T> {
       Level level = levels.element();
       if (level.requested.size() <= READ_AHEAD / 2) {
         while (level.requested.size() < READ_AHEAD && level.advance()) {
-          level.requested.add(request(level.take()));
+          level.requested.add(new Fetch(level.take(), true));
         }
       }
       if (level.requested.isEmpty()) {
-        levels.pop();
+        levels.pop().release();
       } else {
-        last = level.requested.remove().join().orElse(null);
+        last = level.requested.remove().take();
       }
     }
     return last;
@@ -169,12 +220,16 @@ public final class TreeWalk<T> {
   }
 
   /** The result is empty for a znode that was deleted meanwhile. */
-  private CompletableFuture<Optional<Visit<T>>> request(String path) {
+  private CompletableFuture<Optional<Visit<T>>> request(String path, Predicate<ChildPage> fits) {
     CompletableFuture<Visit<T>> visit =
         client
             .unguarded()
             .getChildrenPage(path, "", NameWindow.PAGE, false)
-            .thenCompose(outcome -> read(path, outcome.orThrow()));
+            .thenCompose(
+                outcome ->
+                    fits.test(outcome.orThrow())
+                        ? read(path, outcome.orThrow())
+                        : CompletableFuture.completedFuture(new Visit<>(path, null, null)));
     return Problem.tolerating(
         Problem.tolerating(visit, Kind.FORBIDDEN)
             .thenApply(read -> read.orElseGet(() -> new Visit<>(path, null, null))),

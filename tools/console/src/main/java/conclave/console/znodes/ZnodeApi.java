@@ -11,6 +11,7 @@ import conclave.console.access.Visitors;
 import conclave.console.access.Write;
 import conclave.console.format.DataJson;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
@@ -65,7 +66,12 @@ public final class ZnodeApi {
     boolean isRaw = call.isSet("raw") || call.prefers(Replies.BYTES);
     return forRead(visitors, call)
         .thenCompose(client -> client.node(path))
-        .thenApply(node -> tagged(isRaw ? raw(call, node) : json(path, node), node.stat()));
+        .thenApply(
+            node -> {
+              call.memory()
+                  .reserve((isRaw ? 1L : CallMemory.JSON_COPIES) * node.stat().dataLength());
+              return tagged(isRaw ? raw(call, node) : json(path, node), node.stat());
+            });
   }
 
   /** Only the bytes can be "not modified": a stat also changes with children and the ACL. */
