@@ -50,6 +50,9 @@ public final class Election {
   /** How long a server with an oracle waits for a leader that has reported itself. */
   private static final int SOLE_LEADER_MS = 1000;
 
+  /** How long a server that is the last resort waits for another candidate. */
+  private static final int STAND_BACK_MS = 500;
+
   private final long self;
   private final ElectionSettings settings;
   private final Oracle oracle;
@@ -87,6 +90,22 @@ public final class Election {
 
   /** The candidates whose handshake has shown that this server can't follow them. */
   private final Set<Long> refused = new HashSet<>();
+
+  /** The refused candidates that have failed to lead. They may stand again in the next election. */
+  private final Set<Long> failed = new HashSet<>();
+
+  /** The former leader or candidate that has become silent, so its vote isn't awaited. */
+  private long silent = NONE;
+
+  /** Whether this server proposes itself only if no other one can lead. */
+  private boolean isLastResort;
+
+  private boolean isStandingBack;
+
+  /** Counts from the first vote of another server. */
+  private long standsBackUntilMs = NEVER;
+
+  private long questions;
 
   /** The voters that propose a refused candidate in this round, so they won't lead themselves. */
   private final Set<Long> withdrawn = new HashSet<>();
@@ -157,7 +176,7 @@ public final class Election {
 
   /** The time of the next {@link #tick}, or {@link Long#MAX_VALUE}. */
   public long nextWakeMs() {
-    return Math.min(finalizeAtMs, sender.resendAtMs());
+    return Math.min(Math.min(finalizeAtMs, standsBackUntilMs), sender.resendAtMs());
   }
 
   // --- begin and end
@@ -184,6 +203,8 @@ public final class Election {
     withdrawn.clear();
     results.clear();
     otherLeadsSinceMs = NEVER;
+    isStandingBack = isLastResort && !membership().quorum().isQuorum(voter -> voter == self);
+    standsBackUntilMs = NEVER;
     own = ownVote(lastLoggedZxid, currentEpoch);
     sender.start(nowMs);
     propose(own);
@@ -196,7 +217,7 @@ public final class Election {
     if (membership().isObserver(self)) {
       return new Vote(NONE, NONE, NONE);
     }
-    boolean mayLead = membership().mayLead(self) && reported.canAllFollow(self);
+    boolean mayLead = membership().mayLead(self) && reported.canAllFollow(self) && !isStandingBack;
     return new Vote(mayLead ? self : NONE, lastLoggedZxid, currentEpoch);
   }
 
@@ -219,6 +240,9 @@ public final class Election {
     }
     vote = new Vote(vote.leader(), vote.zxid(), epoch);
     reported.established(vote.leader());
+    refused.removeAll(failed);
+    failed.clear();
+    silent = NONE;
   }
 
   private void finish(Vote result, long roundOfResult) {
@@ -230,6 +254,7 @@ public final class Election {
     vote = result;
     voteRound = roundOfResult;
     finalizeAtMs = NEVER;
+    standsBackUntilMs = NEVER;
     sender.stop();
     votes.clear();
     results.clear();
@@ -245,6 +270,41 @@ public final class Election {
   /** Ignores the votes for that server until it connects anew, or {@link #forgetRefusals}. */
   public void refuse(long candidate) {
     refused.add(candidate);
+  }
+
+  /** As {@link #refuse}, and only until there is a leader. */
+  public void refuseForNow(long candidate) {
+    refuse(candidate);
+    failed.add(candidate);
+    skip(candidate);
+  }
+
+  /** Doesn't wait for the vote of that server, until it sends one. */
+  public void skip(long server) {
+    silent = server;
+  }
+
+  /** From now on, this server proposes itself only if no other one has its history. */
+  public void beLastResort() {
+    isLastResort = true;
+  }
+
+  private void limitStandingBack(long nowMs) {
+    standsBackUntilMs = isStandingBack ? Math.min(standsBackUntilMs, nowMs + STAND_BACK_MS) : NEVER;
+  }
+
+  private void stopStandingBack(long nowMs) {
+    isStandingBack = false;
+    standsBackUntilMs = NEVER;
+    reportedHasChanged(nowMs);
+  }
+
+  /** Asks the voters for their state, except the leader. Their answers are notifications. */
+  public void askVoters() {
+    Notification question = notification().asQuestion(++questions);
+    membership().voters().stream()
+        .filter(voter -> voter != self && voter != vote.leader())
+        .forEach(voter -> port.send(voter, question));
   }
 
   public boolean hasRefused() {
@@ -329,6 +389,9 @@ public final class Election {
 
   /** The oracle was read. */
   public void oracleSaid(long nowMs) {
+    if (isLooking() && oracle.permitsSoleVoter(membership())) {
+      limitStandingBack(nowMs);
+    }
     if (isLooking() && isSoleVoter()) {
       sender.resendSoon(nowMs);
       finishIfAlone();
@@ -338,6 +401,8 @@ public final class Election {
   public void tick(long nowMs) {
     if (nowMs >= finalizeAtMs) {
       finish(vote, round);
+    } else if (nowMs >= standsBackUntilMs) {
+      stopStandingBack(nowMs);
     } else if (nowMs >= sender.resendAtMs()) {
       boolean otherMayLead =
           otherLeadsSinceMs != NEVER && nowMs - otherLeadsSinceMs < SOLE_LEADER_MS;
@@ -365,8 +430,14 @@ public final class Election {
       }
       return;
     }
+    if (notification.missesLeader() && !senderIsLooking) {
+      // That server is about to leave its leader.
+      return;
+    }
     if (senderIsLooking) {
       results.remove(from);
+      silent = from == silent && !notification.isQuestion() ? NONE : silent;
+      limitStandingBack(nowMs);
       if (notification.electionEpoch() < round) {
         sender.answer(from, notification, notification(), nowMs);
       }
@@ -377,7 +448,8 @@ public final class Election {
                 && notification.electionEpoch() == round
                 && withdrawn.contains(notification.leader());
     if (isRefused || !membership().canFollow(notification.leader())) {
-      if (senderIsLooking && (isRefused || membership().isChanging())) {
+      if (senderIsLooking
+          && (isRefused || membership().isChanging() || notification.leader() == NONE)) {
         receivedUnusableVote(from, notification, nowMs);
       }
       return;
@@ -443,7 +515,12 @@ public final class Election {
       sender.answer(from, notification, notification(), nowMs);
     }
     votes.put(from, ballot);
-    finishIfQuorum(nowMs);
+    if (isStandingBack && vote.leader() == NONE) {
+      // That voter lacks transactions that this server has.
+      stopStandingBack(nowMs);
+    } else {
+      finishIfQuorum(nowMs);
+    }
   }
 
   private void receivedResult(long from, Ballot ballot, long nowMs) {
@@ -509,6 +586,7 @@ public final class Election {
   private boolean isSoleVoter() {
     return membership().isVoter(self)
         && own.zxid() != NO_DATABASE
+        && !isStandingBack
         && oracle.permitsSoleVoter(membership());
   }
 
@@ -530,7 +608,8 @@ public final class Election {
   /** Finishes, or begins the final wait for a better vote, if a quorum agrees with this server. */
   private void finishIfQuorum(long nowMs) {
     Ballot proposal = proposal();
-    if (!membership().quorum().isQuorum(voter -> votes.agrees(voter, proposal))) {
+    if (isStandingBack && vote.leader() == NONE
+        || !membership().quorum().isQuorum(voter -> votes.agrees(voter, proposal))) {
       finalizeAtMs = NEVER;
     } else if (noVoteIsMissing(proposal)) {
       finish(vote, round);
@@ -545,7 +624,7 @@ public final class Election {
    */
   private boolean noVoteIsMissing(Ballot proposal) {
     for (long voter : membership().voters()) {
-      boolean isLost = isDisconnected(voter);
+      boolean isLost = isDisconnected(voter) || voter == silent;
       if (voter != self && (isLost ? voter == vote.leader() : !votes.agrees(voter, proposal))) {
         return false;
       }

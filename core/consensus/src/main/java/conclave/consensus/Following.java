@@ -205,7 +205,7 @@ public final class Following {
     }
   }
 
-  /** A part of a snapshot has arrived. */
+  /** A part of a snapshot or of a packet has arrived. */
   public void progressed(long nowMs) {
     heardMs = nowMs;
   }
@@ -275,6 +275,11 @@ public final class Following {
     return log.features();
   }
 
+  /** When the last bytes of the leader arrived. */
+  public long heardMs() {
+    return heardMs;
+  }
+
   public boolean isServing() {
     return phase == Phase.BROADCAST;
   }
@@ -312,6 +317,7 @@ public final class Following {
       case ACK -> phase == Phase.BROADCAST && log.has(QuorumFeatures.LEADER_ACKS);
       case HANDOVER -> phase == Phase.BROADCAST && log.has(QuorumFeatures.HAND_OVER);
       case ANNOUNCEMENTS -> isSynchronising && log.has(QuorumFeatures.ANNOUNCEMENTS);
+      case HEARTBEAT -> phase == Phase.BROADCAST && log.has(QuorumFeatures.HEARTBEATS);
       case REQUEST, FOLLOWERINFO, OBSERVERINFO, ACKEPOCH -> false;
     };
   }

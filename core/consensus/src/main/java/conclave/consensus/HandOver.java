@@ -6,6 +6,7 @@ import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacketType;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class HandOver {
   private final Heartbeats heartbeats;
   private final History history;
   private final long wanted;
+  private LongPredicate isPreferred = sid -> true;
 
   HandOver(Learners learners, Heartbeats heartbeats, History history, long wanted) {
     this.learners = learners;
@@ -46,6 +48,20 @@ public final class HandOver {
           : "server " + wanted + " is not a voter that follows this leader";
     }
     return isQuorum(voter -> voter.stage() == Stage.READY) ? null : "too few voters would remain";
+  }
+
+  /** Restricts the candidates to these servers, unless none of them is one. */
+  public void prefer(LongPredicate preferred) {
+    if (Arrays.stream(learners.voters())
+        .anyMatch(voter -> isCandidate(voter) && preferred.test(voter.sid))) {
+      isPreferred = preferred;
+    }
+  }
+
+  /** Whether a candidate has synced a later transaction, so that its disk works. */
+  public boolean hasCandidateBeyond(long zxid) {
+    return Arrays.stream(learners.voters())
+        .anyMatch(voter -> isCandidate(voter) && voter.ackedZxid > zxid);
   }
 
   /** Asks the voters for a heartbeat. The leader must propose nothing from now on. */
@@ -93,6 +109,7 @@ public final class HandOver {
   private boolean isCandidate(LearnerLink voter) {
     Membership electorate = learners.electorate();
     return (wanted == ANY || voter.sid == wanted)
+        && isPreferred.test(voter.sid)
         && voter.stage() == Stage.READY
         && electorate.mayLead(voter.sid)
         && electorate.quorum().weight(voter.sid) != 0;

@@ -147,6 +147,7 @@ final class LearnerLink {
       case ACK -> isAtLeast(Stage.SYNCHRONISING);
       case PING -> pingsAnswered < pingsSent;
       case REQUEST, REVALIDATE -> stage == Stage.READY;
+      case HEARTBEAT -> stage == Stage.READY && has(QuorumFeatures.HEARTBEATS);
       case ANNOUNCEMENTS -> stage == Stage.READY && has(QuorumFeatures.ANNOUNCEMENTS);
       default -> false;
     };

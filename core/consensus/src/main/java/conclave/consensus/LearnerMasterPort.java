@@ -52,6 +52,11 @@ public interface LearnerMasterPort {
    */
   long sendSnapshot(long link);
 
+  /**
+   * Is called often while the log is read for one learner, so that the others hear of this server.
+   */
+  default void keepAlive() {}
+
   /** Closes the connection, without calling {@code closed} for it. */
   void close(long link, String why);
 

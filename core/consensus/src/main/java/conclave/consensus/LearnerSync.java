@@ -19,6 +19,7 @@ record LearnerSync(
     History history,
     DiskLog disk,
     ObjLongConsumer<LearnerLink> sendUncommitted) {
+  private static final int KEEP_ALIVE_BYTES = 1 << 20;
 
   /**
    * Synchronises the learners that wait for it.
@@ -150,12 +151,18 @@ record LearnerSync(
       return true;
     }
     long last = learner.lastZxid;
+    long readBytes = 0;
     try (DiskLog.Transactions older = plan.older()) {
       for (Proposal next = older.next(); next != null; next = older.next()) {
         if (!Zxid.followsInEnsemble(last, next.zxid()) || next.zxid() > plan.afterZxid()) {
           return false;
         }
         last = send(learner, next);
+        readBytes += next.body().length;
+        if (readBytes >= KEEP_ALIVE_BYTES) {
+          readBytes = 0;
+          learners.port.keepAlive();
+        }
       }
     }
     commit(learner, learner.lastZxid, last);

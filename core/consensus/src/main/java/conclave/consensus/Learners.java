@@ -153,7 +153,7 @@ final class Learners {
     if (packet.is(QuorumPacketType.PING)) {
       learner.pingsAnswered++;
       learner.verifiedZxid = learner.has(QuorumFeatures.IDENTITY) ? packet.zxid() : 0;
-    } else if (all.get(0) != learner) {
+    } else if (all.get(0) != learner && !packet.is(QuorumPacketType.HEARTBEAT)) {
       all.remove(learner);
       all.add(0, learner);
     }

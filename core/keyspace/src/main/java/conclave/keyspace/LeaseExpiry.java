@@ -24,6 +24,8 @@ public final class LeaseExpiry {
   /** The time that counts. */
   private long clockMs;
 
+  private boolean isSuspended;
+
   private record Timer(long deadlineMs, Lease lease) implements Comparable<Timer> {
     @Override
     public int compareTo(Timer other) {
@@ -81,9 +83,16 @@ public final class LeaseExpiry {
    * revokes them; until that is committed they exist, but can't be kept alive.
    */
   public List<Long> expire(long nowMs) {
+    return expire(nowMs, 0);
+  }
+
+  /**
+   * As {@link #expire(long)}, without the leases that have become due within the last milliseconds.
+   */
+  public List<Long> expire(long nowMs, long exceptLastMs) {
     advance(nowMs);
     List<Long> expired = new ArrayList<>();
-    while (!queue.isEmpty() && queue.first().deadlineMs <= clockMs) {
+    while (!queue.isEmpty() && queue.first().deadlineMs <= clockMs - exceptLastMs) {
       long id = queue.first().lease.id();
       remove(id);
       expired.add(id);
@@ -91,8 +100,14 @@ public final class LeaseExpiry {
     return expired;
   }
 
+  /** Stops or continues the time of all leases. */
+  public void suspend(boolean suspends, long nowMs) {
+    advance(nowMs);
+    isSuspended = suspends;
+  }
+
   private void advance(long nowMs) {
-    clockMs += Math.min(maxGapMs, Math.max(0, nowMs - lastCallMs));
+    clockMs += isSuspended ? 0 : Math.min(maxGapMs, Math.max(0, nowMs - lastCallMs));
     lastCallMs = Math.max(lastCallMs, nowMs);
   }
 }

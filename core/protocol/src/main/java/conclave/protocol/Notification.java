@@ -27,11 +27,17 @@ public record Notification(
     long ensembleId,
     @Nullable Sender sender) {
   /**
-   * The sender's own data, whichever server it votes for.
+   * The sender's own state, whichever server it votes for.
    *
    * @param isIncomplete whether it has lost transactions, and with them its vote
+   * @param features its {@link QuorumFeatures}
+   * @param missesLeader whether it follows a leader that has become silent
    */
-  public record Sender(long lastZxid, boolean isIncomplete) {}
+  public record Sender(long lastZxid, boolean isIncomplete, int features, boolean missesLeader) {
+    public Sender(long lastZxid, boolean isIncomplete) {
+      this(lastZxid, isIncomplete, 0, false);
+    }
+  }
 
   public static final int VERSION = 2;
 
@@ -103,6 +109,11 @@ public record Notification(
     return state == ServerState.LOOKING && electionEpoch < 0;
   }
 
+  /** Whether the sender follows a leader that has become silent. */
+  public boolean missesLeader() {
+    return sender != null && sender.missesLeader;
+  }
+
   /** Writes the body without its length prefix. */
   public void write(JuteWriter out) {
     out.writeInt(state.code());
@@ -121,6 +132,8 @@ public record Notification(
       if (sender != null) {
         out.writeLong(sender.lastZxid);
         out.writeBool(sender.isIncomplete);
+        out.writeInt(sender.features);
+        out.writeBool(sender.missesLeader);
       }
     }
   }
@@ -148,7 +161,9 @@ public record Notification(
     boolean isExtended = config != null && in.remaining() >= 12 && in.readInt() == ID_MAGIC;
     long id = isExtended ? in.readLong() : 0;
     Sender sender =
-        isExtended && in.remaining() >= 9 ? new Sender(in.readLong(), in.readBool()) : null;
+        isExtended && in.remaining() >= 14
+            ? new Sender(in.readLong(), in.readBool(), in.readInt(), in.readBool())
+            : null;
     return new Notification(
         state, leader, zxid, electionEpoch, peerEpoch, version, config, id, sender);
   }

@@ -53,6 +53,12 @@ public final class QuorumFeatures {
   /** Members pass on which features each member has last announced, by ANNOUNCEMENTS. */
   public static final int ANNOUNCEMENTS = 1 << 12;
 
+  /**
+   * Leader and learner exchange HEARTBEATs, by which the learner may answer its clients. A learner
+   * that misses them asks the voters about the leader.
+   */
+  public static final int HEARTBEATS = 1 << 13;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -64,7 +70,8 @@ public final class QuorumFeatures {
           | KEY_IMPORT
           | HAND_OVER
           | KEPT_CONNECTIONS
-          | ANNOUNCEMENTS;
+          | ANNOUNCEMENTS
+          | HEARTBEATS;
 
   private static final int MAGIC = 0x434e434c;
 

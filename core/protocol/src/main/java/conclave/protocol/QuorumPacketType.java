@@ -64,7 +64,12 @@ public enum QuorumPacketType {
    * With {@link QuorumFeatures#ANNOUNCEMENTS}. Leader to learner: the features of all members, and
    * the absent voters. Follower to leader: the features of its observers.
    */
-  ANNOUNCEMENTS(21);
+  ANNOUNCEMENTS(21),
+  /**
+   * Both ways, with {@link QuorumFeatures#HEARTBEATS}: the sender's time, and the last one that it
+   * has received.
+   */
+  HEARTBEAT(22);
 
   private static final QuorumPacketType[] BY_CODE = byCode();
 

@@ -56,6 +56,7 @@ public record ReplicaConfig(
       int initLimitTicks,
       int syncLimitTicks,
       int electionPauseMs,
+      Leadership leadership,
       boolean leaderServes,
       boolean readOnlyMode,
       boolean localSessions,
@@ -70,6 +71,17 @@ public record ReplicaConfig(
       Pauses pauses,
       @Nullable Changes changes,
       long lastCounter) {}
+
+  /**
+   * When and where the leader changes.
+   *
+   * @param timeoutMs for how long a leader may be silent; 0 for syncLimit, without heartbeats
+   * @param priority of this member; with 0, it leads only if no other one can
+   */
+  public record Leadership(int timeoutMs, int priority) {
+    /** As in ZooKeeper. */
+    public static final Leadership BY_SYNC_LIMIT = new Leadership(0, 1);
+  }
 
   /**
    * The maximum pauses of observers, so that they don't burden a new leader all at once.

@@ -85,7 +85,22 @@ public class ReplicaState {
   /** The {@link QuorumFeatures} that this member offers. */
   public int features() {
     return host.features()
-        & ~(ensemble().electionPauseMs() == 0 ? QuorumFeatures.KEPT_CONNECTIONS : 0);
+        & ~(ensemble().electionPauseMs() == 0 ? QuorumFeatures.KEPT_CONNECTIONS : 0)
+        & ~(ensemble().leadership().timeoutMs() == 0 ? QuorumFeatures.HEARTBEATS : 0);
+  }
+
+  /** Whether this member has {@link QuorumFeatures#HEARTBEATS}. */
+  public boolean hasHeartbeats() {
+    return ensemble().leadership().timeoutMs() != 0
+        && (host.features() & QuorumFeatures.HEARTBEATS) != 0;
+  }
+
+  public long syncLimitMs() {
+    return (long) ensemble().syncLimitTicks() * config.tickTimeMs();
+  }
+
+  public long initLimitMs() {
+    return (long) ensemble().initLimitTicks() * config.tickTimeMs();
   }
 
   /**

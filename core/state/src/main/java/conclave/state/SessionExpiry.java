@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
-import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * Finds sessions that have timed out.
@@ -126,15 +126,15 @@ public final class SessionExpiry {
    * couldn't receive heartbeats, so the delay doesn't count towards the timeouts.
    */
   public List<Long> expire(long nowMs) {
-    return expire(nowMs, id -> false);
+    return expire(nowMs, handle -> false);
   }
 
   /**
    * Like {@link #expire(long)}.
    *
-   * @param isPostponed whether a silent session is checked again in the next tick
+   * @param isPostponed whether a silent session is checked again by the next call
    */
-  public List<Long> expire(long nowMs, LongPredicate isPostponed) {
+  public List<Long> expire(long nowMs, Predicate<Handle> isPostponed) {
     noticePause(nowMs);
     List<Long> expired = new ArrayList<>();
     while (isDue(nowMs) && expired.size() < MAX_AT_ONCE) {
@@ -146,8 +146,8 @@ public final class SessionExpiry {
         long deadlineMs = deadline(handle);
         if (deadlineMs > nowMs) {
           put(handle, deadlineMs);
-        } else if (isPostponed.test(handle.sessionId)) {
-          put(handle, nextTickMs(nowMs));
+        } else if (isPostponed.test(handle)) {
+          put(handle, nowMs + 1);
         } else {
           handle.deadlineMs = 0;
           size--;

@@ -57,6 +57,7 @@ final class ReplicaConfigs {
         timing.initLimitTicks(),
         timing.syncLimitTicks(),
         timing.electionPauseMs(),
+        new ReplicaConfig.Leadership(timing.leaderTimeoutMs(), timing.leaderPriority()),
         ensemble.leaderServes(),
         config.features().readOnlyModeEnabled(),
         config.features().localSessionsEnabled(),

@@ -42,6 +42,15 @@ public sealed interface Fault {
   /** A process doesn't run for a while, as after SIGSTOP or during a garbage collection. */
   record Pause(int member, long forMs) implements Fault {}
 
+  /** A replica doesn't run for a while, but its event loops do, as when it blocks in a write. */
+  record Stall(int member, long forMs) implements Fault {}
+
+  /** Connections to a member's quorum port or election port are held up; new ones fail. */
+  record PortCut(int member, boolean isQuorumPort, long forMs) implements Fault {}
+
+  /** Two members don't reach each other. */
+  record LinkCut(int a, int b, long forMs) implements Fault {}
+
   /** Messages from one machine to another are held up. */
   record OneWay(int from, int to, long forMs) implements Fault {}
 

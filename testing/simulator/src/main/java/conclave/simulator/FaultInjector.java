@@ -56,6 +56,8 @@ final class FaultInjector {
       members.forEach(member -> member.crash(blackout.kind(), blackout.downMs()));
     } else if (fault instanceof Fault.Pause pause) {
       member(pause.member()).pause(pause.forMs());
+    } else if (fault instanceof Fault.Stall stall) {
+      member(stall.member()).stall(stall.forMs());
     } else if (fault instanceof Fault.ClockJump jump) {
       member(jump.member()).jump(jump.byMs());
     } else if (fault instanceof Fault.Snapshot snapshot) {
@@ -64,6 +66,7 @@ final class FaultInjector {
         host.run(host::snapshotDue);
       }
     } else if (fault instanceof Fault.Upgrade upgrade) {
+      ensemble.invariants().certainty().end();
       member(upgrade.member()).crash(CrashKind.KILL, upgrade.downMs());
       member(upgrade.member()).quorumFeatures(upgrade.features());
     } else if (fault instanceof Fault.MixUp mixUp) {
@@ -88,6 +91,16 @@ final class FaultInjector {
   private boolean injectIntoNetwork(Fault fault) {
     if (fault instanceof Fault.OneWay cut) {
       cut(cut.from(), cut.to(), cut.forMs());
+    } else if (fault instanceof Fault.LinkCut cut) {
+      cut(cut.a(), cut.b(), cut.forMs());
+      cut(cut.b(), cut.a(), cut.forMs());
+    } else if (fault instanceof Fault.PortCut cut) {
+      network.cutPorts(
+          cut.member(),
+          cut.isQuorumPort()
+              ? SimulatedHost.QUORUM_PORT::equals
+              : ElectionLinks.Port.class::isInstance,
+          cut.forMs());
     } else if (fault instanceof Fault.Partition partition) {
       for (int a = 0; a < members.size(); a++) {
         for (int b = 0; b < members.size(); b++) {

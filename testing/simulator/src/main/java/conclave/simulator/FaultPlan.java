@@ -51,6 +51,10 @@ final class FaultPlan {
       SplittableRandom random = new Randoms(seed).of(Purpose.HAND_OVERS, 0);
       add(faults, options, 0, () -> Randoms.gap(random, 5_000), () -> handOver(random, options));
     }
+    if (options.greyFaults && options.faultEveryMs > 0) {
+      FaultPlan plan = new FaultPlan(~seed, options);
+      add(faults, options, 0, () -> Randoms.gap(plan.random, 30_000), plan::grey);
+    }
     if (options.overload) {
       faults.removeIf(timed -> timed.atMs() < options.durationMs() / 3 && !timed.fault().isLoad());
       SplittableRandom random = new Randoms(seed).of(Purpose.OVERLOAD, 0);
@@ -203,6 +207,17 @@ final class FaultPlan {
           new Fault.Damage(member(), random.nextLong() >>> 1, 1 << random.nextInt(8), downMs());
       case CLOCK -> new Fault.ClockJump(member(), random.nextLong(-100_000, 100_000));
       case SNAPSHOT -> new Fault.Snapshot(member());
+    };
+  }
+
+  private Fault grey() {
+    int member = member();
+    long forMs = 500 + random.nextLong(15_000);
+    return switch (random.nextInt(4)) {
+      case 0 -> new Fault.Stall(member, forMs);
+      case 1 -> new Fault.LinkCut(member, other(member), forMs);
+      case 2 -> new Fault.PortCut(member, random.nextInt(4) != 0, forMs);
+      default -> new Fault.HangingDisk(member, forMs / 2);
     };
   }
 

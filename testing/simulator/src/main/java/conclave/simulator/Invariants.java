@@ -39,6 +39,7 @@ final class Invariants {
   private final Map<Long, byte[]> uncommitted = new HashMap<>();
 
   private final HeartbeatChecker heartbeats = new HeartbeatChecker();
+  private final CertaintyChecker certainty;
 
   Invariants(
       Scheduler scheduler,
@@ -51,6 +52,11 @@ final class Invariants {
     this.members = members;
     this.quorums = quorums;
     this.log = log;
+    this.certainty = new CertaintyChecker(scheduler, options);
+  }
+
+  CertaintyChecker certainty() {
+    return certainty;
   }
 
   CommittedLog log() {
@@ -405,6 +411,7 @@ final class Invariants {
             || members.stream()
                 .anyMatch(other -> other.state().isSoleVoter && other.log().hasDurably(zxid, hash));
     check(hasQuorum, "a committed transaction is on the disks of a quorum", member, zxid);
+    certainty.committed(txn);
     log.keys().commit(txn, scheduler.nowUs());
     log.commit(txn, hash);
   }

@@ -47,6 +47,7 @@ final class Member implements Network.Listener {
   private boolean powered = true;
   private boolean startPlanned;
   private long pausedUntilUs;
+  private long stalledUntilUs;
   private long wallOffsetMs;
 
   private long slowSyncUs;
@@ -305,6 +306,20 @@ final class Member implements Network.Listener {
     pausedUntilUs = Math.max(pausedUntilUs, scheduler.nowUs() + forMs * Scheduler.MS);
   }
 
+  /** Whether the replica is blocked. */
+  boolean isStalled() {
+    return scheduler.nowUs() < stalledUntilUs;
+  }
+
+  void stall(long forMs) {
+    stalledUntilUs = Math.max(stalledUntilUs, scheduler.nowUs() + forMs * Scheduler.MS);
+  }
+
+  /** The replica itself writes a file. */
+  void stallWhileDiskHangs() {
+    stalledUntilUs = Math.max(stalledUntilUs, diskHangsUntilUs);
+  }
+
   void slowDisk(long syncMs, long forMs) {
     slowSyncUs = syncMs * Scheduler.MS;
     slowSyncs++;
@@ -340,6 +355,7 @@ final class Member implements Network.Listener {
   void heal() {
     pausedUntilUs = Math.min(pausedUntilUs, scheduler.nowUs());
     diskHangsUntilUs = 0;
+    stalledUntilUs = 0;
     slowSyncs = 0;
     fullDisk = 0;
     errorIn = -1;

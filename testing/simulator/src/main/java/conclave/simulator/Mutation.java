@@ -90,6 +90,11 @@ class Mutation {
     return true;
   }
 
+  /** Replaces the deadline that the event loop compares with its clock. */
+  long answersUntilMs(long published) {
+    return published;
+  }
+
   /** Whether an elected leader ends its clients' pause before it has a quorum. */
   boolean resumesWhenElected() {
     return false;

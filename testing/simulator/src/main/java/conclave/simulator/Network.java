@@ -7,6 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,8 @@ final class Network {
 
   /** The timeout for connecting to a machine that doesn't answer. */
   private static final long CONNECT_TIMEOUT_US = 5 * Scheduler.SECOND;
+
+  private static final long RETRANSMISSION_US = 500 * Scheduler.MS;
 
   /** Whether a machine accepts connections. */
   enum Reachable {
@@ -54,6 +58,9 @@ final class Network {
   interface Connected {
     @Nullable Handler connected(@Nullable End end);
   }
+
+  /** Ports of a machine whose packets are dropped. */
+  private record PortCut(int machine, Predicate<Object> ports) {}
 
   /** One direction between two machines. */
   private final class Direction {
@@ -110,6 +117,7 @@ final class Network {
 
     boolean scheduled;
     boolean dead;
+    BooleanSupplier isPortCut = () -> false;
 
     Stream(Direction direction, End to) {
       this.direction = direction;
@@ -165,6 +173,11 @@ final class Network {
       }
       if (direction.cuts > 0) {
         direction.stalled.add(this);
+        return;
+      }
+      if (isPortCut.getAsBoolean()) {
+        scheduled = true;
+        scheduler.after(RETRANSMISSION_US, this::arrive);
         return;
       }
       Sent sent = inFlight.pollFirst();
@@ -288,6 +301,7 @@ final class Network {
   private final List<Listener> listeners = new ArrayList<>();
   private final Direction[][] directions;
   private final List<End> ends = new ArrayList<>();
+  private final List<PortCut> portCuts = new ArrayList<>();
   private final SplittableRandom random;
 
   /**
@@ -323,7 +337,9 @@ final class Network {
         delayUs,
         () -> {
           Reachable reachable =
-              there.cuts > 0 || back.cuts > 0 ? Reachable.SILENT : listeners.get(to).reachable();
+              there.cuts > 0 || back.cuts > 0 || isCut(to, port)
+                  ? Reachable.SILENT
+                  : listeners.get(to).reachable();
           switch (reachable) {
             case SILENT ->
                 scheduler.after(CONNECT_TIMEOUT_US - delayUs, () -> result.connected(null));
@@ -337,6 +353,8 @@ final class Network {
     End near = new End(from, to, null);
     End far = near.peer;
     Stream back = far.out;
+    back.isPortCut = () -> isCut(to, port);
+    near.out.isPortCut = back.isPortCut;
     // Messages must not arrive before the connection is established.
     long established = scheduler.nowUs() + back.direction.delayUs();
     back.lastArrivalUs = established;
@@ -357,6 +375,17 @@ final class Network {
 
   void cut(int from, int to) {
     directions[from][to].cuts++;
+  }
+
+  void cutPorts(int machine, Predicate<Object> ports, long forMs) {
+    PortCut cut = new PortCut(machine, ports);
+    portCuts.add(cut);
+    scheduler.after(forMs * Scheduler.MS, () -> portCuts.remove(cut));
+  }
+
+  private boolean isCut(int machine, Object port) {
+    return !portCuts.isEmpty()
+        && portCuts.stream().anyMatch(cut -> cut.machine == machine && cut.ports.test(port));
   }
 
   /** Cuts a direction until {@link #healAll}. */
@@ -416,6 +445,7 @@ final class Network {
 
   /** Ends all faults. */
   void healAll() {
+    portCuts.clear();
     for (int from = 0; from < directions.length; from++) {
       for (int to = 0; to < directions.length; to++) {
         Direction direction = directions[from][to];

@@ -4,6 +4,7 @@ import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Zxid;
 import conclave.simulator.Randoms.Purpose;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -23,6 +24,10 @@ public final class Options implements Cloneable {
           | QuorumFeatures.LEADER_ACKS
           | QuorumFeatures.KEYS
           | QuorumFeatures.BCRYPT;
+
+  /** The features of version 0.3.0. */
+  static final int WITHOUT_HEARTBEATS =
+      QuorumFeatures.ALL & ~QuorumFeatures.ANNOUNCEMENTS & ~QuorumFeatures.HEARTBEATS;
 
   /** Kinds of faults. */
   public enum Kind {
@@ -68,7 +73,14 @@ public final class Options implements Cloneable {
   final int tickTimeMs = 2000;
   int initLimitTicks;
   int syncLimitTicks;
-  int electionPauseMs = 1000;
+  int electionPauseMs = 3000;
+  int leaderTimeoutMs = 800;
+
+  /** The leaderPriority of the first members; the others have 1. */
+  List<Integer> priorities = List.of();
+
+  /** Whether replicas stop while their event loops run, and single links and ports are cut. */
+  boolean greyFaults;
 
   /** Whether clients may connect to the leader. */
   boolean leaderServes;
@@ -191,7 +203,12 @@ public final class Options implements Cloneable {
         random.nextInt(6) == 0 ? pick(random, 100, 500, 3_000) : Zxid.LAST_COUNTER;
     options.observerMasters = random.nextBoolean();
     options.mixedVersions = random.nextBoolean();
-    options.electionPauseMs = pick(random, 0, 100, 1000, 1000, 10_000, 10_000);
+    options.electionPauseMs = pick(random, 0, 100, 3000, 3000, 10_000, 10_000);
+    options.leaderTimeoutMs = pick(random, 0, 800, 800, 800, 2000, 2000);
+    options.greyFaults = random.nextBoolean();
+    if (random.nextInt(4) == 0) {
+      options.priorities = random.ints(options.members(), 0, 3).boxed().toList();
+    }
     if (!options.mixedVersions && new Randoms(seed).of(Purpose.KEY_CLIENTS, -1).nextBoolean()) {
       options.keyClients = KEY_CLIENTS;
     }
@@ -232,8 +249,16 @@ public final class Options implements Cloneable {
   /** Draws the {@link QuorumFeatures} of a version that can store this ensemble's data. */
   int anyVersion(SplittableRandom random) {
     return mixedVersions
-        ? pick(random, 0, QuorumFeatures.CUMULATIVE, WITHOUT_IDENTITY, QuorumFeatures.ALL)
-        : pick(random, WITHOUT_IDENTITY, QuorumFeatures.ALL, QuorumFeatures.ALL);
+        ? pick(
+            random,
+            0,
+            QuorumFeatures.CUMULATIVE,
+            WITHOUT_IDENTITY,
+            WITHOUT_HEARTBEATS,
+            QuorumFeatures.ALL,
+            QuorumFeatures.ALL)
+        : pick(
+            random, WITHOUT_IDENTITY, WITHOUT_HEARTBEATS, QuorumFeatures.ALL, QuorumFeatures.ALL);
   }
 
   Options with(Consumer<Options> change) {

@@ -5,10 +5,13 @@ import java.util.ArrayDeque;
 
 /** Passes inputs to a replica in batches of random size, and wakes it when it wants. */
 final class ReplicaBatches {
+  private static final long STALL_CHECK_US = 50 * Scheduler.MS;
+
   private final SimulatedHost host;
   private final ArrayDeque<Runnable> inputs = new ArrayDeque<>();
   private boolean isScheduled;
   private boolean isRunning;
+  private boolean wasStalled;
   private long wakeAtUs = Long.MAX_VALUE;
   private long nowMs;
 
@@ -37,6 +40,15 @@ final class ReplicaBatches {
   }
 
   private void run() {
+    if (host.member.isStalled()) {
+      wasStalled = true;
+      host.after(STALL_CHECK_US, this::run);
+      return;
+    }
+    if (wasStalled) {
+      wasStalled = false;
+      host.flushLinks();
+    }
     isScheduled = false;
     if (isRunning) {
       throw new IllegalStateException("nested batches");
@@ -47,7 +59,7 @@ final class ReplicaBatches {
     } finally {
       isRunning = false;
     }
-    if (!inputs.isEmpty()) {
+    if (!inputs.isEmpty() || host.member.isStalled()) {
       scheduleBatch();
     }
     wakeLater();

@@ -86,6 +86,11 @@ final class ServerConnection implements ClientLink, Network.Handler {
     }
     byte[] frame = readAhead.poll();
     if (frame == null && !unread.isEmpty()) {
+      // The session may have to wait from here on.
+      session.touch();
+      if (!session.acceptsFrames()) {
+        return null;
+      }
       frame = unread.removeFirst();
       session.bytesReceived(frame.length);
       clients.touched(session);

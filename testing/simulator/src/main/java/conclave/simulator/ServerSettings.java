@@ -2,6 +2,7 @@ package conclave.simulator;
 
 import conclave.consensus.ElectionSettings;
 import conclave.consensus.LeaderSettings;
+import conclave.protocol.QuorumFeatures;
 import conclave.replica.ReplicaConfig;
 import conclave.simulator.Options.Sessions;
 import conclave.state.StateConfig;
@@ -57,6 +58,12 @@ final class ServerSettings {
             options.initLimitTicks,
             options.syncLimitTicks,
             options.electionPauseMs,
+            new ReplicaConfig.Leadership(
+                options.leaderTimeoutMs,
+                member.index() < options.priorities.size()
+                        && (member.quorumFeatures() & QuorumFeatures.HEARTBEATS) != 0
+                    ? options.priorities.get(member.index())
+                    : 1),
             options.leaderServes,
             options.readOnlyMode,
             options.sessions != Sessions.GLOBAL,

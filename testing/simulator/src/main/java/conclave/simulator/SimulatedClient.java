@@ -31,6 +31,7 @@ final class SimulatedClient implements Network.Listener {
   private final Scheduler scheduler;
   private final Network network;
   private final HistoryChecker checker;
+  private final CertaintyChecker certainty;
   private final SplittableRandom random;
   private final RandomRequests requests;
   private final List<Integer> servers;
@@ -42,6 +43,7 @@ final class SimulatedClient implements Network.Listener {
   private HistoryChecker.Session session;
   private int timeoutMs;
   private int xid;
+  private int connections;
   private @Nullable ClientConnection connection;
 
   /** When the newest answered ping was sent. */
@@ -83,6 +85,7 @@ final class SimulatedClient implements Network.Listener {
     this.scheduler = ensemble.scheduler();
     this.network = ensemble.network();
     this.checker = checker;
+    this.certainty = ensemble.invariants().certainty();
     this.random = ensemble.randoms().of(Purpose.CLIENT, number);
     this.requests = new RandomRequests(random, ensemble.options());
     this.servers = servers;
@@ -164,6 +167,16 @@ final class SimulatedClient implements Network.Listener {
 
   int address() {
     return address;
+  }
+
+  /** Sets the timeout of the first session. */
+  void timeoutMs(int ms) {
+    timeoutMs = ms;
+  }
+
+  /** How often a server has accepted this client. */
+  int connections() {
+    return connections;
   }
 
   boolean isStarted() {
@@ -322,6 +335,7 @@ final class SimulatedClient implements Network.Listener {
       return;
     }
     to.established = true;
+    connections++;
     if (Boolean.TRUE.equals(response.readOnly())) {
       log(() -> "is connected read-only");
       to.readOnly = true;
@@ -368,6 +382,9 @@ final class SimulatedClient implements Network.Listener {
     servedUs = from.readOnly ? servedUs : scheduler.nowUs();
     if (header.xid() == Xid.PING) {
       provenUs = Math.max(provenUs, from.pingsUs.removeFirst());
+      if (!from.readOnly) {
+        certainty.certain(session.id(), certainUntilUs());
+      }
       return;
     }
     log(() -> "gets reply " + header.xid() + " " + error + " at " + hex(header.zxid()));

@@ -144,7 +144,11 @@ final class SimulatedClients extends SessionLoop {
 
   /** Notes that a session is active, so that it must not expire within its timeout. */
   void touched(ClientSession session) {
-    if (session.hasSession() && serving == Serving.ALL && !isReplicaPaused && !isPaused()) {
+    if (session.hasSession()
+        && session.isOpen()
+        && serving == Serving.ALL
+        && !isReplicaPaused
+        && !isPaused()) {
       host.activity.heard(session.sessionId(), session.timeoutMs(), host.member.monotonicMs());
     }
   }
@@ -258,6 +262,10 @@ final class SimulatedClients extends SessionLoop {
           () -> {
             releaseScheduled = false;
             checkTimedWaits();
+            if (isPaused()) {
+              // The permission may have returned.
+              processDeliveries();
+            }
           });
     }
   }
@@ -282,6 +290,16 @@ final class SimulatedClients extends SessionLoop {
   @Override
   protected Serving serving() {
     return serving;
+  }
+
+  @Override
+  protected long answersUntilMs() {
+    return host.ensemble.mutation().answersUntilMs(host.replica().answersUntilMs());
+  }
+
+  @Override
+  protected long electionPauseMs() {
+    return host.ensemble.options().electionPauseMs;
   }
 
   @Override
@@ -317,7 +335,7 @@ final class SimulatedClients extends SessionLoop {
   @Override
   protected @Nullable Delivery poll() {
     Delivery next = deliveries.pollFirst();
-    wasPaused &= !(next instanceof Delivery.Pause);
+    wasPaused &= !(next instanceof Delivery.Pause) && (next != null || isReplicaPaused);
     return next;
   }
 

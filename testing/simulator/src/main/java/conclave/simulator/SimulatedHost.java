@@ -358,6 +358,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
       storage().epochs().writeAccepted(epoch);
     }
     memberState.acceptedOnDisk = epoch;
+    member.stallWhileDiskHangs();
     effect();
   }
 
@@ -493,7 +494,9 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   @Override
   public void flushLinks() {
     effect();
-    quorumLinks.flush();
+    if (!member.isStalled()) {
+      quorumLinks.flush();
+    }
   }
 
   /** The replica doesn't rely on it: packets may already be on their way to it. */

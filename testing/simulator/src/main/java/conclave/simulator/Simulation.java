@@ -43,7 +43,7 @@ public final class Simulation {
   private static final long MAX_SESSION_TIMEOUT_MS = 32_000;
 
   /** For clients that tests add. */
-  private static final int SPARE_MACHINES = 2;
+  private static final int SPARE_MACHINES = 12;
 
   private final Options options;
   private final Randoms randoms;

@@ -2,14 +2,12 @@ package conclave.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.Leading;
 import conclave.consensus.Membership;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.replica.Serving;
 import conclave.simulator.Fault.CrashKind;
-import conclave.simulator.Fault.Timed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,66 +30,6 @@ class ScenariosTest {
         .withLoad(6, 100, 4)
         .withHistory(1000, 500)
         .withoutFaults();
-  }
-
-  /** A simulation that a test controls. */
-  private static final class Script {
-    final Simulation simulation;
-
-    Script(long seed, Options options) {
-      simulation = new Simulation(seed, options, Mutation.NONE, null);
-      simulation.begin();
-      simulation.awaitAvailable();
-      pass(3 * SECOND);
-    }
-
-    void pass(long ms) {
-      simulation.scheduler().runUntil(simulation.scheduler().nowUs() + ms * Scheduler.MS);
-    }
-
-    void now(Fault fault) {
-      simulation.schedule(new Timed(simulation.scheduler().nowUs() / Scheduler.MS, fault));
-      simulation.scheduler().runUntil(simulation.scheduler().nowUs() + 1);
-    }
-
-    int leader() {
-      return simulation.members().stream()
-          .filter(Simulation::isLeading)
-          .findFirst()
-          .orElseThrow(() -> new AssertionError("there is no leader"))
-          .index();
-    }
-
-    /** Waits until a member is elected, and returns it before it leads. */
-    int elected() {
-      while (true) {
-        simulation.scheduler().runUntil(simulation.scheduler().nowUs() + 20);
-        for (Member member : simulation.members()) {
-          SimulatedHost host = member.host();
-          Leading leading = host == null ? null : host.replica().leading();
-          if (leading != null && leading.phase().ordinal() < Leading.Phase.BROADCAST.ordinal()) {
-            return member.index();
-          }
-        }
-      }
-    }
-
-    int follower() {
-      return (leader() + 1) % simulation.members().size();
-    }
-
-    long committed() {
-      return simulation.invariants().log().last();
-    }
-
-    /** Cuts one member off from the others. Clients still reach it. */
-    void cutOff(int member, long forMs) {
-      now(new Fault.Partition(1 << member, forMs));
-    }
-
-    void end() {
-      simulation.end();
-    }
   }
 
   /** ZK-2845, ZK-1653: other members have led meanwhile. */

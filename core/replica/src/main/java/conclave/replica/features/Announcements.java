@@ -54,6 +54,12 @@ public final class Announcements {
     return table.allHave(memberships.electorate().voters(), feature);
   }
 
+  /** As {@link #allVotersHave}, with the observers. */
+  public boolean allMembersHave(int feature) {
+    return table.allHave(memberships.current().config().members().keySet(), feature)
+        && table.allHave(memberships.newest().config().members().keySet(), feature);
+  }
+
   private void store(FeatureTable next) {
     if (!next.equals(table)) {
       table = next;

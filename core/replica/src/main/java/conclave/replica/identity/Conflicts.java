@@ -84,8 +84,7 @@ public final class Conflicts {
   /** Whether to wait for other candidates: for initLimit after the first call without a leader. */
   boolean doubts() {
     doubtsSinceMs = Math.min(doubtsSinceMs, replica.nowMs());
-    long limitMs = (long) replica.ensemble().initLimitTicks() * replica.config.tickTimeMs();
-    return replica.nowMs() - doubtsSinceMs < limitMs;
+    return replica.nowMs() - doubtsSinceMs < replica.initLimitMs();
   }
 
   public void retried() {

@@ -72,6 +72,9 @@ public final class KeyCalls {
 
   private long termEndedMs = Long.MIN_VALUE;
 
+  /** Whether this member is in a term, but has long had no contact with a quorum. */
+  private boolean isCutOff;
+
   /** A change in flight. */
   public static final class Pending {
     private final KeyCall.Execute call;
@@ -223,6 +226,10 @@ public final class KeyCalls {
       fail(call, Reason.TIMED_OUT);
       return false;
     }
+    if (isCutOff) {
+      fail(call, Reason.NO_LEADER);
+      return false;
+    }
     if (!isEstablished || isResumeDue) {
       awaitLeader(call, sinceMs);
       return false;
@@ -282,6 +289,17 @@ public final class KeyCalls {
       }
     }
     return count > 0;
+  }
+
+  /** While this member is cut off, all calls fail, so that their clients try another one. */
+  public void cutOff(boolean isNowCutOff) {
+    isCutOff = isNowCutOff;
+    if (isCutOff) {
+      changes.values().forEach(change -> fail(change.call, Reason.TIMED_OUT));
+      changes.clear();
+      questions.values().forEach(call -> fail(call, Reason.NO_LEADER));
+      questions.clear();
+    }
   }
 
   /** The state is about to be replaced, so this member won't learn which changes were committed. */

@@ -203,12 +203,20 @@ public final class KeyOrder {
     return keys().areUsed() ? nextTickMs : Long.MAX_VALUE;
   }
 
-  public void tick() {
+  /** Stops the time of leases while their clients can't renew them. */
+  public void suspendLeases(boolean suspends) {
+    expiry.suspend(suspends, replica.nowMs());
+  }
+
+  /**
+   * @param unconfirmedMs the time since a quorum has last confirmed this leader
+   */
+  public void tick(long unconfirmedMs) {
     if (replica.nowMs() < nextWakeMs()) {
       return;
     }
     nextTickMs = replica.nowMs() + TICK_MS;
-    for (long lease : expiry.expire(replica.nowMs())) {
+    for (long lease : expiry.expire(replica.nowMs(), unconfirmedMs)) {
       execute(new Request.As(null, new Request.LeaseRevoke(lease)), SERVER, null);
     }
     limitHistory();

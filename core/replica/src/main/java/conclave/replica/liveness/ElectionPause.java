@@ -28,6 +28,14 @@ public final class ElectionPause {
 
   private long deadlineMs = NEVER;
 
+  /** The role's permission to answer clients. */
+  private volatile long permittedUntilMs = NEVER;
+
+  /**
+   * The same for the event loops. A new term's permission isn't for sessions that are still paused.
+   */
+  private volatile long answersUntilMs = NEVER;
+
   /** The epoch in which the connections were last served. */
   private long epoch;
 
@@ -44,6 +52,30 @@ public final class ElectionPause {
 
   public boolean isActive() {
     return deadlineMs != NEVER;
+  }
+
+  /** Sets until when the role may answer clients. Must precede {@link #serve}. */
+  public void permit(long untilMs) {
+    if (untilMs != permittedUntilMs) {
+      permittedUntilMs = untilMs;
+      publish();
+    }
+  }
+
+  private void publish() {
+    if (!isActive()) {
+      answersUntilMs = permittedUntilMs;
+    }
+  }
+
+  /** {@link Long#MAX_VALUE} outside of a term; any thread. */
+  public long permittedUntilMs() {
+    return permittedUntilMs;
+  }
+
+  /** Until when the event loops may answer sessions; any thread. */
+  public long answersUntilMs() {
+    return answersUntilMs;
   }
 
   /** The role begins to serve these clients. */
@@ -85,6 +117,7 @@ public final class ElectionPause {
     } else {
       closeConnections();
     }
+    permit(NEVER);
   }
 
   private static boolean logsMoves(int features) {
@@ -127,6 +160,7 @@ public final class ElectionPause {
     due = null;
     deadlineMs = NEVER;
     resubmission.run();
+    publish();
     replica.host.pause(Delivery.Pause.RESUME);
     return true;
   }
@@ -146,6 +180,7 @@ public final class ElectionPause {
     }
     sessions.closeAll();
     replica.host.pause(Delivery.Pause.ABORT);
+    publish();
   }
 
   public void tick() {

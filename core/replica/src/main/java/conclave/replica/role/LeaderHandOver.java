@@ -5,6 +5,7 @@ import conclave.consensus.HandOver;
 import conclave.consensus.Leading;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HandOverRequest;
+import conclave.replica.liveness.LeaderPlacement;
 import conclave.state.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +14,19 @@ final class LeaderHandOver {
   /** After this time, a leader that hands over steps down without a successor. */
   static final long TIMEOUT_MS = 500;
 
+  /** The time for a successor to prove that its disk works. Clients don't wait meanwhile. */
+  private static final long PROBE_MS = 2_000;
+
   private final Role role;
   private final ReplicaContext context;
   private final Election election;
   private final Leading leading;
+  private final LeaderPlacement placement;
+
+  /** Waits until its successor has synced a transaction after {@link #probeAfterZxid}. */
+  private @Nullable HandOver probed;
+
+  private long probeAfterZxid = -1;
 
   /**
    * Once set, learners' requests aren't ordered any more, and the role ends by {@link #deadlineMs}.
@@ -32,7 +42,8 @@ final class LeaderHandOver {
 
   private long successor = Role.NO_SUCCESSOR;
 
-  LeaderHandOver(Role role, Election election, Leading leading) {
+  LeaderHandOver(Role role, Election election, Leading leading, LeaderPlacement placement) {
+    this.placement = placement;
     this.role = role;
     this.context = role.context;
     this.election = election;
@@ -53,12 +64,16 @@ final class LeaderHandOver {
 
   /** See {@link Replica#handOver}. */
   @Nullable String to(long wanted) {
-    if (handOver != null) {
+    if (handOver != null || probed != null) {
       return "a hand-over is in progress";
     }
     HandOver planned = leading.handOver(wanted);
     String obstacle = obstacle(planned);
-    if (obstacle == null) {
+    if (obstacle == null && context.hasHeartbeats()) {
+      probed = planned;
+      probeAfterZxid = context.history.lastZxid();
+      deadlineMs = context.nowMs() + PROBE_MS;
+    } else if (obstacle == null) {
       begin(planned);
     }
     return obstacle;
@@ -82,12 +97,52 @@ final class LeaderHandOver {
   void beforeStop() {
     if (handOver == null) {
       isDraining = true;
-      begin(leading.handOver(HandOver.ANY));
+      HandOver planned = toAny();
+      if (context.hasHeartbeats() && obstacle(planned) == null) {
+        probeAfterZxid = context.history.committedZxid();
+      }
+      begin(planned);
+    }
+  }
+
+  private HandOver toAny() {
+    HandOver planned = leading.handOver(HandOver.ANY);
+    planned.prefer(placement::isPreferred);
+    return planned;
+  }
+
+  /**
+   * Whether the leader must order a transaction, by which a successor proves that its disk works.
+   */
+  boolean needsTransaction() {
+    return context.history.lastZxid() == probeAfterZxid;
+  }
+
+  void beginIfProven() {
+    if (probed != null && probed.hasCandidateBeyond(probeAfterZxid)) {
+      begin(probed);
+    }
+  }
+
+  /** Hands over if another voter would be the better leader. */
+  private void checkPlacement() {
+    long behindMs = placement.checkDisk();
+    if (behindMs > 0 && obstacle(toAny()) == null) {
+      context.host.warn(
+          "Handing over the leadership: this server's disk is %d ms behind its followers'. Check the disk of dataLogDir."
+              .formatted(behindMs));
+      begin(toAny());
+      return;
+    }
+    Long preferred = placement.checkPriorities();
+    if (preferred != null && to(preferred) == null) {
+      context.host.info("Server " + preferred + " has a higher leaderPriority, and is to lead.");
     }
   }
 
   private void begin(HandOver planned) {
     handOver = planned;
+    probed = null;
     deadlineMs = context.nowMs() + TIMEOUT_MS;
     planned.begin();
   }
@@ -115,8 +170,15 @@ final class LeaderHandOver {
   }
 
   void tick() {
-    if (context.nowMs() >= deadlineMs) {
+    if (context.nowMs() >= deadlineMs && probed != null) {
+      probed = null;
+      deadlineMs = Long.MAX_VALUE;
+      context.host.warn(
+          "Not handing over: the successor has synced no transaction within " + PROBE_MS + " ms.");
+    } else if (context.nowMs() >= deadlineMs) {
       role.end("the hand-over has taken more than " + TIMEOUT_MS + " ms");
+    } else if (handOver == null && role.isEstablished() && context.hasHeartbeats()) {
+      checkPlacement();
     }
   }
 

@@ -82,8 +82,9 @@ final class LeaderLiveness {
 
   /** This member doesn't vote until its log is durable, so another one is elected. */
   void stepDownIfDiskHangs() {
-    long syncLimitMs = (long) context.ensemble().syncLimitTicks() * context.config.tickTimeMs();
-    if (context.backlog.isFull() && context.nowMs() - context.backlog.progressMs() >= syncLimitMs) {
+
+    if (context.backlog.isFull()
+        && context.nowMs() - context.backlog.progressMs() >= context.syncLimitMs()) {
       leading.stepDown("the disk of the transaction log has completed no sync within syncLimit");
     }
   }

@@ -8,6 +8,7 @@ import conclave.consensus.Oracle;
 import conclave.consensus.Proposal;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
+import conclave.protocol.HandOverRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
@@ -28,7 +29,9 @@ import conclave.replica.Submission;
 import conclave.replica.identity.Introduction;
 import conclave.replica.identity.LearnerCheck;
 import conclave.replica.keys.KeyOrder;
-import conclave.replica.tracking.ExpiryTimer;
+import conclave.replica.liveness.LeaderPlacement;
+import conclave.replica.liveness.Permissions;
+import conclave.replica.liveness.QuorumContact;
 import conclave.replica.tracking.LearnerReports;
 import conclave.replica.tracking.SessionMove;
 import conclave.replica.tracking.SessionTable;
@@ -58,18 +61,24 @@ final class LeaderRole extends ServingRole implements LeaderPort {
    */
   private record Task(long zxid, long round, Runnable action) {}
 
+  /** For how long an elected server that no voter has reached lets the others elect without it. */
+  private static final long STAND_BACK_MS = 1_000;
+
   private final Election election;
   private final Leading leading;
   private final LeaderHandOver handOver;
   private final LeaderDecisions decisions;
   private final LeaderLiveness liveness;
+  private final Permissions permissions =
+      new Permissions(context, this, context.sessions.timeouts::touchAll);
+  private final QuorumContact contact;
   private final Map<Long, LookingRole.EarlyLearner> earlyLearners;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
 
   private final LearnerReports reports = new LearnerReports(context.config.tickTimeMs());
   private final LeaderFigures figures;
   private final JuteWriter scratch = new JuteWriter(4096);
-  private @Nullable ExpiryTimer expiry;
+  private @Nullable LeaderExpiry expiry;
 
   /** Set with {@link #expiry}. */
   private @Nullable KeyOrder keys;
@@ -103,7 +112,13 @@ final class LeaderRole extends ServingRole implements LeaderPort {
             context.epochs,
             oracle,
             this);
-    this.handOver = new LeaderHandOver(this, election, leading);
+    this.contact = new QuorumContact(context, leading, permissions, context.leaderTimeout);
+    this.handOver =
+        new LeaderHandOver(
+            this,
+            election,
+            leading,
+            new LeaderPlacement(context, leading, permissions, context.leaderTimeout));
     this.decisions = new LeaderDecisions(context, leading, handOver);
     this.liveness = new LeaderLiveness(context, election, leading);
   }
@@ -123,6 +138,17 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   @Override
   boolean isEstablished() {
     return expiry != null;
+  }
+
+  @Override
+  long standBackMs() {
+    boolean hasWaited = context.nowMs() - figures.sinceMs() >= STAND_BACK_MS;
+    return context.hasHeartbeats() && epoch < 0 && hasWaited ? STAND_BACK_MS : 0;
+  }
+
+  @Override
+  int leaderTimeoutMs() {
+    return contact.timeoutMs();
   }
 
   LeaderFigures figures() {
@@ -377,12 +403,19 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   @Override
   void learnerPacket(long link, QuorumPacket packet) {
     reports.received(link, packet.is(QuorumPacketType.PING), context.nowMs());
+    permissions.heard(link);
     super.learnerPacket(link, packet);
     boolean isFirst =
         packet.is(QuorumPacketType.FOLLOWERINFO) || packet.is(QuorumPacketType.OBSERVERINFO);
     if (isFirst && leading.links().contains(link)) {
       announce();
     }
+  }
+
+  @Override
+  void learnerProgress(long link) {
+    permissions.heard(link);
+    super.learnerProgress(link);
   }
 
   @Override
@@ -395,13 +428,18 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   /** The clients of a learner whose report never came need time to reconnect elsewhere. */
   private void endReports(long link) {
     if (reports.isLate(link, context.nowMs())) {
-      context.sessions.timeouts.touchAll(link);
+      context.sessions.timeouts.touchAll(link, Long.MAX_VALUE);
     }
     reports.closed(link);
   }
 
   @Override
   public void fromLearner(long link, long sid, QuorumPacket packet) {
+    if (packet.is(QuorumPacketType.HEARTBEAT)) {
+      permissions.received(link, packet);
+      contact.update();
+      return;
+    }
     if (handOver.isActive() && !packet.is(QuorumPacketType.PING)) {
       // The learner sends these requests to the next leader, or loses them.
       return;
@@ -415,6 +453,9 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       announce();
     } else {
       SessionTouches.read(packet.data(), context.sessions.timeouts::touch);
+      if (!context.hasHeartbeats()) {
+        contact.update();
+      }
     }
   }
 
@@ -518,6 +559,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     }
     announcedFor = context.memberships.electorate();
     context.announcements.connected(ensemble.sid(), context.features(), leading.learners(), epoch);
+    contact.allHaveHeartbeats(context.announcements.allMembersHave(QuorumFeatures.HEARTBEATS));
     context.announcements.sendTo(leading.learners(), this);
     context.keeperOffer.update(context.announcements.allVotersHave(QuorumFeatures.KEEPER_WRITES));
   }
@@ -531,6 +573,11 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   public void send(long link, QuorumPacket packet) {
     context.peers().send(link, packet);
     flushLinksAgain = true;
+  }
+
+  @Override
+  public void keepAlive() {
+    permissions.keepAlive();
   }
 
   @Override
@@ -556,23 +603,21 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     context.needsSnapshot(false);
     context.mayOnlyObserve(false);
     context.joinedQuorum();
+    context.leaderTimeout.established(ensemble.sid());
     isTermDue = context.checksIdentity();
     context.pause.termBegan(newEpoch, context.features(), false);
     if (!ensemble.leaderServes()) {
       context.pause.abort("this server leads, and has leaderServes=no");
     }
     context.sessions.monitorAll(context.state().sessions());
-    expiry =
-        new ExpiryTimer(
-            context,
-            context.sessions,
-            this::orderOwn,
-            link -> reports.isLate(link, context.nowMs()));
     keys = new KeyOrder(context, context.keyCalls, leading::allHave, this::order);
+    expiry = new LeaderExpiry(context, contact, reports, keys, this::orderOwn);
+    contact.begin();
     context.configuration(context.memberships.current().text());
     election.established(newEpoch);
     figures.established();
     announce();
+    context.pause.permit(contact.permittedUntilMs());
     serve(ensemble.leaderServes() ? Serving.ALL : Serving.NONE);
     context.keyCalls.termBegan(newEpoch);
     resumeClients(newEpoch);
@@ -585,6 +630,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public void learnerReady(long link, long sid) {
+    permissions.ready(link, leading.learners());
+    contact.update();
     announce();
     figures.learners(leading.learners());
     context.logMember(sid, " is synchronised and follows.");
@@ -592,6 +639,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public void learnerDisconnected(long link, long sid, boolean wasReady) {
+    permissions.closed(link);
     announce();
     figures.learners(leading.learners());
     if (wasReady) {
@@ -637,12 +685,13 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     if (endReason() != null) {
       return;
     }
+    if (isEstablished()) {
+      contact.tick();
+    }
     if (expiry != null && !handOver.isActive()) {
       expiry.tick();
     }
-    if (keys != null && !handOver.isActive()) {
-      keys.tick();
-    }
+
     if (leading.endPingRound()) {
       context.sessions.forgetEnded(context.history.committedZxid());
     }
@@ -652,19 +701,20 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   long nextWakeMs() {
-    long next = leading.nextWakeMs();
-    if (handOver.isActive()) {
-      return Math.min(next, handOver.nextWakeMs());
-    }
-    next = keys == null ? next : Math.min(next, keys.nextWakeMs());
-    return expiry == null ? next : Math.min(next, expiry.nextWakeMs());
+    long next =
+        Math.min(leading.nextWakeMs(), Math.min(handOver.nextWakeMs(), contact.nextWakeMs()));
+    return expiry == null || handOver.isActive() ? next : Math.min(next, expiry.nextWakeMs());
   }
 
   @Override
   void finish() {
     beginTermIfDue();
+    if (handOver.needsTransaction()) {
+      order(zxid -> decisions.refusal(new Caller(0, 0, List.of()), zxid, HandOverRequest.ACCEPTED));
+    }
+    handOver.beginIfProven();
     // Without commits, all members stop sending writes, and this member's disk catches up.
-    if (endReason() == null && !context.backlog.isFull()) {
+    if (endReason() == null && (!context.backlog.isFull() || handOver.isActive())) {
       leading.flush(context.nowMs());
     }
     if (announcedFor != context.memberships.electorate()) {
@@ -679,6 +729,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       end("a transaction in this server's log doesn't fit its keys");
     } else if (isEstablished()) {
       context.commitRecord.update(epoch);
+      context.pause.permit(contact.permittedUntilMs());
     }
     runTasks();
     if (!hasRequestsInFlight()) {

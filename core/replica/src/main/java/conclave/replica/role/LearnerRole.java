@@ -24,6 +24,9 @@ import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.replica.identity.Introduction;
 import conclave.replica.identity.LeaderCheck;
+import conclave.replica.liveness.LeaderWatch;
+import conclave.replica.liveness.Reported;
+import conclave.replica.tracking.ActivityReports;
 import conclave.replica.tracking.SessionTable;
 import conclave.state.Outcome;
 import conclave.state.SessionExpiry;
@@ -64,6 +67,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   private final Election election;
   private final Following following;
   private final LeaderCheck check;
+  private final LeaderWatch watch;
   private final LeaderConnection connection;
   private final ForwardedRequests requests = new ForwardedRequests(context, this::send);
   private final KeyForwarding keys = new KeyForwarding(context, requests);
@@ -74,6 +78,10 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   private boolean isReading = true;
   private long startedMs;
+
+  /** When a server that this member has elected must have sent LEADERINFO. */
+  private long answerDueMs = Long.MAX_VALUE;
+
   private long nextExpiryMs;
 
   /** When {@link #showLifeIfDue} acts, while the leader's packets aren't read. */
@@ -128,6 +136,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
             context.history,
             context.epochs,
             this);
+    this.watch = new LeaderWatch(context, following, election, context.leaderTimeout, this);
     if (context.needsSnapshot()) {
       following.needSnapshot();
     }
@@ -175,6 +184,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   void start() {
     startedMs = context.nowMs();
+    if (election.hasElected(ensemble.sid())) {
+      answerDueMs = context.leaderTimeout.deadlineMs(leader);
+    }
     context.sessions.beginTerm();
     nextExpiryMs = context.nowMs() + context.config.tickTimeMs();
 
@@ -216,6 +228,36 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     if (sid == connection.server() && following.phase() == Following.Phase.DISCOVERY) {
       connection.close("server " + sid + " may have restarted");
       connect();
+    }
+  }
+
+  @Override
+  void notified(long sid, Notification notification) {
+    watch.notified(sid, notification);
+  }
+
+  @Override
+  boolean missesLeader() {
+    return watch.missesLeader();
+  }
+
+  @Override
+  int leaderTimeoutMs() {
+    return watch.timeoutMs();
+  }
+
+  private void refuseSilentCandidate() {
+    if (context.nowMs() < answerDueMs) {
+      return;
+    }
+    answerDueMs = Long.MAX_VALUE;
+    if (following.epoch() < 0) {
+      context.host.warn(
+          "Server %d was elected, but hasn't answered within %d ms. Check its quorum port and its disk."
+              .formatted(leader, context.nowMs() - startedMs));
+      context.leaderTimeout.failed(leader);
+      election.refuseForNow(leader);
+      end("server " + leader + " can't lead");
     }
   }
 
@@ -301,7 +343,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   int hostingFeatures() {
     return context.features()
         & (following.features()
-            | ~(QuorumFeatures.KEPT_CONNECTIONS | QuorumFeatures.ANNOUNCEMENTS));
+            | ~(QuorumFeatures.KEPT_CONNECTIONS
+                | QuorumFeatures.ANNOUNCEMENTS
+                | QuorumFeatures.HEARTBEATS));
   }
 
   /** Whether this member and its leader both have one of the {@link QuorumFeatures}. */
@@ -435,13 +479,18 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     if (reads != isReading) {
       isReading = reads;
       context.peers().setReading(connection.link(), reads);
-      nextSignOfLifeMs = reads || !following.isServing() ? Long.MAX_VALUE : inHalfATickMs();
+      watch.reading(reads);
+      nextSignOfLifeMs =
+          reads || !following.isServing() || watch.hasHeartbeats()
+              ? Long.MAX_VALUE
+              : inHalfATickMs();
     }
   }
 
   /**
    * A learner that reads no PING can't report its sessions, and the leader lets the sessions of a
-   * silent learner expire ({@code LearnerReports}). So it sends a sync, which every leader accepts.
+   * silent learner expire ({@code LearnerReports}). Without heartbeats, it sends a sync, which
+   * every leader accepts.
    */
   private void showLifeIfDue() {
     if (context.nowMs() >= nextSignOfLifeMs) {
@@ -520,6 +569,8 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   public void serve(long epoch) {
     context.joinedQuorum();
+    context.leaderTimeout.established(leader);
+    watch.begin(connection.server() != leader);
     configuration.synchronised();
     if (hasOtherRole()) {
       endAsPlanned(ROLE_CHANGED);
@@ -536,6 +587,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     context.host.withTreeLocked(() -> context.state().endCatchingUp());
     context.configuration(context.memberships.current().text());
     context.pause.termBegan(epoch, following.features(), connection.server() != leader);
+    context.pause.permit(watch.permittedUntilMs());
     serve(Serving.ALL);
     context.keyCalls.termBegan(epoch);
     if (context.pause.isActive()) {
@@ -549,7 +601,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
               + epoch
               + ".");
     } else if (ensemble.observerMasters() && !observer) {
-      observers = new ObserverMaster(context, this, epoch);
+      observers = new ObserverMaster(context, this, watch, epoch);
     }
   }
 
@@ -558,7 +610,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
    * for at most {@code initLimit}, and a quorum that replies later knows its epoch.
    */
   private long endOfPromisesMs() {
-    return context.startedMs() + (long) ensemble.initLimitTicks() * context.config.tickTimeMs();
+    return context.startedMs() + context.initLimitMs();
   }
 
   private void logWaiting(long waitMs) {
@@ -588,7 +640,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   @Override
   public void fromLeader(QuorumPacket packet) {
-    if (packet.is(QuorumPacketType.REVALIDATE)) {
+    if (packet.is(QuorumPacketType.HEARTBEAT)) {
+      watch.received(packet);
+    } else if (packet.is(QuorumPacketType.REVALIDATE)) {
       requests.validated(packet);
     } else if (packet.is(QuorumPacketType.HANDOVER)) {
       handedOver(packet);
@@ -618,6 +672,9 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   @Override
   public byte[] touchedSessions() {
+    long appliedZxid = context.state().lastAppliedZxid();
+    watch.reported(
+        observers == null ? new Reported(context.nowMs(), appliedZxid, 0) : observers.reported());
     return context.sessions.timeouts.takeActivity();
   }
 
@@ -644,10 +701,12 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     connectIfDue();
     if (context.nowMs() >= nextExpiryMs) {
       nextExpiryMs = inHalfATickMs();
-      context.sessions.timeouts.expire(link -> false);
+      context.sessions.timeouts.expire(ActivityReports.COMPLETE);
     }
     syncIfDue();
     showLifeIfDue();
+    refuseSilentCandidate();
+    watch.tick();
     following.tick(context.nowMs());
     if (observers != null) {
       observers.tick();
@@ -657,7 +716,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   long nextWakeMs() {
     long next = Math.min(Math.min(connection.nextAttemptMs(), nextSyncMs), following.nextWakeMs());
-    next = Math.min(next, nextSignOfLifeMs);
+    next = Math.min(Math.min(next, nextSignOfLifeMs), Math.min(answerDueMs, watch.nextWakeMs()));
     if (ensemble.localSessions()) {
       // The leader's packets postpone all deadlines of the link.
       next = Math.min(next, nextExpiryMs);
@@ -682,6 +741,10 @@ final class LearnerRole extends ServingRole implements LearnerPort {
       end(divergence);
     } else if (following.isServing() && check.isConfirmed()) {
       context.commitRecord.update(following.epoch());
+    }
+    if (serving == Serving.ALL) {
+      // After the transactions that precede the heartbeat: they may end or move sessions.
+      context.pause.permit(watch.permittedUntilMs());
     }
     context.host.flushClients();
     if (clientsFirst) {

@@ -18,6 +18,9 @@ import conclave.protocol.Zxid;
 import conclave.replica.features.Announcements;
 import conclave.replica.identity.Introduction;
 import conclave.replica.identity.LearnerCheck;
+import conclave.replica.liveness.LeaderWatch;
+import conclave.replica.liveness.Permissions;
+import conclave.replica.liveness.Reported;
 import conclave.replica.tracking.SessionTable;
 import org.jspecify.annotations.Nullable;
 
@@ -32,14 +35,21 @@ final class ObserverMaster implements LearnerMasterPort {
   private final ReplicaContext context;
   private final LearnerRole follower;
   private final Hosting hosting;
+  private final LeaderWatch watch;
+  private final Permissions permissions;
   private final HostedObservers observers = new HostedObservers();
 
   /** A committed configuration, until {@link #activated} names its leader. */
   private @Nullable Proposal change;
 
-  ObserverMaster(ReplicaContext context, LearnerRole follower, long epoch) {
+  private int losses;
+  private long nextBeatMs = Long.MAX_VALUE;
+
+  ObserverMaster(ReplicaContext context, LearnerRole follower, LeaderWatch watch, long epoch) {
     this.context = context;
     this.follower = follower;
+    this.watch = watch;
+    this.permissions = new Permissions(context, this, (link, zxid) -> losses++);
     this.hosting =
         new Hosting(
             follower.leaderSettings(follower.hostingFeatures()),
@@ -73,10 +83,26 @@ final class ObserverMaster implements LearnerMasterPort {
       context.sessions.forgetEnded(context.history.committedZxid());
     }
     hosting.tick(context.nowMs());
+    if (context.nowMs() >= nextBeatMs) {
+      nextBeatMs = context.nowMs() + context.leaderTimeout.beatMs();
+      permissions.extend(watch.permittedUntilMs());
+      permissions.beat(watch.timeoutMs(), false);
+    }
+  }
+
+  /** What the follower reports with its answer to a PING. */
+  Reported reported() {
+    return permissions.limit(
+        new Reported(context.nowMs(), context.state().lastAppliedZxid(), losses));
+  }
+
+  @Override
+  public void keepAlive() {
+    permissions.keepAlive();
   }
 
   long nextWakeMs() {
-    return hosting.nextWakeMs();
+    return Math.min(hosting.nextWakeMs(), nextBeatMs);
   }
 
   @Override
@@ -114,6 +140,9 @@ final class ObserverMaster implements LearnerMasterPort {
       requested(link, ForwardedRequest.read(packet.data()), packet);
     } else if (packet.is(QuorumPacketType.REVALIDATE)) {
       follower.requests().addValidation(link, packet);
+    } else if (packet.is(QuorumPacketType.HEARTBEAT)) {
+      permissions.received(link, packet);
+      permissions.extend(watch.permittedUntilMs());
     } else {
       // The answer to the leader's next PING contains these sessions, too.
       SessionTouches.read(packet.data(), context.sessions.timeouts::activeElsewhere);
@@ -194,6 +223,8 @@ final class ObserverMaster implements LearnerMasterPort {
 
   @Override
   public void learnerReady(long link, long sid) {
+    permissions.ready(link, hosting.observers());
+    nextBeatMs = watch.hasHeartbeats() ? context.nowMs() : Long.MAX_VALUE;
     updateObservers();
     if (follower.leaderHas(QuorumFeatures.ANNOUNCEMENTS)) {
       follower.send(Announcements.report(hosting.observers()));
@@ -203,6 +234,7 @@ final class ObserverMaster implements LearnerMasterPort {
 
   @Override
   public void learnerDisconnected(long link, long sid, boolean wasReady) {
+    permissions.closed(link);
     updateObservers();
     if (wasReady) {
       context.logMember(sid, " has stopped observing through this server.");

@@ -76,6 +76,7 @@ public final class Replica implements PeerListener {
   private Membership electorate;
 
   private volatile long ensembleId;
+  private volatile int leaderTimeoutMs;
   private volatile RoleView view;
   private volatile @Nullable LeaderFigures figures;
   private volatile @Nullable HostedObservers hostedObservers;
@@ -115,6 +116,9 @@ public final class Replica implements PeerListener {
       this.election =
           new Election(
               ensemble.sid(), electorate, ensemble.election(), silent, new ElectionResults());
+      if (ensemble.leadership().priority() == 0) {
+        election.beLastResort();
+      }
       this.incomplete = ensemble.incomplete();
       this.role = new LookingRole(context, election, incomplete, Role.NO_SUCCESSOR, 0);
     }
@@ -130,7 +134,12 @@ public final class Replica implements PeerListener {
               sid,
               notification
                   .withEnsembleId(boundId())
-                  .from(new Notification.Sender(context.history.lastZxid(), incomplete)));
+                  .from(
+                      new Notification.Sender(
+                          context.history.lastZxid(),
+                          incomplete,
+                          context.features(),
+                          role.missesLeader())));
     }
 
     @Override
@@ -186,6 +195,7 @@ public final class Replica implements PeerListener {
       role.finish();
       updateVoters();
       changeRole();
+      context.cutOff.update();
     } while (context.pause.proceed()
         || context.keyCalls.proceed(role::submit)
         || context.writes.proceed());
@@ -226,7 +236,10 @@ public final class Replica implements PeerListener {
     long successor = role.successor();
     updateVoters();
     ReplicaConfig.Ensemble ensemble = ofEnsemble(context.config.ensemble());
-    long pauseMs = wasObserving ? context.pauseMs(ensemble, ensemble.pauses().lookingMs()) : 0;
+    long pauseMs =
+        wasObserving
+            ? context.pauseMs(ensemble, ensemble.pauses().lookingMs())
+            : role.standBackMs();
     // The next quorum must not depend on a member that stops.
     pauseMs = context.isStopping() ? STOPPING_PAUSE_MS : pauseMs;
     enter(new LookingRole(context, ofEnsemble(election), incomplete, successor, pauseMs));
@@ -480,6 +493,9 @@ public final class Replica implements PeerListener {
     if (context.memberships.mayChange()) {
       adopt(notification.config());
     }
+    context.leaderTimeout.notified(sid, notification);
+    role.notified(sid, notification);
+    inputProcessed();
     if (notification.state() == ServerState.LOOKING && !notification.isQuestion()) {
       role.voted(sid, notification);
       inputProcessed();
@@ -520,6 +536,7 @@ public final class Replica implements PeerListener {
   public void peerLinkDown(long sid) {
     ofEnsemble(election).linkDown(sid, context.nowMs());
     context.conflicts.end(sid);
+    context.leaderTimeout.disconnected(sid);
     role.peerDisconnected(sid);
     inputProcessed();
   }
@@ -613,6 +630,7 @@ public final class Replica implements PeerListener {
   /** To be called when {@link #nextWakeMs} has come, or more often. */
   public void tick() {
     context.conflicts.expire();
+    leaderTimeoutMs = role.leaderTimeoutMs();
     context.pause.tick();
     context.keyCalls.tick();
     role.tick();
@@ -627,6 +645,7 @@ public final class Replica implements PeerListener {
   public long nextWakeMs() {
     long next = Math.min(role.nextWakeMs(), context.writes.nextWakeMs());
     next = Math.min(next, Math.min(context.pause.nextWakeMs(), context.keyCalls.nextWakeMs()));
+    next = Math.min(next, context.cutOff.nextWakeMs());
     return election == null ? next : Math.min(next, election.nextWakeMs());
   }
 
@@ -667,6 +686,21 @@ public final class Replica implements PeerListener {
   /** The member's role; any thread. */
   public RoleView role() {
     return view;
+  }
+
+  /** Until when the event loops may answer sessions, in monotonic milliseconds; any thread. */
+  public long answersUntilMs() {
+    return context.pause.answersUntilMs();
+  }
+
+  /** Whether this member is in a term, but has long had no contact with a quorum; any thread. */
+  public boolean isCutOff(long nowMs) {
+    return nowMs >= context.cutOff.fromMs();
+  }
+
+  /** For how long the leader may be silent; 0 if syncLimit applies. Any thread. */
+  public int leaderTimeoutMs() {
+    return leaderTimeoutMs;
   }
 
   /** The id in this member's tree, or 0; any thread. */

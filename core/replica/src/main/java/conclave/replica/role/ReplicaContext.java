@@ -13,7 +13,9 @@ import conclave.replica.identity.CommitRecord;
 import conclave.replica.identity.Conflicts;
 import conclave.replica.identity.DataDigest;
 import conclave.replica.keys.KeyCalls;
+import conclave.replica.liveness.CutOff;
 import conclave.replica.liveness.ElectionPause;
+import conclave.replica.liveness.LeaderTimeout;
 import conclave.replica.liveness.LogBacklog;
 import conclave.replica.tracking.SessionTable;
 import conclave.state.StateMachine;
@@ -37,6 +39,8 @@ final class ReplicaContext extends ReplicaState {
   final KeyCalls keyCalls;
   final CommitProcessor commits;
   final ElectionPause pause;
+  final CutOff cutOff;
+  final LeaderTimeout leaderTimeout = new LeaderTimeout(this);
 
   private boolean isInstalling;
   private boolean needsSnapshot;
@@ -70,6 +74,7 @@ final class ReplicaContext extends ReplicaState {
     this.keyCalls = new KeyCalls(this, writes, announcements, newSessionId);
     this.commits = new CommitProcessor(this, sessions, keyCalls, writes);
     this.pause = new ElectionPause(this, sessions, keeperOffer, conflicts);
+    this.cutOff = new CutOff(this, pause, keyCalls);
     state().keys().listener(keyCalls::changed);
   }
 

@@ -67,6 +67,16 @@ abstract class Role {
     return NO_SUCCESSOR;
   }
 
+  /** For how long this member stays out of the next election. */
+  long standBackMs() {
+    return 0;
+  }
+
+  /** For how long the leader may be silent; 0 if syncLimit applies. */
+  int leaderTimeoutMs() {
+    return 0;
+  }
+
   /** Called once, after everything else. */
   abstract void close();
 
@@ -141,6 +151,14 @@ abstract class Role {
   void leaderClosed(long link, String why) {}
 
   // --- election connections
+
+  /** That server has sent a vote, a question or an answer. */
+  void notified(long sid, Notification notification) {}
+
+  /** Whether this member follows a leader that has become silent. */
+  boolean missesLeader() {
+    return false;
+  }
 
   /** That server is in an election and has sent its vote. */
   void voted(long sid, Notification vote) {}

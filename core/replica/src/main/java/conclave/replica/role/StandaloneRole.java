@@ -10,6 +10,7 @@ import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.replica.keys.KeyOrder;
+import conclave.replica.tracking.ActivityReports;
 import conclave.replica.tracking.ExpiryTimer;
 import conclave.state.Caller;
 import conclave.state.StateMachine;
@@ -34,7 +35,7 @@ final class StandaloneRole extends Role {
     this.preparedZxid = context.state().lastAppliedZxid();
     this.durableZxid = preparedZxid;
     this.isTermDue = context.state().lineage().exists();
-    this.expiry = new ExpiryTimer(context, context.sessions, this::order, link -> false);
+    this.expiry = new ExpiryTimer(context, context.sessions, this::order, ActivityReports.COMPLETE);
     this.keys = newKeys();
   }
 
@@ -179,7 +180,7 @@ final class StandaloneRole extends Role {
   @Override
   void tick() {
     expiry.tick();
-    keys.tick();
+    keys.tick(0);
   }
 
   @Override

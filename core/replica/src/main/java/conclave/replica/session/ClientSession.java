@@ -205,10 +205,22 @@ public class ClientSession implements Client, Waiter {
     }
   }
 
-  /** Extends the session by its timeout. */
+  /**
+   * Extends the session by its timeout. If that has passed, the leader may be ending the session.
+   * Then the connection is closed, so that the client must renew its session with the leader.
+   */
   public void touch() {
-    if (session != null) {
-      session.touch(loop.nowNanos() / 1_000_000);
+    loop.checkPermission();
+    if (session == null || !isOpen()) {
+      return;
+    }
+    long nowMs = loop.nowNanos() / 1_000_000;
+    if (nowMs - session.heardMs() < session.timeoutMs()
+        || loop.answersUntilMs() == Long.MAX_VALUE) {
+      session.touch(nowMs);
+    } else {
+      requests.clear();
+      link.close();
     }
   }
 

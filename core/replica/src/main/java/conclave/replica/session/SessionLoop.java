@@ -158,7 +158,12 @@ public abstract class SessionLoop {
     return !isBehind && drain() && !isPaused();
   }
 
-  /** Whether the sessions wait for the end of an election. */
+  /** Lets all sessions wait if the member may not answer them. */
+  void checkPermission() {
+    gate.checkPermission();
+  }
+
+  /** Whether the sessions wait for the end of an election, or for the member's permission. */
   public final boolean isPaused() {
     return gate.isPaused();
   }
@@ -297,6 +302,19 @@ public abstract class SessionLoop {
   protected abstract Serving serving();
 
   // --- the replica
+
+  /**
+   * Until when the member may answer, in monotonic milliseconds; the maximum outside of an
+   * ensemble's term.
+   */
+  protected long answersUntilMs() {
+    return Long.MAX_VALUE;
+  }
+
+  /** For how long sessions wait after {@link #answersUntilMs}. */
+  protected long electionPauseMs() {
+    return 0;
+  }
 
   protected abstract long newSessionId();
 

@@ -5,27 +5,25 @@ import conclave.replica.ReplicaState;
 import conclave.state.Caller;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.LongPredicate;
 
 /** Ends silent sessions, and deletes empty containers and expired TTL znodes. */
 public final class ExpiryTimer {
   private final ReplicaState replica;
   private final SessionTable sessions;
   private final BiConsumer<Caller, Request> requests;
-  private final LongPredicate isLate;
+  private final ActivityReports reports;
   private long nextExpiryMs;
   private long nextCollectionMs;
 
   /**
    * @param requests executes this server's own requests
-   * @param isLate see {@link SessionTimeouts#expire}
    */
   public ExpiryTimer(
       ReplicaState replica,
       SessionTable sessions,
       BiConsumer<Caller, Request> requests,
-      LongPredicate isLate) {
-    this.isLate = isLate;
+      ActivityReports reports) {
+    this.reports = reports;
     this.replica = replica;
     this.sessions = sessions;
     this.requests = requests;
@@ -40,7 +38,7 @@ public final class ExpiryTimer {
   public void tick() {
     long nowMs = replica.nowMs();
     if (nowMs >= nextExpiryMs) {
-      for (long id : sessions.timeouts.expire(isLate)) {
+      for (long id : sessions.timeouts.expire(reports)) {
         replica.host.sessionExpired(id);
         requests.accept(new Caller(id, 0, List.of()), new Request.CloseSession());
       }

@@ -124,8 +124,8 @@ public final class ReplyOrder {
     long precedingZxid = 0;
     while (!queue.isEmpty() && queue.getFirst().isAnswered()) {
       Submission next = queue.removeFirst();
-      if (next.txn() == null && next.zxid() < precedingZxid) {
-        next.orderedBehind(precedingZxid);
+      if (next.txn() == null) {
+        next.orderedBehind(Math.max(precedingZxid, Math.min(next.zxid(), firstWriteZxid(queue))));
       }
       precedingZxid = next.zxid();
       deliver(next);
@@ -134,6 +134,16 @@ public final class ReplyOrder {
       entry.unanswered = null;
       entries.release(id, entry);
     }
+  }
+
+  /** A learner may apply a write before the leader answers the sync that precedes it. */
+  private static long firstWriteZxid(ArrayDeque<Submission> queue) {
+    for (Submission later : queue) {
+      if (later.isLogged() && (later.txn() != null || !later.isAnswered())) {
+        return later.txn() == null ? Long.MAX_VALUE : later.zxid();
+      }
+    }
+    return Long.MAX_VALUE;
   }
 
   /** The outcome of a request will never be known here. */

@@ -27,6 +27,9 @@ final class SessionEntries {
     /** The latest {@link SessionMove} that this member knows of, or 0. */
     long moveZxid;
 
+    /** The last activity that this learner has reported. */
+    long reportedHeardMs = Long.MIN_VALUE;
+
     /** Whether only this member knows the session. */
     boolean isLocal;
 

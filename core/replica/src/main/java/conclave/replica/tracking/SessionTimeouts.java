@@ -6,7 +6,6 @@ import conclave.replica.tracking.SessionEntries.Entry;
 import conclave.state.SessionExpiry;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /** Finds the sessions that have been silent for their timeout, and reports the active ones. */
@@ -30,22 +29,21 @@ public final class SessionTimeouts {
     this.expiry = new SessionExpiry(tickMs);
   }
 
-  public void beginTerm() {
+  void beginTerm() {
     expiry = new SessionExpiry(tickMs);
     activity = new JuteWriter();
     reportedMs = clockMs.getAsLong();
   }
 
   /** Monitors a session of the last term, with its whole timeout. */
-  public void adopt(SessionExpiry.Handle handle) {
+  void adopt(SessionExpiry.Handle handle) {
     expiry.adopt(handle, clockMs.getAsLong());
   }
 
   /** A session has lost its connection with this learner. */
-  public void disconnected(Entry entry) {
+  void disconnected(Entry entry) {
     SessionExpiry.Handle handle = entry.handle;
-    // In the millisecond of the last report, the session may have been active after it.
-    if (handle != null && handle.heardMs() >= reportedMs) {
+    if (handle != null && takeActivity(entry, handle)) {
       SessionTouches.write(activity, handle.sessionId(), handle.timeoutMs());
     }
   }
@@ -76,11 +74,20 @@ public final class SessionTimeouts {
   /**
    * Ends silent local sessions, and returns the other silent sessions. May leave some for the next
    * call.
-   *
-   * @param isLate whether the learner at a link is late with its report, so that its sessions wait
    */
-  public List<Long> expire(LongPredicate isLate) {
-    List<Long> ids = expiry.expire(clockMs.getAsLong(), id -> isLate.test(entries.of(id).source));
+  public List<Long> expire(ActivityReports reports) {
+    List<Long> ids =
+        expiry.expire(
+            clockMs.getAsLong(),
+            handle -> {
+              Entry entry = entries.of(handle.sessionId());
+              return !entry.isLocal
+                  && reports.areMissing(
+                      entry.source,
+                      entry.moveZxid,
+                      handle.heardMs(),
+                      ActivityReports.withDrift(handle.timeoutMs()));
+            });
     ids.removeIf(
         id -> {
           Entry entry = entries.of(id);
@@ -105,11 +112,14 @@ public final class SessionTimeouts {
     return true;
   }
 
-  /** Gives the sessions of a learner their whole timeout. */
-  public void touchAll(long link) {
+  /**
+   * Gives their whole timeout to the sessions of a learner, and to those that have moved after the
+   * last transaction that it has applied.
+   */
+  public void touchAll(long link, long appliedZxid) {
     for (Entry entry : entries.byId.values()) {
       SessionExpiry.Handle handle = entry.handle;
-      if (handle != null && entry.source == link) {
+      if (handle != null && (entry.source == link || entry.moveZxid > appliedZxid)) {
         handle.touch(clockMs.getAsLong());
       }
     }
@@ -126,12 +136,20 @@ public final class SessionTimeouts {
     entries.byId.forEach(
         (id, entry) -> {
           SessionExpiry.Handle handle = entry.handle;
-          if (handle != null && !entry.isLocal && handle.heardMs() >= reportedMs) {
+          if (handle != null && !entry.isLocal && takeActivity(entry, handle)) {
             SessionTouches.write(report, id, handle.timeoutMs());
           }
         });
     activity = new JuteWriter();
     reportedMs = clockMs.getAsLong();
     return report.toByteArray();
+  }
+
+  /** Returns whether the next report must have a session. */
+  private boolean takeActivity(Entry entry, SessionExpiry.Handle handle) {
+    long before = entry.reportedHeardMs;
+    entry.reportedHeardMs = handle.heardMs();
+    // An event loop may record a time from before the last report, or the same millisecond again.
+    return entry.reportedHeardMs != before || before >= reportedMs;
   }
 }

@@ -58,6 +58,7 @@ public abstract class OneMember {
 
   boolean leaderServes = true;
   int electionPauseMs;
+  ReplicaConfig.Leadership leadership = ReplicaConfig.Leadership.BY_SYNC_LIMIT;
 
   /** Whether a follower hosts observers. */
   boolean observerMasters;
@@ -132,6 +133,7 @@ public abstract class OneMember {
             10,
             5,
             electionPauseMs,
+            leadership,
             leaderServes,
             hasAllFeatures,
             hasAllFeatures,

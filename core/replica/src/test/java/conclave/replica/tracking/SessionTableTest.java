@@ -102,16 +102,16 @@ class SessionTableTest extends OneMember {
     monitor(1, 2);
     for (now = 500; now <= 4_000; now += 500) {
       assertThat(table.timeouts.touch(2, TIMEOUT_MS)).isTrue();
-      assertThat(table.timeouts.expire(link -> false)).isEmpty();
+      assertThat(table.timeouts.expire(ActivityReports.COMPLETE)).isEmpty();
     }
 
     now = 5_500;
-    assertThat(table.timeouts.expire(link -> false)).containsExactly(1L);
+    assertThat(table.timeouts.expire(ActivityReports.COMPLETE)).containsExactly(1L);
     table.closing(1, 9);
     assertThat(table.isAlive(1)).isFalse();
     assertThat(table.timeouts.touch(1, TIMEOUT_MS)).isFalse();
     now = 6_000;
-    assertThat(table.timeouts.expire(link -> false)).isEmpty();
+    assertThat(table.timeouts.expire(ActivityReports.COMPLETE)).isEmpty();
   }
 
   @Test
@@ -242,10 +242,12 @@ class SessionTableTest extends OneMember {
     table.detach(1, client);
 
     for (now = 500; now <= 4_000; now += 500) {
-      assertThat(table.timeouts.expire(link -> false)).isEmpty();
+      assertThat(table.timeouts.expire(ActivityReports.COMPLETE)).isEmpty();
       assertThat(table.isLocal(1)).isTrue();
     }
-    assertThat(table.timeouts.expire(link -> false)).as("expires without a transaction").isEmpty();
+    assertThat(table.timeouts.expire(ActivityReports.COMPLETE))
+        .as("expires without a transaction")
+        .isEmpty();
     assertThat(table.isLocal(1)).isFalse();
     assertThat(table.handles()).isEmpty();
   }

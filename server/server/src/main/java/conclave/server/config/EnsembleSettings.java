@@ -195,7 +195,9 @@ final class EnsembleSettings {
         options.property("observer.reconnectDelayMs").lenient().integer(0, 0),
         options.property("observer.election.DelayMs").lenient().integer(200, 0),
         options.property("leaderConnectDelayDuringRetryMs").lenient().integer(100, 0),
-        options.property("electionPauseMs").integer(QuorumTiming.DEFAULT_ELECTION_PAUSE_MS, 0));
+        options.property("electionPauseMs").integer(QuorumTiming.DEFAULT_ELECTION_PAUSE_MS, 0),
+        options.property("leaderTimeoutMs").integer(QuorumTiming.DEFAULT_LEADER_TIMEOUT_MS, 0),
+        options.property("leaderPriority").integer(QuorumTiming.DEFAULT_LEADER_PRIORITY, 0));
   }
 
   private QuorumSockets quorumSockets(boolean multiAddress) {

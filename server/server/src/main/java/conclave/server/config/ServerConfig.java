@@ -600,8 +600,39 @@ public record ServerConfig(
       int observerReconnectDelayMs,
       int observerElectionDelayMs,
       int leaderConnectDelayDuringRetryMs,
-      int electionPauseMs) {
-    static final int DEFAULT_ELECTION_PAUSE_MS = 1000;
+      int electionPauseMs,
+      int leaderTimeoutMs,
+      int leaderPriority) {
+    static final int DEFAULT_ELECTION_PAUSE_MS = 3000;
+    static final int DEFAULT_LEADER_TIMEOUT_MS = 800;
+    static final int DEFAULT_LEADER_PRIORITY = 1;
+
+    /** With the defaults of {@code leaderTimeoutMs} and {@code leaderPriority}. */
+    public QuorumTiming(
+        int initLimitTicks,
+        int syncLimitTicks,
+        int connectToLearnerMasterLimitTicks,
+        int maxTimeToWaitForEpochMs,
+        int minNotificationIntervalMs,
+        int maxNotificationIntervalMs,
+        int observerReconnectDelayMs,
+        int observerElectionDelayMs,
+        int leaderConnectDelayDuringRetryMs,
+        int electionPauseMs) {
+      this(
+          initLimitTicks,
+          syncLimitTicks,
+          connectToLearnerMasterLimitTicks,
+          maxTimeToWaitForEpochMs,
+          minNotificationIntervalMs,
+          maxNotificationIntervalMs,
+          observerReconnectDelayMs,
+          observerElectionDelayMs,
+          leaderConnectDelayDuringRetryMs,
+          electionPauseMs,
+          DEFAULT_LEADER_TIMEOUT_MS,
+          DEFAULT_LEADER_PRIORITY);
+    }
 
     /** With the default of {@code electionPauseMs}. */
     public QuorumTiming(

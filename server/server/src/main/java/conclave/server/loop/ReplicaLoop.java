@@ -293,6 +293,27 @@ public final class ReplicaLoop {
     return replica.role();
   }
 
+  /** See {@link Replica#answersUntilMs}. */
+  public long answersUntilMs() {
+    return replica.answersUntilMs();
+  }
+
+  /** See {@link Replica#isCutOff}. */
+  public boolean isCutOff() {
+    return replica.isCutOff(clock.monotonicMs());
+  }
+
+  /** See {@link Replica#leaderTimeoutMs}. */
+  public int leaderTimeoutMs() {
+    return replica.leaderTimeoutMs();
+  }
+
+  /** For how long clients wait for a leader. */
+  public int electionPauseMs() {
+    ReplicaConfig.Ensemble ensemble = parts.config().ensemble();
+    return ensemble == null ? 0 : ensemble.electionPauseMs();
+  }
+
   /** The id in this server's tree, or 0. */
   public long ensembleId() {
     return replica.ensembleId();

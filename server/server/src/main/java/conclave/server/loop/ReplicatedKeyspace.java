@@ -113,6 +113,11 @@ public final class ReplicatedKeyspace implements KeyspaceService {
   }
 
   private <T> CompletionStage<T> call(Function<CompletableFuture<T>, KeyCall> call) {
+    if (replica.isCutOff()) {
+      // The replica may be blocked.
+      return CompletableFuture.failedFuture(
+          new UnavailableException(UnavailableException.Reason.NO_LEADER));
+    }
     CompletableFuture<T> answer = new CompletableFuture<>();
     replica.submit(call.apply(answer));
     replica.flush();

@@ -269,6 +269,13 @@ final class PeerLink extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelReadComplete(ChannelHandlerContext handler) {
+    if (received.isEmpty() && introduced && !closed && isProgressDue()) {
+      // On a slow link, one long packet takes more time than a leader may be silent.
+      context.report(
+          ours
+              ? listener -> listener.leaderProgress(id)
+              : listener -> listener.learnerProgress(id));
+    }
     passOnPackets();
   }
 

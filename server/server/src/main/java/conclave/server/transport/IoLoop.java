@@ -299,6 +299,16 @@ final class IoLoop extends SessionLoop {
   }
 
   @Override
+  protected long answersUntilMs() {
+    return server == null ? Long.MAX_VALUE : server.replica().answersUntilMs();
+  }
+
+  @Override
+  protected long electionPauseMs() {
+    return server().replica().electionPauseMs();
+  }
+
+  @Override
   protected long newSessionId() {
     return server().replica().newSessionId();
   }

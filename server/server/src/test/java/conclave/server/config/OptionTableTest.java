@@ -883,7 +883,9 @@ class OptionTableTest {
         0,
         "-1",
         c -> c.ensemble().timing().observerReconnectDelayMs());
-    number(PROPERTY, "electionPauseMs", 1000, "-1", c -> c.ensemble().timing().electionPauseMs());
+    number(PROPERTY, "electionPauseMs", 3000, "-1", c -> c.ensemble().timing().electionPauseMs());
+    number(PROPERTY, "leaderTimeoutMs", 800, "-1", c -> c.ensemble().timing().leaderTimeoutMs());
+    number(PROPERTY, "leaderPriority", 1, "-1", c -> c.ensemble().timing().leaderPriority());
     number(
         PROPERTY,
         "observer.election.DelayMs",

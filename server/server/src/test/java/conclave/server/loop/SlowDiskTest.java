@@ -105,6 +105,7 @@ class SlowDiskTest {
             10,
             5,
             0,
+            ReplicaConfig.Leadership.BY_SYNC_LIMIT,
             true,
             false,
             false,

@@ -26,7 +26,10 @@ final class ObserverProtocol {
 
   /** The backup compares histories itself. A leader would report a conflict as that of a member. */
   private static final int FEATURES =
-      QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY & ~QuorumFeatures.ANNOUNCEMENTS;
+      QuorumFeatures.ALL
+          & ~QuorumFeatures.IDENTITY
+          & ~QuorumFeatures.ANNOUNCEMENTS
+          & ~QuorumFeatures.HEARTBEATS;
 
   private final QuorumPacketDecoder decoder = new QuorumPacketDecoder(LONGEST_PACKET_BYTES);
   private final long afterZxid;

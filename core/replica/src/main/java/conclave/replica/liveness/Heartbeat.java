@@ -1,0 +1,66 @@
+package conclave.replica.liveness;
+
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+
+/**
+ * What a leader sends to each learner several times a second, and a follower to its observers. Each
+ * side has its own monotonic clock, and only returns the other side's times.
+ *
+ * @param echoMs the latest {@link Reply#sentMs}, or {@link #LONG_AGO}
+ * @param permittedMs for how long after {@code echoMs} the learner may answer its clients
+ * @param timeoutMs for how long the sender may be silent; 0 if syncLimit applies
+ * @param isIsolated whether the leader hears no quorum
+ */
+record Heartbeat(long sentMs, long echoMs, long permittedMs, int timeoutMs, boolean isIsolated) {
+  /** The longest permission. A new leader relies on it, so it is the same in all versions. */
+  static final long MAX_PERMISSION_MS = 2_000;
+
+  /** Before all times, and far from an overflow. */
+  static final long LONG_AGO = Long.MIN_VALUE / 4;
+
+  QuorumPacket toPacket() {
+    JuteWriter out = new JuteWriter(32);
+    out.writeLong(sentMs);
+    out.writeLong(echoMs);
+    out.writeLong(permittedMs);
+    out.writeInt(timeoutMs);
+    out.writeBool(isIsolated);
+    return new QuorumPacket(QuorumPacketType.HEARTBEAT, 0, out.toByteArray());
+  }
+
+  static Heartbeat read(QuorumPacket packet) {
+    JuteReader in = new JuteReader(packet.requiredData());
+    return new Heartbeat(in.readLong(), in.readLong(), in.readLong(), in.readInt(), in.readBool());
+  }
+
+  /**
+   * A learner's answer.
+   *
+   * @param echoMs the latest {@link Heartbeat#sentMs}
+   * @param reported by the answers to PINGs so far, by the learner's clock
+   */
+  record Reply(long sentMs, long echoMs, Reported reported, int priority) {
+    QuorumPacket toPacket() {
+      JuteWriter out = new JuteWriter(40);
+      out.writeLong(sentMs);
+      out.writeLong(echoMs);
+      out.writeLong(reported.untilMs());
+      out.writeLong(reported.appliedZxid());
+      out.writeInt(reported.losses());
+      out.writeInt(priority);
+      return new QuorumPacket(QuorumPacketType.HEARTBEAT, 0, out.toByteArray());
+    }
+
+    static Reply read(QuorumPacket packet) {
+      JuteReader in = new JuteReader(packet.requiredData());
+      return new Reply(
+          in.readLong(),
+          in.readLong(),
+          new Reported(in.readLong(), in.readLong(), in.readInt()),
+          in.readInt());
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package conclave.replica.liveness;
+
+import conclave.consensus.Leading;
+import conclave.consensus.LearnerView;
+import conclave.replica.ReplicaState;
+import conclave.replica.liveness.Permissions.Learner;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when another voter should lead: by the members' priorities, and by their disks. */
+public final class LeaderPlacement {
+  /** For how long a voter must be healthy before it leads because of its priority. */
+  private static final long HEALTHY_MS = 30_000;
+
+  /** The same if the leader has priority 0. */
+  private static final long HEALTHY_FOR_LAST_RESORT_MS = 2_000;
+
+  /** A healthy voter answers heartbeats and syncs transactions within this time. */
+  private static final long CHECK_MS = 1_000;
+
+  private final ReplicaState replica;
+  private final Leading leading;
+  private final Permissions permissions;
+  private final LeaderTimeout timeout;
+
+  /** Since when each healthy voter is healthy. */
+  private Map<Learner, Long> healthy = Map.of();
+
+  private long checkedMs = Heartbeat.LONG_AGO;
+  private long checkedZxid;
+
+  /** A transaction that the followers have committed without this member's disk, and when. */
+  private long awaitedZxid;
+
+  private long awaitedSinceMs;
+
+  public LeaderPlacement(
+      ReplicaState replica, Leading leading, Permissions permissions, LeaderTimeout timeout) {
+    this.replica = replica;
+    this.leading = leading;
+    this.permissions = permissions;
+    this.timeout = timeout;
+  }
+
+  /** Returns for how long this member's disk is behind a quorum's, if that is too long; else 0. */
+  public long checkDisk() {
+    long behindMs = replica.nowMs() - awaitedSinceMs;
+    boolean isBehind = replica.history.durableZxid() < awaitedZxid;
+    if (isBehind && behindMs < Math.max(2L * timeout.currentMs(), CHECK_MS)) {
+      return 0;
+    }
+    awaitedZxid = replica.history.committedZxid();
+    awaitedSinceMs = replica.nowMs();
+    return isBehind ? behindMs : 0;
+  }
+
+  /**
+   * Returns the voter that should lead because of its priority, or null. Call several times a
+   * second.
+   */
+  public @Nullable Long checkPriorities() {
+    if (replica.nowMs() - checkedMs < CHECK_MS) {
+      return null;
+    }
+    updateHealth();
+    int own = replica.ensemble().leadership().priority();
+    long healthyMs = own == 0 ? HEALTHY_FOR_LAST_RESORT_MS : HEALTHY_MS;
+    Learner best =
+        healthy.entrySet().stream()
+            .filter(
+                each ->
+                    replica.nowMs() - each.getValue()
+                        >= timeout.afterFailures(each.getKey().view.sid(), healthyMs))
+            .map(Map.Entry::getKey)
+            .filter(voter -> voter.priority > own)
+            .max(Comparator.comparingInt(voter -> voter.priority))
+            .orElse(null);
+    if (best == null) {
+      return null;
+    }
+    // If the hand-over fails, the next attempt waits as long again.
+    healthy.remove(best);
+    return best.view.sid();
+  }
+
+  private void updateHealth() {
+    Set<Long> synced =
+        leading.learners().stream()
+            .filter(view -> view.voter() && view.ackedZxid() >= checkedZxid)
+            .map(LearnerView::link)
+            .collect(Collectors.toSet());
+    Map<Learner, Long> next = new LinkedHashMap<>();
+    for (Learner learner : permissions.learners()) {
+      if (synced.contains(learner.view.link()) && learner.confirmedMs >= checkedMs) {
+        next.put(learner, healthy.getOrDefault(learner, replica.nowMs()));
+      }
+    }
+    healthy = next;
+    checkedMs = replica.nowMs();
+    checkedZxid = replica.history.committedZxid();
+  }
+
+  /** Whether no healthy voter has a higher priority than that one. */
+  public boolean isPreferred(long sid) {
+    int highest = healthy.keySet().stream().mapToInt(voter -> voter.priority).max().orElse(0);
+    return permissions.learners().stream()
+        .anyMatch(each -> each.view.sid() == sid && each.priority >= highest);
+  }
+}

@@ -1,0 +1,210 @@
+package conclave.replica.liveness;
+
+import conclave.consensus.LearnerMasterPort;
+import conclave.consensus.LearnerView;
+import conclave.protocol.MalformedRecordException;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.replica.ReplicaState;
+import conclave.replica.tracking.ActivityReports;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Permits the learners of a leader, or a follower's observers, to answer their clients, and knows
+ * which activity of these clients may be unreported. See docs/decisions/certainty.md.
+ */
+public final class Permissions implements ActivityReports {
+  /** A learner that serves clients. Times are of this member's clock, except {@link #stampMs}. */
+  static final class Learner {
+    final LearnerView view;
+    final boolean hasHeartbeats;
+
+    /** When its last bytes arrived. */
+    long heardMs;
+
+    /** It has followed this member at that time or later. */
+    long confirmedMs;
+
+    /** Negative before its first heartbeat. */
+    int priority = -1;
+
+    private long stampMs = Heartbeat.LONG_AGO;
+    private long stampReceivedMs = Heartbeat.LONG_AGO;
+    private long permittedUntilMs = Heartbeat.LONG_AGO;
+    private Reported reported;
+
+    private Learner(LearnerView view, long nowMs, long committedZxid) {
+      this.view = view;
+      this.hasHeartbeats = (view.features() & QuorumFeatures.HEARTBEATS) != 0;
+      this.heardMs = nowMs;
+      this.confirmedMs = hasHeartbeats ? Heartbeat.LONG_AGO : nowMs;
+      this.reported = new Reported(nowMs, committedZxid, 0);
+    }
+
+    private boolean mayHaveAnswered(long source, long moveZxid, long dueMs, long sinceMs) {
+      return (source == view.link() || moveZxid > reported.appliedZxid())
+          && reported.untilMs() < dueMs
+          && permittedUntilMs > sinceMs;
+    }
+  }
+
+  /** Is notified when a learner's activity will never be reported. */
+  public interface LossListener {
+    /** See {@link Reported#appliedZxid}. */
+    void reportsLost(long link, long appliedZxid);
+  }
+
+  private final ReplicaState replica;
+  private final LearnerMasterPort port;
+  private final LossListener listener;
+  private final Map<Long, Learner> connected = new LinkedHashMap<>();
+
+  /** Learners that don't know of their disconnection answer until their permission ends. */
+  private final List<Learner> disconnected = new ArrayList<>();
+
+  private long untilMs = Heartbeat.LONG_AGO;
+  private int timeoutMs;
+  private boolean isIsolated;
+
+  public Permissions(ReplicaState replica, LearnerMasterPort port, LossListener listener) {
+    this.replica = replica;
+    this.port = port;
+    this.listener = listener;
+  }
+
+  /** The learner at that link was sent UPTODATE. */
+  public void ready(long link, List<LearnerView> all) {
+    LearnerView view = all.stream().filter(each -> each.link() == link).findAny().orElseThrow();
+    Learner learner = new Learner(view, replica.nowMs(), replica.history.committedZxid());
+    connected.put(link, learner);
+    send(learner);
+  }
+
+  public void closed(long link) {
+    Learner learner = connected.remove(link);
+    if (learner != null && learner.hasHeartbeats) {
+      disconnected.add(learner);
+    }
+  }
+
+  /** Bytes have arrived. They prove nothing, unless the learner has no better proof. */
+  public void heard(long link) {
+    Learner learner = connected.get(link);
+    if (learner != null) {
+      learner.heardMs = replica.nowMs();
+      learner.confirmedMs = learner.hasHeartbeats ? learner.confirmedMs : learner.heardMs;
+    }
+  }
+
+  /** Handles a learner's HEARTBEAT. */
+  public void received(long link, QuorumPacket packet) {
+    Learner learner = Objects.requireNonNull(connected.get(link));
+    Heartbeat.Reply reply = Heartbeat.Reply.read(packet);
+    if (reply.echoMs() > replica.nowMs()) {
+      throw new MalformedRecordException("it answers a heartbeat that wasn't sent");
+    }
+    learner.confirmedMs = Math.max(learner.confirmedMs, reply.echoMs());
+    learner.stampMs = reply.sentMs();
+    learner.stampReceivedMs = replica.nowMs();
+    learner.priority = reply.priority();
+    Reported before = learner.reported;
+    if (reply.reported().losses() != before.losses()) {
+      listener.reportsLost(link, before.appliedZxid());
+    }
+    long ageMs = ActivityReports.withDrift(reply.sentMs() - reply.reported().untilMs());
+    learner.reported =
+        new Reported(
+            Math.max(before.untilMs(), reply.echoMs() - ageMs),
+            reply.reported().appliedZxid(),
+            reply.reported().losses());
+  }
+
+  /** Sets this member's own permission, and passes it on at once to learners that have none. */
+  public void extend(long ownUntilMs) {
+    untilMs = ownUntilMs;
+    for (Learner learner : connected.values()) {
+      if (learner.permittedUntilMs <= replica.nowMs() && endFor(learner) > replica.nowMs()) {
+        send(learner);
+      }
+    }
+  }
+
+  /** Sends a heartbeat to each learner; see {@link Heartbeat} for the parameters. */
+  public void beat(int newTimeoutMs, boolean isNowIsolated) {
+    timeoutMs = newTimeoutMs;
+    isIsolated = isNowIsolated;
+    connected.values().forEach(this::send);
+    disconnected.removeIf(
+        learner -> {
+          boolean hasEnded = replica.nowMs() > learner.permittedUntilMs;
+          if (hasEnded) {
+            listener.reportsLost(learner.view.link(), learner.reported.appliedZxid());
+          }
+          return hasEnded;
+        });
+  }
+
+  /** Repeats the last heartbeats in the middle of a long batch. */
+  public void keepAlive() {
+    connected.values().forEach(this::send);
+    replica.peers().flushLinks();
+  }
+
+  private long endFor(Learner learner) {
+    return Math.min(untilMs, learner.stampReceivedMs + Heartbeat.MAX_PERMISSION_MS);
+  }
+
+  private void send(Learner learner) {
+    if (learner.hasHeartbeats) {
+      learner.permittedUntilMs = Math.max(learner.permittedUntilMs, endFor(learner));
+      // The learner has sent its stamp before it arrived here, so its permission ends no later.
+      long driftMs =
+          ActivityReports.withDrift(Heartbeat.MAX_PERMISSION_MS) - Heartbeat.MAX_PERMISSION_MS;
+      long permittedMs = endFor(learner) - learner.stampReceivedMs - driftMs;
+      port.send(
+          learner.view.link(),
+          new Heartbeat(replica.nowMs(), learner.stampMs, permittedMs, timeoutMs, isIsolated)
+              .toPacket());
+    }
+  }
+
+  @Override
+  public boolean areMissing(long source, long moveZxid, long heardMs, long sessionTimeoutMs) {
+    return all()
+        .anyMatch(
+            learner ->
+                learner.mayHaveAnswered(
+                    source,
+                    moveZxid,
+                    heardMs + sessionTimeoutMs,
+                    replica.nowMs() - sessionTimeoutMs));
+  }
+
+  /** Limits a follower's report to what its observers have reported. */
+  public Reported limit(Reported own) {
+    return all()
+        .map(learner -> learner.reported)
+        .reduce(
+            own,
+            (one, other) ->
+                new Reported(
+                    Math.min(one.untilMs(), other.untilMs()),
+                    Math.min(one.appliedZxid(), other.appliedZxid()),
+                    own.losses()));
+  }
+
+  private Stream<Learner> all() {
+    return Stream.concat(connected.values().stream(), disconnected.stream())
+        .filter(learner -> learner.hasHeartbeats);
+  }
+
+  Collection<Learner> learners() {
+    return connected.values();
+  }
+}

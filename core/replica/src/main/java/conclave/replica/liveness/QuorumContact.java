@@ -1,0 +1,133 @@
+package conclave.replica.liveness;
+
+import conclave.consensus.Leading;
+import conclave.replica.ReplicaState;
+import conclave.replica.liveness.Permissions.Learner;
+import conclave.replica.tracking.ActivityReports;
+import java.util.function.ToLongFunction;
+
+/** Knows when a quorum has last confirmed a leader, and derives the leader's permission from it. */
+public final class QuorumContact implements ActivityReports {
+  private final ReplicaState replica;
+  private final Leading leading;
+  private final Permissions permissions;
+  private final LeaderTimeout timeout;
+
+  /** Members that haven't noticed this term may answer their clients until then. */
+  private long earlierTermsEndMs = Heartbeat.LONG_AGO;
+
+  private long confirmedMs;
+  private long permittedUntilMs = Long.MAX_VALUE;
+  private long nextBeatMs = Long.MAX_VALUE;
+  private boolean allHaveHeartbeats;
+
+  public QuorumContact(
+      ReplicaState replica, Leading leading, Permissions permissions, LeaderTimeout timeout) {
+    this.replica = replica;
+    this.leading = leading;
+    this.permissions = permissions;
+    this.timeout = timeout;
+  }
+
+  /** The term is established. */
+  public void begin() {
+    confirmedMs = replica.nowMs();
+    permittedUntilMs = replica.nowMs();
+    if (replica.hasHeartbeats()) {
+      earlierTermsEndMs = replica.nowMs() + ActivityReports.withDrift(Heartbeat.MAX_PERMISSION_MS);
+      nextBeatMs = replica.nowMs();
+    }
+    update();
+  }
+
+  /** Sets whether learners may replace this leader before syncLimit. */
+  public void allHaveHeartbeats(boolean all) {
+    allHaveHeartbeats = all;
+  }
+
+  /** For how long learners let this leader be silent; 0 if syncLimit applies. */
+  public int timeoutMs() {
+    return allHaveHeartbeats ? timeout.currentMs() : 0;
+  }
+
+  /** Counts the learners' latest answers. */
+  public void update() {
+    long nowMs = replica.nowMs();
+    confirmedMs = Math.max(confirmedMs, ofQuorum(nowMs, learner -> learner.confirmedMs));
+    long untilMs =
+        ofQuorum(
+            nowMs + allowanceMs(replica.hasHeartbeats()),
+            learner -> learner.confirmedMs + allowanceMs(learner.hasHeartbeats));
+    permittedUntilMs = Math.max(permittedUntilMs, untilMs);
+    permissions.extend(permittedUntilMs);
+  }
+
+  private long allowanceMs(boolean hasHeartbeats) {
+    return hasHeartbeats ? Heartbeat.MAX_PERMISSION_MS : replica.syncLimitMs();
+  }
+
+  /** Returns the latest time that a quorum has reached; {@code aloneMs} if it needs no follower. */
+  private long ofQuorum(long aloneMs, ToLongFunction<Learner> timeMs) {
+    if (leading.isAlone() || isReached(Long.MAX_VALUE, timeMs)) {
+      return aloneMs;
+    }
+    long latestMs = Heartbeat.LONG_AGO;
+    for (Learner learner : permissions.learners()) {
+      long ms = timeMs.applyAsLong(learner);
+      latestMs = ms > latestMs && isReached(ms, timeMs) ? ms : latestMs;
+    }
+    return latestMs;
+  }
+
+  private boolean isReached(long ms, ToLongFunction<Learner> timeMs) {
+    return replica
+        .memberships
+        .electorate()
+        .quorum()
+        .isQuorum(
+            sid -> {
+              for (Learner learner : permissions.learners()) {
+                if (learner.view.sid() == sid && !learner.view.observer()) {
+                  return timeMs.applyAsLong(learner) >= ms;
+                }
+              }
+              return sid == replica.ensemble().sid();
+            });
+  }
+
+  public void tick() {
+    update();
+    long nowMs = replica.nowMs();
+    if (nowMs >= nextBeatMs) {
+      nextBeatMs = nowMs + timeout.beatMs();
+      long unheardMs = nowMs - ofQuorum(nowMs, learner -> learner.heardMs);
+      permissions.beat(timeoutMs(), unheardMs >= timeout.currentMs() / 2);
+    }
+  }
+
+  public long nextWakeMs() {
+    return nextBeatMs;
+  }
+
+  public long permittedUntilMs() {
+    return permittedUntilMs;
+  }
+
+  /**
+   * The time since a quorum has last confirmed this leader. What is due within it must not expire.
+   */
+  public long unconfirmedMs() {
+    return replica.nowMs() - confirmedMs;
+  }
+
+  /** Whether the time counts for sessions and leases. Older learners answer twice a tick. */
+  public boolean isPresent() {
+    return unconfirmedMs() < Math.max(Heartbeat.MAX_PERMISSION_MS, replica.config.tickTimeMs());
+  }
+
+  @Override
+  public boolean areMissing(long source, long moveZxid, long heardMs, long timeoutMs) {
+    return Math.max(heardMs, earlierTermsEndMs) + timeoutMs > confirmedMs
+        || permissions.areMissing(source, moveZxid, heardMs, timeoutMs);
+  }
+}

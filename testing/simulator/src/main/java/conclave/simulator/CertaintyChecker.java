@@ -1,0 +1,57 @@
+package conclave.simulator;
+
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.Txn;
+import conclave.protocol.Zxid;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Checks that no session expires while its client is certain of it: until one timeout after it has
+ * sent a ping that a member has answered. The rates of the members' clocks differ by up to 0.1 %.
+ */
+final class CertaintyChecker {
+  private final Scheduler scheduler;
+
+  /** Only heartbeats among all members give this guarantee. */
+  private boolean applies;
+
+  private final Map<Long, Long> certainUntilUs = new HashMap<>();
+  private final Map<Long, Long> expiredAtUs = new HashMap<>();
+
+  CertaintyChecker(Scheduler scheduler, Options options) {
+    this.scheduler = scheduler;
+    this.applies = options.isOneVersion() && options.leaderTimeoutMs > 0;
+  }
+
+  /** A member runs an older version. */
+  void end() {
+    applies = false;
+  }
+
+  void certain(long session, long untilUs) {
+    certainUntilUs.merge(session, untilUs, Math::max);
+    check(session);
+  }
+
+  void committed(LoggedTxn txn) {
+    long session = txn.header().clientId();
+    if (txn.txn() instanceof Txn.CloseSession && txn.header().cxid() == 0) {
+      expiredAtUs.putIfAbsent(session, scheduler.nowUs());
+      check(session);
+    } else if (txn.txn() instanceof Txn.CreateSession) {
+      expiredAtUs.remove(session);
+    }
+  }
+
+  private void check(long session) {
+    long untilUs = certainUntilUs.getOrDefault(session, 0L);
+    long expiredUs = expiredAtUs.getOrDefault(session, Long.MAX_VALUE);
+    if (applies && expiredUs < untilUs) {
+      throw new Violation(
+          "no session ends while its client is certain of it",
+          "session=%s expiredUs=%d certainUntilUs=%d"
+              .formatted(Zxid.hex(session), expiredUs, untilUs));
+    }
+  }
+}
