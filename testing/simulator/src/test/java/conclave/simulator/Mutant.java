@@ -135,7 +135,7 @@ enum Mutant {
         @Override
         List<QuorumPacket> toLearner(QuorumPacket packet) {
           return packet.is(QuorumPacketType.TRUNC)
-              ? List.of(new QuorumPacket(QuorumPacketType.TRUNC, packet.zxid() + 1))
+              ? List.of(new QuorumPacket(QuorumPacketType.TRUNC, packet.zxid() + 1, packet.data()))
               : List.of(packet);
         }
       };

@@ -489,12 +489,13 @@ class ScenariosTest {
   }
 
   /**
-   * An isolated member answers pings until it disconnects from its leader, while the leader expires
-   * the session. If the bound changes, correct docs/decisions/certainty.md.
+   * Without heartbeats, an isolated member answers pings until it disconnects from its leader,
+   * while the leader expires the session. If the bound changes, correct
+   * docs/decisions/certainty.md.
    */
   @Sweep({41, 42, 43, 44, 45, 46})
   void aClientOfAnIsolatedMemberIsWrongForSyncLimitAtMost(long seed) {
-    Options options = options();
+    Options options = options().with(copy -> copy.leaderTimeoutMs = 0);
     Script script = new Script(seed, options);
     Scheduler scheduler = script.simulation.scheduler();
     int follower = script.follower();
