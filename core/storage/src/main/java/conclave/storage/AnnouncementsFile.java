@@ -43,6 +43,13 @@ public final class AnnouncementsFile {
     WholeFile.replace(disk, path, withHeader(content));
   }
 
+  /** Forgets the members, because the data begins another ensemble. */
+  public void delete() throws IOException {
+    if (disk.exists(path)) {
+      disk.delete(path);
+    }
+  }
+
   private static byte[] withHeader(byte[] content) {
     Adler32 checksum = new Adler32();
     checksum.update(content);

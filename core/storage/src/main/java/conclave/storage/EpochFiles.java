@@ -95,7 +95,7 @@ public final class EpochFiles {
   }
 
   /** Writes {@code acceptedEpoch} first: a crash must not leave a current epoch without it. */
-  private Epochs begin(long accepted, long current) {
+  Epochs begin(long accepted, long current) {
     write(ACCEPTED, accepted);
     write(CURRENT, current);
     return new Epochs(accepted, current);
@@ -125,6 +125,11 @@ public final class EpochFiles {
   /** The current epoch, or 0 if the file is missing or unreadable. */
   long currentOrZero() throws IOException {
     return orZero(current());
+  }
+
+  /** The accepted epoch, or 0 if the file is missing or unreadable. */
+  long acceptedOrZero() throws IOException {
+    return orZero(accepted());
   }
 
   /** Whether at least one of the files exists. */

@@ -46,6 +46,12 @@ final class FileNames {
 
   static final String INSTALLING_KEYS = "conclave.installing.keys";
   static final String INSTALLING = "conclave.installing";
+
+  /** The plan of a {@link MajorityRecovery}, while it is written and afterwards. */
+  static final String RECOVERING = "conclave.recovering";
+
+  static final String RECOVERED = "conclave.recovered";
+
   static final String UNFINISHED_SUFFIX = ".conclave-tmp";
 
   /** A snapshot that is being uploaded; deleted at the next start. */

@@ -104,10 +104,8 @@ final class MemberRecovery {
 
   private String instructions(long lastZxid) {
     return "This member has no vote until a leader has resynchronised it. That happens automatically"
-        + " while a majority of the voters is intact. Otherwise: stop the servers, move intact files"
-        + " back from damaged-<n>, and delete "
-        + snapshotDirectory.resolve(FileNames.INCOMPLETE)
-        + " on the members with the longest logs. This member's last transaction is "
+        + " while a majority of the voters is intact. Otherwise, `conclave recover zoo.cfg` continues with the remaining data."
+        + " This member's last transaction is "
         + Zxid.hex(lastZxid);
   }
 

@@ -63,19 +63,34 @@ final class Recovery {
    * @throws DataDirectoryException if there is no data, and the settings forbid an empty start
    */
   Recovered run() {
-    return run(false);
+    return withRenamedLogs(() -> recover(false));
   }
 
   /** Like {@link #run}, but starts with an empty state if there is no data. */
   Recovered runOrBegin() {
-    return run(true);
+    return withRenamedLogs(() -> recover(true));
   }
 
-  private Recovered run(boolean mayBegin) {
+  /** Returns the state that {@link #runOrBegin} would, and leaves all changes deferred. */
+  Recovered preview() {
+    return withRenamedLogs(
+        () -> {
+          Inventory files = tidyUp();
+          return files.hasData()
+              ? new Replayer(disk, options, config, notices).toEnd(files).result()
+              : new Recovered(new StateMachine(config, notices), 0, 0, 0, 0, true, List.of());
+        });
+  }
+
+  private interface Attempt {
+    Recovered run() throws IOException;
+  }
+
+  private Recovered withRenamedLogs(Attempt attempt) {
     try {
       while (true) {
         try {
-          return recover(mayBegin);
+          return attempt.run();
         } catch (DamagedException e) {
           // A file with another name may contain the missing transactions.
           if (e.missingAfter() < 0 || !logNames.findAfter(e.missingAfter())) {

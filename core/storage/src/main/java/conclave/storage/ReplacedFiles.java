@@ -55,6 +55,18 @@ final class ReplacedFiles {
     sync();
   }
 
+  /** Like {@link #keepAll}, with the epochs, the marks and all other files except the lock. */
+  void keepDirectories() throws IOException {
+    for (Path directory : directories) {
+      for (Path file : Quarantine.files(disk, directory, "")) {
+        if (!file.endsWith(FileNames.LOCK) && !file.endsWith(FileNames.RECOVERING)) {
+          link(file);
+        }
+      }
+    }
+    sync();
+  }
+
   /** Before a truncation: keeps the files with later transactions. */
   void keepAfter(long zxid) throws IOException {
     List<Long> logs = Snapshots.listLogs(disk, logDirectory);

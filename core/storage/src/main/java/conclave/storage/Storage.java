@@ -67,11 +67,13 @@ public final class Storage implements AutoCloseable {
    * Opens the directories for a server's start, which purges before it writes.
    *
    * @param retained the snapshots to keep; 0 if purging is off
-   * @throws DataDirectoryException also if {@code dataDir} is etcd's
+   * @throws DataDirectoryException also if {@code dataDir} is etcd's, or a {@link MajorityRecovery}
+   *     is unfinished
    */
   public static Storage openForStart(StorageOptions options, Disk disk, int retained) {
     try {
       Directories.checkNotOfEtcd(disk, options);
+      new MajorityRecovery(disk, options).checkFinished();
     } catch (IOException e) {
       throw unusable(options, e);
     }
@@ -219,13 +221,19 @@ public final class Storage implements AutoCloseable {
   public List<Path> reset(boolean mayVote) {
     checkNotRecovered();
     try {
+      Path initialize = options.dataLogDir().resolve(FileNames.INITIALIZE);
+      if (disk.exists(initialize)) {
+        // It would give the empty member a vote.
+        disk.delete(initialize);
+        disk.forceDirectory(options.dataLogDir());
+      }
       incomplete.add(IncompleteMarker.Lost.HISTORY);
       incomplete.add(IncompleteMarker.Lost.PROMISE);
       ReplacedFiles replaced = new ReplacedFiles(disk, options);
       replaced.moveAll();
       if (mayVote) {
         if (!options.createDatabase()) {
-          WholeFile.replace(disk, options.dataLogDir().resolve(FileNames.INITIALIZE), new byte[0]);
+          WholeFile.replace(disk, initialize, new byte[0]);
         }
         incomplete.delete();
       }

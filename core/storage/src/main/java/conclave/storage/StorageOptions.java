@@ -70,16 +70,20 @@ public record StorageOptions(
   }
 
   public StorageOptions withDataLogDir(Path newDataLogDir) {
-    return with(newDataLogDir, compression);
+    return withDirectories(dataDir, newDataLogDir);
+  }
+
+  public StorageOptions withDirectories(Path newDataDir, Path newDataLogDir) {
+    return with(newDataDir, newDataLogDir, compression);
   }
 
   public StorageOptions withCompression(Compression newCompression) {
-    return with(dataLogDir, newCompression);
+    return with(dataDir, dataLogDir, newCompression);
   }
 
-  private StorageOptions with(Path newDataLogDir, Compression newCompression) {
+  private StorageOptions with(Path newDataDir, Path newDataLogDir, Compression newCompression) {
     return new StorageOptions(
-        dataDir,
+        newDataDir,
         newDataLogDir,
         createDirectories,
         createDatabase,

@@ -458,7 +458,7 @@ class MemberTest {
     assertThat(String.join("\n", member.recovered().warnings()))
         .contains("is damaged")
         .contains("Copied /logs/version-2/log.20000003d to /logs/damaged-1/log.20000003d")
-        .contains("delete /data/version-2/conclave.incomplete");
+        .contains("conclave recover zoo.cfg");
     // The next damaged files go to another directory.
     disk.flip(LOGS.resolve("log.200000029"), 300, 1);
     removeIf(disk, p -> p.startsWith(DATA) && isData(p) && !p.endsWith("snapshot.200000028"));

@@ -508,6 +508,7 @@ class RestoreTest {
         assertThat(lastZxid(restore(alone.adminPort(), BodyPublishers.ofByteArray(snapshot))))
             .isGreaterThan(seen);
       }
+      assertThat(ensemble.dataDir(1).resolve("version-2/conclave.features")).doesNotExist();
       Path made = onlySnapshot(ensemble.dataDir(1));
       for (long id : new long[] {2, 3}) {
         Path directory = ensemble.dataDir(id).resolve("version-2");

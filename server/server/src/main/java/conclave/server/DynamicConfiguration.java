@@ -67,9 +67,7 @@ final class DynamicConfiguration implements MembershipFiles {
       throw new IOException(
           "reconfigEnabled requires write permission for the directory of " + file);
     }
-    MembershipText text = ReplicaConfigs.membership(config.ensemble());
-    Path dynamic = config.ensemble().dynamicConfigFile();
-    this.current = new Membership(dynamic == null ? text : text.withVersion(versionOf(dynamic)));
+    this.current = configured(config);
     this.disk = RealDisk.withPermissionsOf(file);
     Path proposed = beside("next");
     this.next = Files.exists(proposed) ? read(proposed) : null;
@@ -83,7 +81,14 @@ final class DynamicConfiguration implements MembershipFiles {
     }
   }
 
-  private static Membership read(Path path) throws IOException {
+  /** Returns the members that the configuration file names, with their version. */
+  static Membership configured(ServerConfig config) {
+    MembershipText text = ReplicaConfigs.membership(config.ensemble());
+    Path dynamic = config.ensemble().dynamicConfigFile();
+    return new Membership(dynamic == null ? text : text.withVersion(versionOf(dynamic)));
+  }
+
+  static Membership read(Path path) throws IOException {
     try {
       return Membership.parse(Files.readString(path, StandardCharsets.UTF_8));
     } catch (MalformedRecordException e) {
@@ -102,6 +107,10 @@ final class DynamicConfiguration implements MembershipFiles {
   }
 
   private Path beside(String suffix) {
+    return beside(file, suffix);
+  }
+
+  static Path beside(Path file, String suffix) {
     return file.resolveSibling(file.getFileName() + ".dynamic." + suffix);
   }
 
@@ -210,7 +219,7 @@ final class DynamicConfiguration implements MembershipFiles {
   }
 
   /** Sorted like ZooKeeper's files. */
-  private static String withoutVersion(Membership of) {
+  static String withoutVersion(Membership of) {
     return of.text()
         .lines()
         .filter(line -> !line.startsWith("version="))

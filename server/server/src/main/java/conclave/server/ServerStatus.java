@@ -5,6 +5,7 @@ import conclave.protocol.KeeperFlag;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
+import conclave.replica.LogPosition;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.admission.Admission;
@@ -184,6 +185,11 @@ final class ServerStatus implements ServerView {
   @Override
   public List<Conflict> conflicts() {
     return replica.conflicts();
+  }
+
+  @Override
+  public @Nullable LogPosition position() {
+    return isServing() && !isReadOnly() ? null : replica.position();
   }
 
   @Override

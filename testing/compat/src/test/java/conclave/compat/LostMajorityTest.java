@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A majority of the servers is lost for good. Follows the steps of docs/ensembles.md, "A majority
- * is lost for good".
+ * A majority of the servers is lost for good. The survivors continue with copied files and edited
+ * members, as ZooKeeper's operators do it.
  */
 @Timeout(600)
 final class LostMajorityTest extends ThreeOfFive {

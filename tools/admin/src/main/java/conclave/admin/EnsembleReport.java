@@ -1,6 +1,7 @@
 package conclave.admin;
 
 import conclave.client.ClientOptions;
+import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -138,7 +139,14 @@ public record EnsembleReport(
       }
       out.append(line.toString().stripTrailing()).append('\n');
     }
-    return out + "\n" + identities().text() + sentence() + "\n" + keys();
+    String step = NextStep.of(servers);
+    return out
+        + "\n"
+        + identities().text()
+        + sentence()
+        + "\n"
+        + (step == null ? "" : step + "\n")
+        + keys();
   }
 
   private IdentityReport identities() {
@@ -148,7 +156,9 @@ public record EnsembleReport(
   private List<String> row(MemberStatus server) {
     String problem = server.problem();
     if (problem != null) {
-      return List.of(server.address(), problem);
+      DataPosition position = server.identity().position();
+      return List.of(
+          server.address(), position == null ? problem : problem + "; " + position.text());
     }
     Long lag = lag(server);
     return List.of(
@@ -270,27 +280,40 @@ public record EnsembleReport(
 
   /** Returns the fields of {@link #json()}. */
   public Map<String, @Nullable Object> fields() {
-    return Json.object(
-        "quorum",
-        hasQuorum(),
-        "leader",
-        leader == null ? null : leader.address(),
-        "voters",
-        voters,
-        "voters_up",
-        votersUp,
-        "servers",
-        servers.stream().map(this::json).toList(),
-        "ensemble_id",
-        identities().ensembleId(),
-        "verdict",
-        verdict().fields(),
-        "etcd",
-        keysAsJson());
+    Map<String, @Nullable Object> fields =
+        new LinkedHashMap<>(
+            Json.object(
+                "quorum",
+                hasQuorum(),
+                "leader",
+                leader == null ? null : leader.address(),
+                "voters",
+                voters,
+                "voters_up",
+                votersUp,
+                "servers",
+                servers.stream().map(this::json).toList(),
+                "ensemble_id",
+                identities().ensembleId(),
+                "verdict",
+                verdict().fields(),
+                "etcd",
+                keysAsJson()));
+    String step = NextStep.of(servers);
+    if (step != null) {
+      fields.put("next_step", step);
+    }
+    return fields;
   }
 
   private Map<String, @Nullable Object> json(MemberStatus server) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>(state(server));
+    DataPosition position = server.identity().position();
+    if (position != null) {
+      fields.put("last_zxid", Zxid.hex(position.lastZxid()));
+      fields.put("current_epoch", position.epoch());
+      fields.put("incomplete", position.isIncomplete());
+    }
     if (server.identity().ensembleId() != null) {
       fields.put("ensemble_id", server.identity().ensembleId());
     }

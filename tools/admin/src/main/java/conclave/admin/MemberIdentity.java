@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
  * @param conflicts a sentence for each server that it can't work with
  * @param advice what an operator can do about them
  * @param warnings about its data, such as files that were moved aside
+ * @param position null if the server has a quorum, or is of another version
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
     List<String> conflicts,
     List<String> advice,
-    List<String> warnings) {
-  static final MemberIdentity UNKNOWN = new MemberIdentity(null, List.of(), List.of(), List.of());
+    List<String> warnings,
+    @Nullable DataPosition position) {
+  static final MemberIdentity UNKNOWN =
+      new MemberIdentity(null, List.of(), List.of(), List.of(), null);
 
   static MemberIdentity parse(String answer) {
     return new MemberIdentity(
@@ -26,7 +29,8 @@ public record MemberIdentity(
             .orElse(null),
         values(answer, "Conflict: "),
         values(answer, "Advice: "),
-        values(answer, "Warning: "));
+        values(answer, "Warning: "),
+        DataPosition.parse(answer));
   }
 
   private static List<String> values(String answer, String key) {

@@ -157,7 +157,7 @@ public record MemberStatus(
   }
 
   /** Whether the server has reported that it accepts no writes. */
-  boolean refusesWrites() {
+  public boolean refusesWrites() {
     return NOT_SERVING.equals(problem) || role.equals("read-only");
   }
 

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** Runs blocking queries side by side, so that a hanging server doesn't delay the others. */
-final class Queries {
+public final class Queries {
   private Queries() {}
 
   /** Returns the answers in the order of the servers. */
-  static <S, A> List<A> askAll(Collection<S> servers, Function<S, A> query) {
+  public static <S, A> List<A> askAll(Collection<S> servers, Function<S, A> query) {
     List<CompletableFuture<A>> answers =
         servers.stream()
             .map(server -> CompletableFuture.supplyAsync(() -> query.apply(server), Queries::start))

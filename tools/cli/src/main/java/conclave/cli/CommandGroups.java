@@ -20,7 +20,7 @@ enum CommandGroups {
       "failover"),
   ZNODES("Read and write znodes", "get", "set", "create", "delete", "ls", "stat", "shell"),
   COORDINATION("Coordinate processes", "lock", "elect", "barrier", "nameservice"),
-  HISTORY("Back up, restore and undo", "backup", "restore", "history", "undo"),
+  HISTORY("Back up, restore and undo", "backup", "restore", "recover", "history", "undo"),
   FILES("Work with a server's files", "log", "snapshot", "purge", "reset-member"),
   TOOLS("Other", "completion", "simulate", "bench");
 

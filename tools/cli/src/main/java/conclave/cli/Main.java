@@ -18,6 +18,7 @@ import conclave.cli.files.SnapshotCommand;
 import conclave.cli.history.HistoryCommand;
 import conclave.cli.history.UndoCommand;
 import conclave.cli.member.MemberCommand;
+import conclave.cli.recover.RecoverCommand;
 import conclave.cli.shell.OneCommand;
 import conclave.cli.shell.ShellEntry;
 import conclave.server.config.Guess;
@@ -282,6 +283,7 @@ public final class Main {
     commands.put("nameservice", NameServiceCommand::new);
     commands.put("backup", BackupCommand::new);
     commands.put("restore", RestoreCommand::new);
+    commands.put("recover", RecoverCommand::new);
     commands.put("history", HistoryCommand::new);
     commands.put("undo", UndoCommand::new);
     commands.put("log", LogCommand::new);

@@ -19,9 +19,11 @@ import conclave.replica.Client;
 import conclave.replica.ClientRequest;
 import conclave.replica.Host;
 import conclave.replica.KeyCall;
+import conclave.replica.LogPosition;
 import conclave.replica.PeerListener;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
+import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.replica.identity.Conflict;
 import conclave.state.SessionExpiry;
@@ -46,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Belongs to one thread. Inputs come in batches: {@link #begin}, any inputs, {@link #finish}.
  * Other threads may call {@link #newSessionId}, {@link #sessions}, {@link #sessionCount}, {@link
- * #role}, {@link #ensembleId}, {@link #conflicts}, {@link #leaderFigures} and {@link
- * #hostedObservers}.
+ * #role}, {@link #ensembleId}, {@link #position}, {@link #conflicts}, {@link #leaderFigures} and
+ * {@link #hostedObservers}.
  */
 public final class Replica implements PeerListener {
   /** After this time, a leader that hands over steps down without a successor. */
@@ -76,6 +78,7 @@ public final class Replica implements PeerListener {
   private Membership electorate;
 
   private volatile long ensembleId;
+  private volatile @Nullable LogPosition position;
   private volatile int leaderTimeoutMs;
   private volatile RoleView view;
   private volatile @Nullable LeaderFigures figures;
@@ -202,6 +205,11 @@ public final class Replica implements PeerListener {
     context.commitRecord.store();
     if (!context.isReplacingState()) {
       ensembleId = context.state().lineage().ensembleId();
+      boolean isKnown = election != null && view.serving() != Serving.ALL;
+      position =
+          isKnown
+              ? new LogPosition(context.history.lastZxid(), context.epochs.current(), incomplete)
+              : null;
     }
     if (snapshotDue && !context.isReplacingState() && !context.haveKeysDiverged()) {
       snapshotDue = false;
@@ -706,6 +714,11 @@ public final class Replica implements PeerListener {
   /** The id in this member's tree, or 0; any thread. */
   public long ensembleId() {
     return ensembleId;
+  }
+
+  /** The end of this member's log; null while it serves all clients. Any thread. */
+  public @Nullable LogPosition position() {
+    return position;
   }
 
   /** The servers that this member can't work with; any thread. */

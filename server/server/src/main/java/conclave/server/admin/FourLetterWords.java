@@ -1,6 +1,8 @@
 package conclave.server.admin;
 
 import conclave.protocol.KeeperFlag;
+import conclave.protocol.Zxid;
+import conclave.replica.LogPosition;
 import conclave.replica.identity.Conflict;
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
@@ -190,6 +192,16 @@ public final class FourLetterWords {
   private static String ensemble(ServerView view) {
     StringBuilder out = new StringBuilder("Ensemble id: ");
     out.append(Lineage.format(view.ensembleId())).append('\n');
+    LogPosition position = view.position();
+    if (position != null) {
+      out.append(
+          "Server id: %s\nLast zxid: %s\nCurrent epoch: %s\nIncomplete: %s\n"
+              .formatted(
+                  view.config().directories().serverId(),
+                  Zxid.hex(position.lastZxid()),
+                  position.currentEpoch(),
+                  position.isIncomplete()));
+    }
     List<Conflict> conflicts = view.conflicts();
     conflicts.forEach(each -> out.append("Conflict: ").append(each.description()).append('\n'));
     conflicts.stream()

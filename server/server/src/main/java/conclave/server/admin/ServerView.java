@@ -1,6 +1,7 @@
 package conclave.server.admin;
 
 import conclave.protocol.KeeperFlag;
+import conclave.replica.LogPosition;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
@@ -70,6 +71,11 @@ public interface ServerView {
 
   /** The servers that this one can't work with. */
   List<Conflict> conflicts();
+
+  /** The end of this member's log; null while it has a quorum. */
+  default @Nullable LogPosition position() {
+    return null;
+  }
 
   /** What an operator should look at although the server works, a sentence or more each. */
   default List<String> warnings() {

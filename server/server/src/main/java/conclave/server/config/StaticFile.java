@@ -1,6 +1,7 @@
 package conclave.server.config;
 
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /**
  * Rewrites {@code zoo.cfg} when the ensemble's configuration moves to a dynamic file: removes the
@@ -14,6 +15,21 @@ public final class StaticFile {
    * @param withoutClientPort whether the server's own line contains the client port
    */
   public static String pointingTo(Path dynamicFile, String text, boolean withoutClientPort) {
+    return without(text, key -> hasMoved(key, withoutClientPort))
+        + line("dynamicConfigFile", dynamicFile.toString());
+  }
+
+  /** Returns the text with these lines in place of its members, or of its dynamic file. */
+  public static String withMembers(String lines, String text, boolean withoutClientPort) {
+    return without(text, key -> hasMoved(key, withoutClientPort)) + lines + "\n";
+  }
+
+  /** Returns the text with another value for a setting. */
+  public static String with(String key, String value, String text) {
+    return without(text, key::equals) + line(key, value);
+  }
+
+  private static String without(String text, Predicate<String> keys) {
     StringBuilder made = new StringBuilder(text.length() + 80);
     PropertiesText.forEachLine(
         text,
@@ -21,7 +37,7 @@ public final class StaticFile {
           boolean stays =
               !isEntry
                   || PropertiesText.parse("", lines).entries().stream()
-                      .noneMatch(entry -> hasMoved(entry.key(), withoutClientPort));
+                      .noneMatch(entry -> keys.test(entry.key()));
           if (stays) {
             made.append(lines);
           }
@@ -29,7 +45,7 @@ public final class StaticFile {
     if (made.length() > 0 && made.charAt(made.length() - 1) != '\n') {
       made.append('\n');
     }
-    return made + line("dynamicConfigFile", dynamicFile.toString());
+    return made.toString();
   }
 
   /** Returns a setting as a line of the file. */

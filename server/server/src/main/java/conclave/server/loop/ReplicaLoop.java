@@ -2,6 +2,7 @@ package conclave.server.loop;
 
 import conclave.replica.Client;
 import conclave.replica.ClientRequest;
+import conclave.replica.LogPosition;
 import conclave.replica.Peers;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
@@ -317,6 +318,11 @@ public final class ReplicaLoop {
   /** The id in this server's tree, or 0. */
   public long ensembleId() {
     return replica.ensembleId();
+  }
+
+  /** The end of this member's log; null while it serves all clients. */
+  public @Nullable LogPosition position() {
+    return replica.position();
   }
 
   /** The servers that this member can't work with. */

@@ -19,15 +19,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a server's configuration for {@code backup} and {@code restore}. */
-final class ConfigFiles {
+/** Reads a server's configuration for {@code backup}, {@code restore} and {@code recover}. */
+public final class ConfigFiles {
   private static final Pattern QUORUM_SECURITY =
       Pattern.compile("sslQuorum.*|(ssl\\.quorum|quorum\\.auth|kerberos)\\..*|fips-mode");
 
   private ConfigFiles() {}
 
   /** Reads a whole configuration, as its server does. */
-  static ServerConfig load(Path file) throws CommandFailure {
+  public static ServerConfig load(Path file) throws CommandFailure {
     try {
       return ZooCfg.load(file, systemProperties(), Environment.ofThisProcess());
     } catch (ConfigException e) {

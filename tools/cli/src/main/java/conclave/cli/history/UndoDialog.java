@@ -1,15 +1,10 @@
 package conclave.cli.history;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
+import conclave.cli.common.Confirmation;
 import conclave.cli.common.VisibleText;
 import conclave.history.UndoPlan;
 import conclave.protocol.Zxid;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +41,8 @@ record UndoDialog(boolean dryRun, boolean yes) {
     if (steps == 0 || dryRun) {
       return false;
     }
-    if (!yes && !ask()) {
-      throw new CommandFailure(ExitCode.REFUSED, "Nothing was changed. --yes skips the question.");
+    if (!yes) {
+      Confirmation.require("Write these changes?");
     }
     // A relative time means another moment in the next run.
     print("If this is interrupted, repeat it with --to " + Zxid.hex(zxid) + ".");
@@ -57,17 +52,6 @@ record UndoDialog(boolean dryRun, boolean yes) {
   void report(int written, int steps, Map<String, String> refused) {
     refused.forEach(this::skip);
     print(written + " of " + steps + " changes written.");
-  }
-
-  private static boolean ask() throws CommandFailure {
-    System.out.print("Write these changes? [y/N] ");
-    System.out.flush();
-    try {
-      String answer = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
-      return answer != null && answer.strip().matches("(?i)y|yes");
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, "The answer can't be read; use --yes.", e);
-    }
   }
 
   void print(String line) {

@@ -1,0 +1,284 @@
+package conclave.cli.recover;
+
+import conclave.admin.MemberStatus;
+import conclave.backup.restore.RestoreSource.Loaded;
+import conclave.backup.restore.RestoreToken;
+import conclave.cli.common.CommandFailure;
+import conclave.consensus.Membership;
+import conclave.history.HistoryException;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.Zxid;
+import conclave.server.ShellWords;
+import conclave.server.StoredMembers;
+import conclave.state.Lineage;
+import conclave.state.NewEnsemble;
+import conclave.state.StateMachine;
+import conclave.storage.MajorityRecovery;
+import conclave.storage.RealDisk;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Compares the survivors, and makes the local server the first member of a new ensemble. */
+record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Choices choices) {
+  /**
+   * What the operator has decided.
+   *
+   * @param source the server whose data counts; null for the latest
+   * @param members null to derive them from the survivors
+   */
+  record Choices(
+      Set<Long> stopped,
+      @Nullable Long source,
+      @Nullable Membership members,
+      boolean keepsLost,
+      long epochMargin,
+      long revisionMargin) {}
+
+  void run(List<SurvivorList.Directory> directories)
+      throws CommandFailure, HistoryException, IOException {
+    List<Survivor> stored = new ArrayList<>();
+    if (local.isLocked()) {
+      stored.add(Survivor.read(local.id, local.options));
+      JoinToken earlier = earlierRun(stored.get(0));
+      if (earlier != null) {
+        repeat(earlier);
+        return;
+      }
+    }
+    for (SurvivorList.Directory directory : directories) {
+      stored.add(Survivor.read(directory.id(), directory.options()));
+    }
+    Survey survey = survey(stored);
+    dialog.print("Survivors:");
+    survey.survivors().forEach(each -> dialog.print("  " + each.text()));
+    checkIsNeeded(survey);
+    Survivor source = survey.choose(choices.source());
+    printLosses(survey, source);
+    if (source.id() == local.id || !source.isRunning()) {
+      local.requireLocked();
+    }
+    Survivor.Stored files = source.files();
+    if (files == null) {
+      throw Dialog.refusal(
+          "Stop server %d and run this command there, while the other survivors run. Or name a copy of its directory here, or give up its later data with --use %d."
+              .formatted(source.id(), local.id));
+    }
+    survey.checkStopped(choices.stopped());
+    found(survey, files, stored);
+  }
+
+  private MajorityRecovery files() {
+    return new MajorityRecovery(new RealDisk(), local.options);
+  }
+
+  /**
+   * Returns the token of a run that has installed this data, unless the ensemble has had a leader.
+   */
+  private @Nullable JoinToken earlierRun(Survivor own) throws CommandFailure, IOException {
+    String[] plan = Objects.requireNonNullElse(files().lastPlan(), "").split(" ", 2);
+    if (plan.length < 2) {
+      return null;
+    }
+    JoinToken token = JoinToken.parse(plan[0], plan[1]);
+    boolean isUnused =
+        token.covers(own.ensembleId(), own.lastZxid()) && own.highestEpoch() == token.epoch();
+    Membership wanted = choices.members();
+    boolean hasOtherMembers =
+        wanted != null && !StoredMembers.lines(wanted).equals(StoredMembers.lines(token.members()));
+    return isUnused && !hasOtherMembers ? token : null;
+  }
+
+  private void repeat(JoinToken token) throws IOException {
+    dialog.print(
+        "An earlier run has recovered this server's data, with the ensemble id "
+            + token.ensembleId()
+            + ".");
+    dialog.printMembers(token.members());
+    if (!files().isUnfinished()) {
+      printNextSteps(token);
+    } else if (dialog.dryRun()) {
+      dialog.print("It was interrupted. Repeat it without --dry-run.");
+    } else {
+      finish(token);
+    }
+  }
+
+  /** Adds the running servers, and refuses if one has a quorum or may have one. */
+  private Survey survey(List<Survivor> stored) throws CommandFailure, IOException {
+    List<Membership> configurations = configurations(stored);
+    List<EnsembleMember> members = Survey.membersOf(configurations);
+    List<Survivor> all = new ArrayList<>(stored);
+    Set<Long> answered = new HashSet<>();
+    for (MemberFinder.Answer answer : finder.ask(members)) {
+      MemberStatus status = answer.status();
+      if (answer.hasQuorum()) {
+        throw Dialog.refusal(
+            "%s has a quorum (its role is %s), so no majority is lost. If this server can't join, see `conclave status`."
+                .formatted(status.address(), status.role()));
+      }
+      Long id = answer.id();
+      if (id != null && answered.add(id)) {
+        all.add(id == local.id && !local.isLocked() ? 0 : all.size(), Survivor.running(id, status));
+      }
+    }
+    if (answered.add(local.id)) {
+      local.requireLocked();
+    }
+    List<Long> silent =
+        finder.listening(
+            members.stream().filter(each -> !answered.contains(each.serverId())).toList());
+    if (!silent.isEmpty()) {
+      throw Dialog.refusal(
+          "The servers %s may have a quorum: their election ports are open, but no client port has reported their state. Name their client ports as ID=HOST:PORT, check TLS with `conclave status`, or stop them."
+              .formatted(silent));
+    }
+    return new Survey(local.id, configurations, all);
+  }
+
+  /** Another survivor's data may have a reconfiguration that this server has missed. */
+  private List<Membership> configurations(List<Survivor> stored) throws IOException {
+    List<Membership> all = new ArrayList<>(local.members.read());
+    for (Survivor each : stored) {
+      Membership inTree = Objects.requireNonNull(each.files()).members();
+      if (local.config.ensemble().reconfigEnabled()
+          && inTree != null
+          && inTree.version() > all.get(0).version()) {
+        all.add(inTree);
+      }
+    }
+    return all;
+  }
+
+  private void checkIsNeeded(Survey survey) throws CommandFailure, IOException {
+    if (survey.isQuorum(each -> each.isRunning() && each.mayVote())) {
+      throw Dialog.refusal(
+          "The running voters are a quorum, and may elect a leader at any moment. If they don't, their logs say why. To recover nevertheless, stop them.");
+    }
+    boolean isPlain =
+        choices.members() == null
+            && choices.source() == null
+            && survey.survivors().size() == 1
+            && !files().isUnfinished();
+    if (isPlain && survey.isQuorum(Survivor::mayVote)) {
+      throw Dialog.refusal("This server is a quorum by itself. Start it.");
+    }
+  }
+
+  private void printLosses(Survey survey, Survivor source) {
+    String zxid = Zxid.hex(source.lastZxid());
+    dialog.print(
+        (choices.source() == null ? "The latest" : "The chosen")
+            + " data is that of "
+            + source.name()
+            + ".");
+    survey.survivors().stream()
+        .filter(each -> Survey.isLater(each, source))
+        .forEach(each -> dialog.print("The later data of " + each.name() + " WILL BE LOST."));
+    dialog.print(
+        choices.source() == null && survey.hasAllCommits()
+            ? "Every quorum includes a survivor, so no acknowledged write is lost, unless a directory is an outdated copy."
+            : "Writes that were acknowledged after zxid " + zxid + " MAY BE LOST.");
+    if (survey.isQuorum(Survivor::mayVote)) {
+      dialog.print(
+          "The survivors are a quorum. Starting them may be enough, and keeps the sessions.");
+    }
+  }
+
+  private void found(Survey survey, Survivor.Stored source, List<Survivor> stored)
+      throws CommandFailure, HistoryException, IOException {
+    Membership members =
+        choices.members() != null
+            ? choices.members()
+            : survey.remainingMembers(choices.stopped(), choices.keepsLost());
+    List<Long> electors = JoinToken.electors(members, local.id, survey::hasSurvived);
+    local.checkCanStore(members);
+    StateMachine state = firstState(survey, source);
+    JoinToken token =
+        new JoinToken(
+            Lineage.format(state.lineage().ensembleId()),
+            Zxid.epoch(state.lastAppliedZxid()),
+            electors,
+            members);
+    printPlan(state, token);
+    if (dialog.confirm("Make this server the first member of a new ensemble?")) {
+      if (!dialog.yes()) {
+        checkUnchanged(survey, survey(stored));
+      }
+      dialog.printKept(files().install(state, token.text() + " " + token.membersText()));
+      finish(token);
+    }
+  }
+
+  /** Servers may have returned while the question was open. */
+  private static void checkUnchanged(Survey before, Survey now) throws CommandFailure {
+    if (!before.survivors().containsAll(now.survivors())) {
+      throw Dialog.refusal("The running servers have changed meanwhile. Repeat the command.");
+    }
+  }
+
+  private StateMachine firstState(Survey survey, Survivor.Stored source)
+      throws HistoryException, IOException {
+    StateMachine state = Survivor.load(source.options()).state();
+    state.endCatchingUp();
+    long epoch = survey.survivors().stream().mapToLong(Survivor::highestEpoch).max().orElseThrow();
+    long revision = survey.survivors().stream().mapToLong(Survivor::revision).max().orElseThrow();
+    Loaded data =
+        new Loaded(state, state.keys().keyspace(), Zxid.beginOf(epoch), revision, 0, List.of());
+    return RestoreToken.choose(
+            data, choices.epochMargin(), choices.revisionMargin(), System.currentTimeMillis())
+        .apply(data);
+  }
+
+  private void printPlan(StateMachine state, JoinToken token) {
+    dialog.print(
+        "Znodes: %s. Keys: %s. All sessions and their ephemerals end."
+            .formatted(state.nodeCount(), state.keys().keyspace().keyCount()));
+    long revision = NewEnsemble.revisionOf(state);
+    dialog.print(
+        "New ensemble id: %s. New epoch: %s.%s"
+            .formatted(
+                token.ensembleId(),
+                token.epoch(),
+                revision == 0 ? "" : " New revision: " + revision + "."));
+    if (!state.lineage().exists()) {
+      dialog.print(
+          "An application's data in /zookeeper prevents an id, so old members are NOT refused.");
+    }
+    dialog.printMembers(token.members());
+  }
+
+  private void finish(JoinToken token) throws IOException {
+    local.storeMembers(token, dialog);
+    files().finish(token.epoch());
+    printNextSteps(token);
+  }
+
+  private void printNextSteps(JoinToken token) {
+    List<Long> others =
+        token.members().config().members().keySet().stream().filter(id -> id != local.id).toList();
+    if (others.isEmpty()) {
+      dialog.print(
+          "Recovered. Start this server. It is the only voter, so add members soon (docs/lost-majority.md).");
+      return;
+    }
+    dialog.print(
+        "Recovered. Stop all other survivors, and start this server. Then run this on the servers "
+            + others
+            + ", and start them:");
+    dialog.print(
+        "  conclave recover %s --join %s --members %s"
+            .formatted(
+                ShellWords.quoted(String.valueOf(local.config.file())),
+                token.text(),
+                ShellWords.quoted(token.membersText())));
+    if (!token.electors().isEmpty()) {
+      dialog.print(
+          "The ensemble serves as soon as the servers " + token.electors() + " have joined.");
+    }
+  }
+}

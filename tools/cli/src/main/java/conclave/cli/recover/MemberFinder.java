@@ -1,0 +1,135 @@
+package conclave.cli.recover;
+
+import conclave.admin.DataPosition;
+import conclave.admin.MemberStatus;
+import conclave.admin.Queries;
+import conclave.cli.common.ClientTls;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.recover.SurvivorList.Address;
+import conclave.client.TlsOptions;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.HostPort;
+import conclave.server.auth.CommandTls;
+import conclave.server.auth.TlsException;
+import conclave.server.config.ServerConfig;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the members that are running. It sends four-letter words, which need no login. */
+final class MemberFinder {
+  private final ServerConfig config;
+  private final List<Address> given;
+  private final int timeoutMs;
+  private final @Nullable TlsOptions tls;
+
+  /**
+   * @param id null if the server doesn't say it, and its address doesn't show it
+   */
+  record Answer(@Nullable Long id, MemberStatus status) {
+    /** Whether the server leads, follows or observes, or serves the data standalone. */
+    boolean hasQuorum() {
+      return !status.refusesWrites();
+    }
+  }
+
+  MemberFinder(ServerConfig config, List<Address> given, int timeoutMs) throws CommandFailure {
+    this.config = config;
+    this.given = given;
+    this.timeoutMs = timeoutMs;
+    TlsOptions ofClient = ClientTls.fromSystemProperties();
+    this.tls = ofClient == null ? tlsOfServer(config) : ofClient;
+  }
+
+  private static @Nullable TlsOptions tlsOfServer(ServerConfig config) throws CommandFailure {
+    ServerConfig.Tls own = config.clientTls();
+    if (config.ports().secureClient() == null || own.trustStore().location() == null) {
+      return null;
+    }
+    try {
+      return new TlsOptions(
+          CommandTls.context(own.trustStore(), own.keyStore()), own.hostnameVerification());
+    } catch (TlsException e) {
+      throw new CommandFailure(ExitCode.USAGE, "TLS can't be set up: " + e.getMessage() + ".", e);
+    }
+  }
+
+  /** Asks the given addresses and those of the members, and returns the answers with a state. */
+  List<Answer> ask(Collection<EnsembleMember> members) {
+    Map<HostPort, Set<Long>> expected = new LinkedHashMap<>();
+    for (EnsembleMember member : members) {
+      clientAddresses(member)
+          .forEach(
+              at -> expected.computeIfAbsent(at, any -> new HashSet<>()).add(member.serverId()));
+    }
+    for (Address address : given) {
+      HostPort at = new HostPort(address.host(), address.port());
+      Long id = address.id();
+      expected.put(at, id == null ? expected.getOrDefault(at, Set.of()) : Set.of(id));
+    }
+    return Queries.askAll(expected.entrySet(), each -> ask(each.getKey(), each.getValue())).stream()
+        .filter(answer -> hasState(answer.status()))
+        .toList();
+  }
+
+  private Answer ask(HostPort at, Set<Long> expected) {
+    MemberStatus status = MemberStatus.ask(at.host(), at.port(), null, timeoutMs);
+    if (tls != null && !hasState(status)) {
+      status = MemberStatus.ask(at.host(), at.port(), tls, timeoutMs);
+    }
+    DataPosition position = status.identity().position();
+    if (position != null) {
+      return new Answer(position.serverId(), status);
+    }
+    return new Answer(expected.size() == 1 ? expected.iterator().next() : null, status);
+  }
+
+  private static boolean hasState(MemberStatus status) {
+    return status.problem() == null || status.refusesWrites();
+  }
+
+  /** Without a client address in its line, a member probably has this server's port. */
+  private List<HostPort> clientAddresses(EnsembleMember member) {
+    HostPort client = member.client();
+    if (client != null && !client.host().matches("[0.:]*")) {
+      return List.of(client);
+    }
+    ServerConfig.Listener plain = config.ports().client();
+    ServerConfig.Listener own =
+        plain != null ? plain : Objects.requireNonNull(config.ports().secureClient());
+    int port = client != null ? client.port() : own.port();
+    return member.addresses().stream().map(at -> new HostPort(at.host(), port)).toList();
+  }
+
+  /** Returns the members whose election port is open. They run, whatever their client port does. */
+  List<Long> listening(Collection<EnsembleMember> members) {
+    return Queries.askAll(members, member -> Optional.of(member).filter(this::listens)).stream()
+        .flatMap(Optional::stream)
+        .map(EnsembleMember::serverId)
+        .distinct()
+        .toList();
+  }
+
+  private boolean listens(EnsembleMember member) {
+    return member.addresses().stream().anyMatch(this::accepts);
+  }
+
+  private boolean accepts(EnsembleMember.Address address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(address.host(), address.electionPort()), timeoutMs);
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+}

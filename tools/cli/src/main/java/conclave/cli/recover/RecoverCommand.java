@@ -1,0 +1,145 @@
+package conclave.cli.recover;
+
+import conclave.backup.repository.Failures;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.HistoryFailure;
+import conclave.consensus.Membership;
+import conclave.history.HistoryException;
+import conclave.state.NewEnsemble;
+import conclave.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code conclave recover}. */
+@Command(
+    name = "recover",
+    header = "Continue after a majority is lost for good",
+    description =
+        "Run it on a stopped survivor, which may be an observer. It compares the survivors, says what may be lost, asks, and makes the latest data a new ensemble. Sessions end, and old members can't join. It prints the command for the other members, and deletes nothing.",
+    footer = {
+      "  conclave recover zoo.cfg",
+      "  conclave recover zoo.cfg --stopped 2 --stopped 3",
+      "  conclave recover zoo.cfg /mnt/zk2/data --stopped 2 --stopped 3"
+    })
+public final class RecoverCommand implements Callable<Integer> {
+  @Parameters(index = "0", paramLabel = "ZOO_CFG", description = "This server's configuration.")
+  Path file = Path.of("");
+
+  @Parameters(
+      index = "1..*",
+      paramLabel = "SURVIVOR",
+      description =
+          "Another survivor: [ID=]DATADIR[,DATALOGDIR], its zoo.cfg, or [ID=]HOST:PORT. The members in ZOO_CFG are always asked.")
+  List<String> survivors = new ArrayList<>();
+
+  @Option(
+      names = "--stopped",
+      paramLabel = "ID",
+      split = ",",
+      description = "Confirm that this unreachable voter never runs again with its old files.")
+  Set<Long> stopped = new TreeSet<>();
+
+  @Option(
+      names = "--use",
+      paramLabel = "ID",
+      description = "Take that server's data, even if it isn't the latest.")
+  @Nullable Long source;
+
+  @Option(
+      names = "--members",
+      paramLabel = "LINES",
+      description =
+          "The new ensemble's server.N lines, separated by commas. Default: the current ones without the lost voters.")
+  @Nullable String members;
+
+  @Option(
+      names = "--keep-members",
+      description = "Keep the lost voters' lines, for new machines at their addresses.")
+  boolean keepsLost;
+
+  @Option(
+      names = "--join",
+      paramLabel = "TOKEN",
+      description = "Join the recovered server, which has printed this token.")
+  @Nullable String token;
+
+  @Option(
+      names = "--epoch-margin",
+      paramLabel = "N",
+      description = "Added to the survivors' highest epoch. Default: 1000.")
+  long epochMargin = NewEnsemble.EPOCH_MARGIN;
+
+  @Option(
+      names = "--revision-margin",
+      paramLabel = "N",
+      description = "Added to the revision of etcd's keys. Default: 1000000000.")
+  long revisionMargin = NewEnsemble.REVISION_MARGIN;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "MS",
+      description = "Time limit for each server, in milliseconds. Default: 5000.")
+  int timeoutMs = 5_000;
+
+  @Option(names = "--dry-run", description = "Compare and print the plan, but change no data.")
+  boolean dryRun;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask. It doesn't replace --stopped.")
+  boolean yes;
+
+  @Override
+  public Integer call() throws CommandFailure {
+    if (timeoutMs <= 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--timeout must be positive.");
+    }
+    if (keepsLost && members != null) {
+      throw new CommandFailure(ExitCode.USAGE, "Use either --members or --keep-members.");
+    }
+    if (token != null && (members == null || source != null || !stopped.isEmpty())) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "--join needs --members, and takes neither --stopped nor --use.");
+    }
+    return HistoryFailure.explained(this::recover);
+  }
+
+  private int recover() throws CommandFailure, HistoryException {
+    Dialog dialog = new Dialog(dryRun, yes);
+    try (LocalMember local = new LocalMember(file)) {
+      SurvivorList others = SurvivorList.parse(survivors, local.options);
+      MemberFinder finder = new MemberFinder(local.config, others.addresses(), timeoutMs);
+      if (token != null && members != null) {
+        new Joining(local, finder, dialog, JoinToken.parse(token, members)).run();
+      } else {
+        Membership wanted = members == null ? null : JoinToken.parseMembers(members);
+        new Founding(
+                local,
+                finder,
+                dialog,
+                new Founding.Choices(
+                    stopped, source, wanted, keepsLost, epochMargin, revisionMargin))
+            .run(others.directories());
+      }
+      return ExitCode.DONE;
+    } catch (IOException | StorageException e) {
+      String reason = e instanceof IOException io ? Failures.reason(io) : e.getMessage();
+      throw new CommandFailure(
+          ExitCode.NO_CONNECTION,
+          "The recovery has failed: "
+              + reason
+              + ". No data was deleted. Correct the cause, and repeat the command.",
+          e);
+    }
+  }
+}

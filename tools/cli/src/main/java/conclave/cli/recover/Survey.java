@@ -1,0 +1,162 @@
+package conclave.cli.recover;
+
+import conclave.admin.DataPosition;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.consensus.Membership;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.MembershipText;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What remains of an ensemble, and what that permits.
+ *
+ * @param self the server on which the command runs
+ * @param configurations the current one, then later ones that may be in force
+ * @param survivors this server first
+ */
+record Survey(long self, List<Membership> configurations, List<Survivor> survivors) {
+  static List<EnsembleMember> membersOf(List<Membership> configurations) {
+    return configurations.stream()
+        .flatMap(each -> each.config().members().values().stream())
+        .distinct()
+        .toList();
+  }
+
+  boolean isRunning(long id) {
+    return has(id, Survivor::isRunning);
+  }
+
+  boolean hasSurvived(long id) {
+    return id == self || has(id, any -> true);
+  }
+
+  private boolean has(long id, Predicate<Survivor> condition) {
+    return survivors.stream().anyMatch(each -> each.id() == id && condition.test(each));
+  }
+
+  /** A directory may be a copy, so it doesn't show that its server has stopped. */
+  List<Long> unreachableVoters() {
+    return configurations.stream()
+        .flatMap(each -> each.voters().stream())
+        .filter(id -> id != self && !isRunning(id))
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Whether such survivors are a quorum of every configuration. */
+  boolean isQuorum(Predicate<Survivor> condition) {
+    return configurations.stream()
+        .allMatch(each -> each.quorum().isQuorum(id -> has(id, condition)));
+  }
+
+  /** Whether every quorum has a survivor with complete data, which has all of its commits. */
+  boolean hasAllCommits() {
+    Predicate<Survivor> isComplete = each -> each.mayVote() && each.lastZxid() > 0;
+    return configurations.stream()
+        .noneMatch(each -> each.quorum().isQuorum(id -> !has(id, isComplete)));
+  }
+
+  /**
+   * Refuses unless the operator has named exactly servers that don't answer, and all such voters.
+   */
+  void checkStopped(Set<Long> stopped) throws CommandFailure {
+    for (long id : stopped) {
+      if (id == self || configurations.stream().allMatch(each -> each.member(id) == null)) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--stopped " + id + " isn't the id of another member.");
+      }
+      if (isRunning(id)) {
+        throw Dialog.refusal("Server " + id + " is named with --stopped, but it is running.");
+      }
+    }
+    List<Long> unnamed = unreachableVoters().stream().filter(id -> !stopped.contains(id)).toList();
+    if (!unnamed.isEmpty()) {
+      throw Dialog.refusal(
+          "The voters %s are unreachable. If they still run, two ensembles would serve. Start those that have survived. Make sure that the others never run again with their old files, and confirm that for each: %s. --yes doesn't imply it."
+              .formatted(
+                  unnamed,
+                  unnamed.stream().map(id -> "--stopped " + id).collect(Collectors.joining(" "))));
+    }
+  }
+
+  /** Returns the survivor with the latest data; of equal ones, the first. */
+  Optional<Survivor> latest(Predicate<Survivor> among) {
+    return survivors.stream()
+        .filter(among)
+        .filter(each -> each.lastZxid() > 0)
+        .reduce((best, next) -> isLater(next, best) ? next : best);
+  }
+
+  static boolean isLater(Survivor one, Survivor other) {
+    return one.position() != null
+        && other.position() != null
+        && DataPosition.BY_RECENCY.compare(one.position(), other.position()) > 0;
+  }
+
+  /**
+   * Returns the survivor whose data counts.
+   *
+   * @param wanted the operator's choice; null for the latest data
+   */
+  Survivor choose(@Nullable Long wanted) throws CommandFailure {
+    if (wanted != null) {
+      return latest(each -> each.id() == wanted)
+          .orElseThrow(() -> Dialog.refusal("No data of server " + wanted + " was found."));
+    }
+    for (Survivor each : survivors) {
+      if (each.position() == null) {
+        throw Dialog.refusal(
+            "The data of %s can't be compared: it runs ZooKeeper or an older version. Stop it and name a copy of its directory, or choose the data with --use ID."
+                .formatted(each.name()));
+      }
+    }
+    if (survivors.stream().map(Survivor::ensembleId).filter(Objects::nonNull).distinct().count()
+        > 1) {
+      throw Dialog.refusal(
+          "The survivors belong to different ensembles, so their zxids can't be compared. If one is already recovered, run the command with --join that it has printed. Otherwise choose the data with --use ID.");
+    }
+    return latest(any -> true)
+        .orElseThrow(
+            () ->
+                Dialog.refusal(
+                    "No survivor has usable data. Use `conclave restore` with a backup, or begin empty with `conclave reset-member --vote` on each member."));
+  }
+
+  /**
+   * Returns the current members, with this server as a voter. Groups and weights stay only if the
+   * members do.
+   *
+   * @param keepsLost whether new machines will take the places of the lost members
+   */
+  Membership remainingMembers(Set<Long> stopped, boolean keepsLost) {
+    MembershipText current = configurations.get(0).config();
+    SortedMap<Long, EnsembleMember> members = new TreeMap<>(current.members());
+    members
+        .keySet()
+        .removeIf(
+            id ->
+                !keepsLost
+                    && !hasSurvived(id)
+                    && (stopped.contains(id) || configurations.get(0).isVoter(id)));
+    EnsembleMember own =
+        membersOf(configurations).stream()
+            .filter(each -> each.serverId() == self)
+            .findFirst()
+            .orElseThrow();
+    members.put(self, new EnsembleMember(self, own.addresses(), false, own.client()));
+    return new Membership(
+        members.equals(current.members())
+            ? current.withVersion(0)
+            : new MembershipText(0, members));
+  }
+}

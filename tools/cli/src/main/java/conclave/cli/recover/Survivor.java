@@ -1,0 +1,116 @@
+package conclave.cli.recover;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conclave.admin.DataPosition;
+import conclave.admin.MemberStatus;
+import conclave.consensus.Membership;
+import conclave.history.Archive;
+import conclave.protocol.MalformedRecordException;
+import conclave.protocol.Paths;
+import conclave.state.Lineage;
+import conclave.state.NewEnsemble;
+import conclave.state.StateMachine;
+import conclave.storage.RealDisk;
+import conclave.storage.StorageOptions;
+import conclave.storage.SurvivingData;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A member's data, in a directory or in a running server.
+ *
+ * @param place the directory, or the server's address
+ * @param position null if the server doesn't report it
+ * @param ensembleId null if the data has none
+ * @param files null for a running server
+ */
+record Survivor(
+    long id,
+    String place,
+    @Nullable DataPosition position,
+    @Nullable String ensembleId,
+    @Nullable Stored files) {
+  /**
+   * What only a directory shows. It doesn't keep the state, because the heap may hold only one.
+   *
+   * @param members those in the tree; null if it has none
+   */
+  record Stored(
+      StorageOptions options,
+      long highestEpoch,
+      long revision,
+      @Nullable Membership members,
+      List<String> losses) {}
+
+  static Survivor running(long id, MemberStatus status) {
+    return new Survivor(
+        id, status.address(), status.identity().position(), status.identity().ensembleId(), null);
+  }
+
+  static Survivor read(long id, StorageOptions options) throws IOException {
+    SurvivingData data = load(options);
+    StateMachine state = data.state();
+    return new Survivor(
+        id,
+        options.dataDir().toString(),
+        new DataPosition(
+            id, state.lastAppliedZxid(), data.currentEpoch(), !data.losses().isEmpty()),
+        state.lineage().exists() ? Lineage.format(state.lineage().ensembleId()) : null,
+        new Stored(
+            options,
+            data.highestEpoch(),
+            NewEnsemble.revisionOf(state),
+            membersIn(state),
+            data.losses()));
+  }
+
+  static SurvivingData load(StorageOptions options) throws IOException {
+    return SurvivingData.read(new RealDisk(), options, Archive.STATE_CONFIG);
+  }
+
+  private static @Nullable Membership membersIn(StateMachine state) {
+    byte[] data = state.data(Paths.CONFIG);
+    try {
+      return data == null || data.length == 0 ? null : Membership.parse(new String(data, UTF_8));
+    } catch (MalformedRecordException overwrittenByAClient) {
+      return null;
+    }
+  }
+
+  boolean isRunning() {
+    return files == null;
+  }
+
+  boolean mayVote() {
+    return position == null || !position.isIncomplete();
+  }
+
+  long lastZxid() {
+    return position == null ? 0 : position.lastZxid();
+  }
+
+  long highestEpoch() {
+    return files != null ? files.highestEpoch() : position == null ? 0 : position.epoch();
+  }
+
+  long revision() {
+    return files == null ? 0 : files.revision();
+  }
+
+  String name() {
+    return "server " + id + " (" + place + ")";
+  }
+
+  String text() {
+    return name()
+        + ": "
+        + (position == null ? "doesn't report its last zxid" : position.text())
+        + (ensembleId == null ? "" : ", ensemble id " + ensembleId)
+        + (files == null
+            ? ""
+            : files.losses().stream().map("\n    "::concat).collect(Collectors.joining()));
+  }
+}
