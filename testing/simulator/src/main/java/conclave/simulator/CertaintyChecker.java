@@ -16,6 +16,7 @@ final class CertaintyChecker {
   /** Only heartbeats among all members give this guarantee. */
   private boolean applies;
 
+  private final Map<Integer, Long> exactSinceUs = new HashMap<>();
   private final Map<Long, Long> certainUntilUs = new HashMap<>();
   private final Map<Long, Long> expiredAtUs = new HashMap<>();
 
@@ -29,9 +30,20 @@ final class CertaintyChecker {
     applies = false;
   }
 
-  void certain(long session, long untilUs) {
-    certainUntilUs.merge(session, untilUs, Math::max);
-    check(session);
+  /** A member serves clients. Until all members have connected once, it answers for syncLimit. */
+  void serves(SimulatedHost host) {
+    if (host.replica().leaderTimeoutMs() == 0) {
+      exactSinceUs.remove(host.member.index());
+    } else {
+      exactSinceUs.putIfAbsent(host.member.index(), scheduler.nowUs());
+    }
+  }
+
+  void answered(int member, long session, long sentUs, int timeoutMs) {
+    if (sentUs > exactSinceUs.getOrDefault(member, Long.MAX_VALUE)) {
+      certainUntilUs.merge(session, sentUs + timeoutMs * Scheduler.MS, Math::max);
+      check(session);
+    }
   }
 
   void committed(LoggedTxn txn) {

@@ -310,6 +310,9 @@ final class Invariants {
     if (leading != null && leads) {
       established(host, leading.epoch());
     }
+    if (host.isServing()) {
+      certainty.serves(host);
+    }
     if (leads || served || host.isServing()) {
       checkApplied(member, replica.state().lastAppliedZxid());
       member.state().mayLackMark &= !leads && !host.isServing();

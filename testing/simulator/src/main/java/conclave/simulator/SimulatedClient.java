@@ -383,7 +383,7 @@ final class SimulatedClient implements Network.Listener {
     if (header.xid() == Xid.PING) {
       provenUs = Math.max(provenUs, from.pingsUs.removeFirst());
       if (!from.readOnly) {
-        certainty.certain(session.id(), certainUntilUs());
+        certainty.answered(from.server, session.id(), provenUs, timeoutMs);
       }
       return;
     }

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
+import conclave.replica.KeyCall;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -257,11 +259,13 @@ class SingleFaultTest {
   void syncLimitAppliesWhileAMemberIsOlder() {
     startMixed(Mutation.NONE);
     long epoch = epoch();
+    int leader = script.leader();
     script.now(new Fault.Pause(script.leader(), 30_000));
     script.pass(9_000);
     assertThat(epoch()).isEqualTo(epoch);
     script.pass(2_000);
     assertThat(epoch()).isGreaterThan(epoch);
+    assertOthersAreServed(leader, 11_000, true);
   }
 
   @Test
@@ -333,5 +337,35 @@ class SingleFaultTest {
     assertThat(script.elected()).isEqualTo(2);
     script.pass(5_000);
     assertThat(script.leader()).isEqualTo(first);
+  }
+
+  @Test
+  void sessionsOfAMemberThatLosesPowerEndInTime() {
+    start(1, calm(3, 0));
+    script.now(new Fault.Crash(follower(), Fault.CrashKind.POWER_CUT, 0, 60_000));
+    // The permission, the timeout, and the half tick between two checks.
+    script.pass(2_000 + 6_000 + 1_100);
+    assertThat(script.simulation.invariants().log().model().sessions()).hasSize(4);
+  }
+
+  @Test
+  void callsOfEtcdsClientsFailAtAMemberThatIsCutOff() {
+    start(1, calm(3, 0));
+    SimulatedHost host = script.simulation.member(follower()).host();
+    inject(Failure.LOSES_ONE_LINK, follower(), FAULT_MS);
+    KeyCall.Latest read = new KeyCall.Latest(new CompletableFuture<>());
+    host.input(() -> host.replica().submit(read));
+    script.pass(2_500);
+    assertThat(read.answer()).isNotDone();
+    script.pass(500);
+    assertThat(read.answer()).isCompletedExceptionally();
+  }
+
+  @Sweep({1, 2})
+  void hostedObserverSurvivesAFrozenLeaderAndFallsSilentWhenCutOff(long seed) {
+    failOnce(Failure.FREEZES, seed, calm(3, 1).with(copy -> copy.observerMasters = true), true);
+    script.cutOff(3, 30_000);
+    script.pass(25_000);
+    assertThat(residents.get(3).haveKeptConnections()).isFalse();
   }
 }

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Stops and kills leaders in turn. Measures the longest time between two acknowledged writes of a
- * client whose own server survives.
+ * Stops, kills and freezes leaders in turn. Measures the longest time between two acknowledged
+ * writes of a client whose own server survives.
  *
  * @param usesKeys whether the client uses etcd's API
  */
@@ -24,12 +24,20 @@ record ElectionScenario(boolean usesKeys) implements OneByOne {
   /** A follower may still acknowledge writes that the former leader has committed. */
   private static final int WRITES_AFTERWARDS = 100;
 
+  /** In the order of their metrics. */
+  private static final List<Consumer<ServerProcess>> FAULTS =
+      List.of(ServerProcess::close, ServerProcess::killWithChildren, ServerProcess::pause);
+
   private record Gap(long nanos, boolean hasFailures) {}
 
   List<Metric> metrics() {
     return usesKeys
-        ? List.of(Metric.KEYS_STOP_GAP, Metric.KEYS_KILL_GAP, Metric.KEYS_ELECTION_FAILURES)
-        : List.of(Metric.STOP_GAP, Metric.KILL_GAP, Metric.ELECTION_FAILURES);
+        ? List.of(
+            Metric.KEYS_STOP_GAP,
+            Metric.KEYS_KILL_GAP,
+            Metric.KEYS_FREEZE_GAP,
+            Metric.KEYS_ELECTION_FAILURES)
+        : List.of(Metric.STOP_GAP, Metric.KILL_GAP, Metric.FREEZE_GAP, Metric.ELECTION_FAILURES);
   }
 
   @Override
@@ -37,16 +45,12 @@ record ElectionScenario(boolean usesKeys) implements OneByOne {
     try (ServerGroup servers =
         usesKeys ? bench.startForEtcdClients(Size.THREE) : bench.startEnsemble(3)) {
       int disturbed = 0;
-      for (int i = 0; i < 2 * bench.settings().failovers(); i++) {
-        Gap gap =
-            endLeader(
-                servers,
-                i % 2 == 0 ? ServerProcess::close : ServerProcess::killWithChildren,
-                bench.settings().settle());
-        bench.record(metrics().get(i % 2), gap.nanos() / 1e6);
+      for (int i = 0; i < FAULTS.size() * bench.settings().failovers(); i++) {
+        Gap gap = endLeader(servers, FAULTS.get(i % FAULTS.size()), bench.settings().settle());
+        bench.record(metrics().get(i % FAULTS.size()), gap.nanos() / 1e6);
         disturbed += gap.hasFailures() ? 1 : 0;
       }
-      bench.record(metrics().get(2), disturbed);
+      bench.record(metrics().get(FAULTS.size()), disturbed);
     }
   }
 
@@ -64,6 +68,9 @@ record ElectionScenario(boolean usesKeys) implements OneByOne {
       CompletableFuture<Void> ended = CompletableFuture.runAsync(() -> end.accept(leader));
       Gap gap = writeUntil(writer, ended::isDone);
       ended.join();
+      if (leader.alive()) {
+        leader.killWithChildren();
+      }
       leader.startAgain();
       servers.awaitServing();
       return gap;

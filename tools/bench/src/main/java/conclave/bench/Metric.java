@@ -96,9 +96,11 @@ enum Metric implements Quantity {
   FAILOVER_LOST("leader killed: lost writes", Unit.COUNT, Target.NEVER),
   STOP_GAP("leader stopped: gap in sets", Unit.MILLISECONDS, Target.atMost(50)),
   KILL_GAP("leader killed: gap in sets", Unit.MILLISECONDS, Target.atMost(200)),
+  FREEZE_GAP("leader frozen: gap in sets", Unit.MILLISECONDS, Target.atMost(1_400)),
   ELECTION_FAILURES("elections with a failed write", Unit.COUNT, Target.NEVER),
   KEYS_STOP_GAP("leader stopped: gap in puts", Unit.MILLISECONDS, Target.atMost(50)),
   KEYS_KILL_GAP("leader killed: gap in puts", Unit.MILLISECONDS, Target.atMost(200)),
+  KEYS_FREEZE_GAP("leader frozen: gap in puts", Unit.MILLISECONDS, Target.ratioAtMost(1)),
   KEYS_ELECTION_FAILURES("elections with a failed write", Unit.COUNT, Target.NEVER),
   FIRST_PUTS_CPU("puts in the first 30 s: CPU", Unit.MICROSECONDS, Target.ratioAtMost(1)),
   ENSEMBLE_FIRST_PUTS_CPU(

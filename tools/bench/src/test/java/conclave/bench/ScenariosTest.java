@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.bench.PipelinedScenario.Metrics;
 import conclave.bench.PipelinedScenario.Operation;
+import conclave.harness.ChildProcess;
 import conclave.harness.Jvm;
 import conclave.server.ConclaveServer;
 import conclave.server.config.ZooCfg;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -120,6 +123,33 @@ final class ScenariosTest {
 
     assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
     assertThat(figure(results, Metric.OVERLOAD_EXPIRED)).isZero();
+  }
+
+  @Test
+  @Timeout(900)
+  void noSessionIsLostUnderFullLoadBesideTwoBusyLoops() throws Exception {
+    Bench bench = round(SERVER, new Results(directory.resolve("results.jsonl"), "test")).get(1);
+    long nanos = TimeUnit.MINUTES.toNanos(10);
+    try (EnsembleProcesses servers = bench.startEnsemble(3);
+        PipelinedLoad load =
+            PipelinedLoad.open(
+                servers, Requests.sets(PipelinedScenario.createZnodes(servers), Bench.data()));
+        Swarm idle = Swarm.open(servers, 30, 6_000);
+        ChildProcess one = busyLoop();
+        ChildProcess other = busyLoop()) {
+      FutureTask<Window> loaded = new FutureTask<>(() -> load.run(0, nanos, Long.MAX_VALUE / 2));
+      new Thread(loaded).start();
+      idle.keepAlive(nanos);
+      assertThat(idle.lost()).isZero();
+      assertThat(loaded.get().operations()).isPositive();
+      assertThat(List.of(one, other)).allMatch(ChildProcess::alive);
+    }
+  }
+
+  private ChildProcess busyLoop() throws IOException {
+    ChildProcess loop = new ChildProcess(directory.resolve("loop.log"));
+    loop.start(new ProcessBuilder("sh", "-c", "while :; do :; done"));
+    return loop;
   }
 
   /** The first call of its {@code jcmd} takes twice the calm client's session timeout. */

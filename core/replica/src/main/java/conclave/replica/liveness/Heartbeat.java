@@ -11,7 +11,8 @@ import conclave.protocol.QuorumPacketType;
  *
  * @param echoMs the latest {@link Reply#sentMs}, or {@link #LONG_AGO}
  * @param permittedMs for how long after {@code echoMs} the learner may answer its clients
- * @param timeoutMs for how long the sender may be silent; 0 if syncLimit applies
+ * @param timeoutMs for how long the sender may be silent; 0 if syncLimit applies, also to the
+ *     permission
  * @param isIsolated whether the leader hears no quorum
  */
 record Heartbeat(long sentMs, long echoMs, long permittedMs, int timeoutMs, boolean isIsolated) {

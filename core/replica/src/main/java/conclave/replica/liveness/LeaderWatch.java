@@ -69,7 +69,10 @@ public final class LeaderWatch {
 
   /** Until when this member may answer its clients. */
   public long permittedUntilMs() {
-    return hasHeartbeats() ? permittedUntilMs : following.heardMs() + replica.syncLimitMs();
+    boolean isFirstAwaited = hasHeartbeats() && latest.sentMs() == Heartbeat.LONG_AGO;
+    return isFirstAwaited || latest.timeoutMs() != 0
+        ? permittedUntilMs
+        : following.heardMs() + replica.syncLimitMs();
   }
 
   /** For how long the leader may be silent; 0 if syncLimit applies. */

@@ -125,8 +125,13 @@ public final class Permissions implements ActivityReports {
             reply.reported().losses());
   }
 
-  /** Sets this member's own permission, and passes it on at once to learners that have none. */
-  public void extend(long ownUntilMs) {
+  /**
+   * Sets this member's own permission, and passes it on at once to learners that have none.
+   *
+   * @param newTimeoutMs see {@link Heartbeat#timeoutMs}
+   */
+  public void extend(long ownUntilMs, int newTimeoutMs) {
+    timeoutMs = newTimeoutMs;
     untilMs = ownUntilMs;
     for (Learner learner : connected.values()) {
       if (learner.permittedUntilMs <= replica.nowMs() && endFor(learner) > replica.nowMs()) {
@@ -135,9 +140,8 @@ public final class Permissions implements ActivityReports {
     }
   }
 
-  /** Sends a heartbeat to each learner; see {@link Heartbeat} for the parameters. */
-  public void beat(int newTimeoutMs, boolean isNowIsolated) {
-    timeoutMs = newTimeoutMs;
+  /** Sends a heartbeat to each learner; see {@link Heartbeat#isIsolated}. */
+  public void beat(boolean isNowIsolated) {
     isIsolated = isNowIsolated;
     connected.values().forEach(this::send);
     disconnected.removeIf(

@@ -16,8 +16,9 @@ public final class QuorumContact implements ActivityReports {
   /** Members that haven't noticed this term may answer their clients until then. */
   private long earlierTermsEndMs = Heartbeat.LONG_AGO;
 
-  private long confirmedMs;
-  private long permittedUntilMs = Long.MAX_VALUE;
+  private long beganMs;
+  private long confirmedMs = Heartbeat.LONG_AGO;
+
   private long nextBeatMs = Long.MAX_VALUE;
   private boolean allHaveHeartbeats;
 
@@ -31,18 +32,18 @@ public final class QuorumContact implements ActivityReports {
 
   /** The term is established. */
   public void begin() {
-    confirmedMs = replica.nowMs();
-    permittedUntilMs = replica.nowMs();
+    beganMs = replica.nowMs();
+
     if (replica.hasHeartbeats()) {
       earlierTermsEndMs = replica.nowMs() + ActivityReports.withDrift(Heartbeat.MAX_PERMISSION_MS);
       nextBeatMs = replica.nowMs();
     }
-    update();
   }
 
   /** Sets whether learners may replace this leader before syncLimit. */
   public void allHaveHeartbeats(boolean all) {
     allHaveHeartbeats = all;
+    update();
   }
 
   /** For how long learners let this leader be silent; 0 if syncLimit applies. */
@@ -52,24 +53,14 @@ public final class QuorumContact implements ActivityReports {
 
   /** Counts the learners' latest answers. */
   public void update() {
-    long nowMs = replica.nowMs();
-    confirmedMs = Math.max(confirmedMs, ofQuorum(nowMs, learner -> learner.confirmedMs));
-    long untilMs =
-        ofQuorum(
-            nowMs + allowanceMs(replica.hasHeartbeats()),
-            learner -> learner.confirmedMs + allowanceMs(learner.hasHeartbeats));
-    permittedUntilMs = Math.max(permittedUntilMs, untilMs);
-    permissions.extend(permittedUntilMs);
+    confirmedMs = Math.max(confirmedMs, ofQuorum(learner -> learner.confirmedMs));
+    permissions.extend(confirmedMs + Heartbeat.MAX_PERMISSION_MS, timeoutMs());
   }
 
-  private long allowanceMs(boolean hasHeartbeats) {
-    return hasHeartbeats ? Heartbeat.MAX_PERMISSION_MS : replica.syncLimitMs();
-  }
-
-  /** Returns the latest time that a quorum has reached; {@code aloneMs} if it needs no follower. */
-  private long ofQuorum(long aloneMs, ToLongFunction<Learner> timeMs) {
+  /** Returns the latest time that a quorum has reached; the present if it needs no follower. */
+  private long ofQuorum(ToLongFunction<Learner> timeMs) {
     if (leading.isAlone() || isReached(Long.MAX_VALUE, timeMs)) {
-      return aloneMs;
+      return replica.nowMs();
     }
     long latestMs = Heartbeat.LONG_AGO;
     for (Learner learner : permissions.learners()) {
@@ -100,8 +91,8 @@ public final class QuorumContact implements ActivityReports {
     long nowMs = replica.nowMs();
     if (nowMs >= nextBeatMs) {
       nextBeatMs = nowMs + timeout.beatMs();
-      long unheardMs = nowMs - ofQuorum(nowMs, learner -> learner.heardMs);
-      permissions.beat(timeoutMs(), unheardMs >= timeout.currentMs() / 2);
+      long unheardMs = nowMs - ofQuorum(learner -> learner.heardMs);
+      permissions.beat(unheardMs >= timeout.currentMs() / 2);
     }
   }
 
@@ -109,15 +100,18 @@ public final class QuorumContact implements ActivityReports {
     return nextBeatMs;
   }
 
+  /** While an election takes syncLimit, clients would gain nothing by a shorter permission. */
   public long permittedUntilMs() {
-    return permittedUntilMs;
+    return allHaveHeartbeats
+        ? Math.max(beganMs, confirmedMs + Heartbeat.MAX_PERMISSION_MS)
+        : Math.max(beganMs, confirmedMs) + replica.syncLimitMs();
   }
 
   /**
    * The time since a quorum has last confirmed this leader. What is due within it must not expire.
    */
   public long unconfirmedMs() {
-    return replica.nowMs() - confirmedMs;
+    return replica.nowMs() - Math.max(beganMs, confirmedMs);
   }
 
   /** Whether the time counts for sessions and leases. Older learners answer twice a tick. */

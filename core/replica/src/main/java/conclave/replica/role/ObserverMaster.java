@@ -85,9 +85,13 @@ final class ObserverMaster implements LearnerMasterPort {
     hosting.tick(context.nowMs());
     if (context.nowMs() >= nextBeatMs) {
       nextBeatMs = context.nowMs() + context.leaderTimeout.beatMs();
-      permissions.extend(watch.permittedUntilMs());
-      permissions.beat(watch.timeoutMs(), false);
+      passOnPermission();
+      permissions.beat(false);
     }
+  }
+
+  private void passOnPermission() {
+    permissions.extend(watch.permittedUntilMs(), watch.timeoutMs());
   }
 
   /** What the follower reports with its answer to a PING. */
@@ -142,7 +146,7 @@ final class ObserverMaster implements LearnerMasterPort {
       follower.requests().addValidation(link, packet);
     } else if (packet.is(QuorumPacketType.HEARTBEAT)) {
       permissions.received(link, packet);
-      permissions.extend(watch.permittedUntilMs());
+      passOnPermission();
     } else {
       // The answer to the leader's next PING contains these sessions, too.
       SessionTouches.read(packet.data(), context.sessions.timeouts::activeElsewhere);
@@ -223,6 +227,7 @@ final class ObserverMaster implements LearnerMasterPort {
 
   @Override
   public void learnerReady(long link, long sid) {
+    passOnPermission();
     permissions.ready(link, hosting.observers());
     nextBeatMs = watch.hasHeartbeats() ? context.nowMs() : Long.MAX_VALUE;
     updateObservers();

@@ -203,6 +203,9 @@ public final class Replica implements PeerListener {
         || context.keyCalls.proceed(role::submit)
         || context.writes.proceed());
     context.commitRecord.store();
+    if (leaderTimeoutMs != role.leaderTimeoutMs()) {
+      leaderTimeoutMs = role.leaderTimeoutMs();
+    }
     if (!context.isReplacingState()) {
       ensembleId = context.state().lineage().ensembleId();
       boolean isKnown = election != null && view.serving() != Serving.ALL;
@@ -638,7 +641,7 @@ public final class Replica implements PeerListener {
   /** To be called when {@link #nextWakeMs} has come, or more often. */
   public void tick() {
     context.conflicts.expire();
-    leaderTimeoutMs = role.leaderTimeoutMs();
+
     context.pause.tick();
     context.keyCalls.tick();
     role.tick();

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.consensus.LeaderSettings;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.protocol.SessionTouches;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
 import conclave.replica.RecordingClient;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.Submission;
@@ -364,6 +367,19 @@ class SessionTableTest extends OneMember {
     answer(sync);
     assertThat(client.answered()).containsExactly(1, 2);
     assertThat(table.replies.isExpecting()).isFalse();
+  }
+
+  @Test
+  void aSyncHasNoGreaterZxidThanTheWriteThatWaitsBehindIt() {
+    Submission sync = new Submission(client, new Caller(1, 1, List.of()), new Request.Sync("/"), 0);
+    Submission write = request(client, 2);
+    table.replies.expect(sync);
+    table.replies.expect(write);
+    write.ordered(new LoggedTxn(new TxnHeader(1, 2, 7, 0), new Txn.Error(ErrorCode.NO_NODE), null));
+    answer(write);
+    sync.orderedBehind(9);
+    answer(sync);
+    assertThat(sync.zxid()).isEqualTo(7);
   }
 
   @Test
