@@ -2,6 +2,7 @@ package conclave.protocol;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,10 @@ public final class JuteReader {
   /** The index of the next byte in the underlying array. */
   public int position() {
     return position;
+  }
+
+  byte[] copyOfRest() {
+    return Arrays.copyOfRange(bytes, position, end);
   }
 
   public byte readByte() {

@@ -724,10 +724,17 @@ public sealed interface Request {
 
   private static Request readMulti(OpCode kind, JuteReader in) {
     List<Request> ops = new ArrayList<>();
+    EncodedParts encoded =
+        kind == OpCode.MULTI_READ && in.remaining() >= EncodedParts.LEAST_BYTES
+            ? new EncodedParts(in)
+            : null;
     while (true) {
+      int remainingBytes = in.remaining();
       MultiHeader header = MultiHeader.read(in);
       if (header.done()) {
-        return kind == OpCode.MULTI ? new Multi(ops) : new MultiRead(ops);
+        return kind == OpCode.MULTI
+            ? new Multi(ops)
+            : new MultiRead(encoded == null ? ops : encoded);
       }
       OpCode op = OpCode.of(header.type());
       if (op == null || !(op.isAllowedInMulti() || op.isAllowedInMultiRead())) {
@@ -741,7 +748,11 @@ public sealed interface Request {
         checkIds(create);
         read = asInMulti(create);
       }
-      ops.add(read);
+      if (encoded == null) {
+        ops.add(read);
+      } else {
+        encoded.addAt(remainingBytes);
+      }
     }
   }
 

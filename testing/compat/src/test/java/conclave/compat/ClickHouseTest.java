@@ -130,6 +130,18 @@ CREATE TABLE d.m (k String, v String) ENGINE = KeeperMap('/m') PRIMARY KEY k
   }
 
   @Test
+  void blockOf72MegabytesIsRead() throws Exception {
+    String inserts =
+        IntStream.range(0, 90)
+            .mapToObj(
+                "INSERT INTO d.m SELECT toString(number), repeat('v', 10000) FROM numbers(%d * 80, 80)\n"
+                    ::formatted)
+            .collect(Collectors.joining());
+    String statements = LONG_BLOCK.replaceFirst("(INSERT.*\n)+", inserts);
+    assertThat(run(Target.CONCLAVE, statements).output).isEqualTo("7200,72000000\n");
+  }
+
+  @Test
   void anEmptyZnodeTurnsTheFlagsOff() throws Exception {
     Run plain =
         run(

@@ -46,7 +46,8 @@ enum FullHeap {
     writer.ok(new Request.SetAcl(EveryRead.LARGEST, acl, -1));
     switch (this) {
       case SMALL_ZNODES -> repeat(writer, ALL, 1_000, i -> create(PARENT + "/" + i, 0));
-      case LONG_NAMES -> repeat(writer, ALL, 100, i -> create(PARENT + "/" + LONG + i, 20));
+      case LONG_NAMES ->
+          repeat(writer, 7_200, 100, i -> create(PARENT + "/" + LONG.repeat(10) + i, 5_000));
       case LARGE_VALUES -> repeat(writer, 70, 1, i -> create(PARENT + "/" + i, LARGE_BYTES));
       case WIDE_ROOT ->
           repeat(writer, ALL, 10, i -> create("/" + LONG.substring(250).repeat(1 + i % 40) + i, 0));

@@ -8,12 +8,14 @@ import conclave.harness.Await;
 import conclave.harness.Certificates;
 import conclave.harness.RawClient;
 import conclave.protocol.ChildFilter;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.KeeperFlag;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -90,6 +92,18 @@ class LongRepliesTest {
                       .toList()));
       assertThat(reply.error()).isZero();
       assertThat(reply.body().remaining()).isGreaterThan(72_000_000);
+    }
+  }
+
+  @Test
+  void multiReadOfAMillionPartsIsRefused() throws IOException {
+    try (SmallServer server = new SmallServer(dir, 128)) {
+      RawClient client = fill(server, 400, 0, 100_000);
+      client.ok(new Request.GetData(KeeperFlag.PATH, false));
+      Request multi =
+          new Request.MultiRead(Collections.nCopies(1_000_000, new Request.Exists("/", false)));
+      assertThat(client.call(multi).error()).isEqualTo(ErrorCode.MARSHALLING_ERROR.code());
+      client.ok(LIST);
     }
   }
 

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  * conclave.test.serverClassPath} selects another build.
  */
 final class SmallServer extends ChildServer {
-  static final int PATIENCE_MS = 200_000;
+  static final int PATIENCE_MS = 600_000;
   static final int WINDOW_BYTES = 64 << 10;
 
   final int adminPort = FreePorts.next();

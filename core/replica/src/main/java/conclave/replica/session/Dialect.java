@@ -1,5 +1,6 @@
 package conclave.replica.session;
 
+import conclave.keyspace.MappedList;
 import conclave.protocol.Extensions;
 import conclave.protocol.KeeperFlag;
 import conclave.protocol.Request;
@@ -37,7 +38,7 @@ final class Dialect {
     if (!multi.setsWatches()) {
       return multi;
     }
-    Request plain = new Request.MultiRead(multi.ops().stream().map(Dialect::withoutWatch).toList());
+    Request plain = new Request.MultiRead(new MappedList<>(multi.ops(), Dialect::withoutWatch));
     return plain.usesExtension() ? multi : plain;
   }
 

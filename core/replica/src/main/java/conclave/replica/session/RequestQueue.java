@@ -1,9 +1,6 @@
 package conclave.replica.session;
 
 import conclave.protocol.ErrorCode;
-import conclave.protocol.JuteReader;
-import conclave.protocol.JuteWriter;
-import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.replica.Submission;
@@ -13,7 +10,6 @@ import conclave.replica.admission.WaitReason;
 import conclave.replica.admission.Waits;
 import conclave.state.Caller;
 import java.util.ArrayDeque;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,37 +23,10 @@ final class RequestQueue {
 
   /**
    * @param request null for an unknown one, which ends the connection
-   * @param encodedParts those of a long multiRead, which take several times the memory as objects
    * @param throttled whether it waits for the request throttle
    */
   private record Waiting(
-      int xid,
-      @Nullable Request request,
-      byte @Nullable [] encodedParts,
-      int bytes,
-      long receivedNanos,
-      boolean throttled) {
-    private static final int MOST_DECODED_PARTS = 1024;
-
-    static Waiting of(
-        int xid, @Nullable Request request, int bytes, long receivedNanos, boolean throttled) {
-      if (request instanceof Request.MultiRead multi && multi.ops().size() > MOST_DECODED_PARTS) {
-        JuteWriter parts = new JuteWriter(bytes);
-        multi.write(parts);
-        Request empty = new Request.MultiRead(List.of(), multi.keepsTypes());
-        return new Waiting(xid, empty, parts.array(), bytes, receivedNanos, throttled);
-      }
-      return new Waiting(xid, request, null, bytes, receivedNanos, throttled);
-    }
-
-    @Nullable Request decoded() {
-      return encodedParts != null && request instanceof Request.MultiRead empty
-          ? new Request.MultiRead(
-              Request.read(OpCode.MULTI_READ, new JuteReader(encodedParts)).parts(),
-              empty.keepsTypes())
-          : request;
-    }
-  }
+      int xid, @Nullable Request request, int bytes, long receivedNanos, boolean throttled) {}
 
   /** Requests that may wait before no more are read. */
   private static final int MOST_WAITING = 1024;
@@ -136,7 +105,7 @@ final class RequestQueue {
       process(xid, request, bytes, loop.nowNanos());
     } else {
       waiting.addLast(
-          Waiting.of(xid, request, bytes, loop.nowNanos(), waits.isActive(WaitReason.THROTTLE)));
+          new Waiting(xid, request, bytes, loop.nowNanos(), waits.isActive(WaitReason.THROTTLE)));
     }
   }
 
@@ -224,7 +193,7 @@ final class RequestQueue {
     } else if (loop.reads().serve(session, xid, request, receivedNanos)) {
       release(bytes);
     } else {
-      waiting.addFirst(Waiting.of(xid, request, bytes, receivedNanos, false));
+      waiting.addFirst(new Waiting(xid, request, bytes, receivedNanos, false));
       mustWaitForTurn();
     }
   }
@@ -390,7 +359,7 @@ final class RequestQueue {
       session.replyWithNewestZxid(first.xid(), ErrorCode.THROTTLED_OP);
       release(first.bytes());
     } else {
-      process(first.xid(), first.decoded(), first.bytes(), first.receivedNanos());
+      process(first.xid(), first.request(), first.bytes(), first.receivedNanos());
     }
     return true;
   }
