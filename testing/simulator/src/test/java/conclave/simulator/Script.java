@@ -2,6 +2,7 @@ package conclave.simulator;
 
 import conclave.consensus.Leading;
 import conclave.simulator.Fault.Timed;
+import java.util.function.Consumer;
 
 /** A simulation that a test controls. */
 final class Script {
@@ -12,15 +13,15 @@ final class Script {
   }
 
   Script(long seed, Options options, Mutation mutation) {
-    simulation =
-        new Simulation(
-            seed,
-            options,
-            mutation,
-            Boolean.getBoolean("simulated.trace") ? System.out::println : null);
+    simulation = new Simulation(seed, options, mutation, trace());
     simulation.begin();
     simulation.awaitAvailable();
     pass(3_000);
+  }
+
+  /** Null unless the property {@code simulated.trace} is true. */
+  static Consumer<String> trace() {
+    return Boolean.getBoolean("simulated.trace") ? System.out::println : null;
   }
 
   void pass(long ms) {

@@ -53,7 +53,7 @@ class SingleFaultTest {
   private Script script;
   private List<Residents> residents;
 
-  private static Options calm(int voters, int observers) {
+  static Options calm(int voters, int observers) {
     return Options.plain(7, 0)
         .withMembers(voters, observers)
         .withLoad(0, 1, 1)

@@ -1,0 +1,62 @@
+package conclave.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.simulator.Options.Kind;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Overlapping faults of members that don't die, with the default settings and all checkers. */
+class GreyFaultsTest {
+  private static final long HOUR_MS = 3_600_000;
+
+  private static Verdict run(long seed, long durationMs) {
+    Options options =
+        SingleFaultTest.calm(seed % 4 == 0 ? 5 : 3, seed % 5 == 0 ? 1 : 0)
+            .withLoad(4, 5_000, 2)
+            .withHistory(1_000, 500)
+            .withFaults(
+                20_000,
+                EnumSet.of(Kind.PAUSE, Kind.ONE_WAY, Kind.PARTITION, Kind.POWER_CUT, Kind.CLIENT))
+            .with(
+                copy -> {
+                  copy.durationMs = durationMs;
+                  copy.greyFaults = true;
+                  copy.torn = false;
+                  copy.keyClients = seed % 3 == 0 ? 1 : 0;
+                  copy.observerMasters = seed % 10 == 0;
+                });
+    return Simulation.run(seed, options, Script.trace());
+  }
+
+  @Sweep({3, 4, 10})
+  void guaranteesHold(long seed) {
+    assertThat(run(seed, 120_000).violation()).isNull();
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(value = 3, unit = TimeUnit.HOURS)
+  void guaranteesHoldForHundredsOfHours() {
+    List<Long> failed = new ArrayList<>();
+    long leftMs = Long.getLong("simulated.hours", 300) * HOUR_MS;
+    long seed = Long.getLong("simulated.seed", 1);
+    do {
+      Verdict verdict = run(seed, HOUR_MS / 6);
+      leftMs -= verdict.virtualMs();
+      System.out.printf(
+          "seed %d, %d hours left: %s%n",
+          seed, leftMs / HOUR_MS, verdict.isGood() ? "ok" : verdict.violation());
+      if (!verdict.isGood()) {
+        failed.add(seed);
+      }
+      seed++;
+    } while (leftMs > 0);
+    assertThat(failed).as("failed seeds").isEmpty();
+  }
+}
