@@ -46,6 +46,23 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} needs {{ $value }} ms to sync its transaction log."
+      - alert: DiskHangs
+        expr: unsynced_write_age_ms >= 2000
+        for: 15s
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has waited {{ $value }} ms for its disk."
+      - alert: MemberCutOff
+        expr: cut_off > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} hears no quorum, and answers no clients."
+      - alert: LogBlocked
+        expr: audit_queue_full > 0 or delta(dropped_log_lines[5m]) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} can't write its log lines."
       - alert: Overload
         # 80 % of globalOutstandingLimit=1000
         expr: outstanding_requests > 800

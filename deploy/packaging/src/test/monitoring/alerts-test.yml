@@ -18,6 +18,9 @@ tests:
       - {series: 'synced_non_voting_followers{job="weak", instance="1"}', values: 1+0x30}
       - {series: 'applied_counter{job="weak", instance="1"}', values: 0+9000x30}
       - {series: 'applied_counter{job="weak", instance="2"}', values: 0+0x30}
+      - {series: 'unsynced_write_age_ms{job="weak", instance="2"}', values: 0+60000x30}
+      - {series: 'cut_off{job="weak", instance="2"}', values: 1+0x30}
+      - {series: 'dropped_log_lines{job="weak", instance="2"}', values: 0+1x30}
       - {series: 'log_dir_free_bytes{job="weak", instance="2"}', values: 5+0x30}
       - {series: 'log_dir_total_bytes{job="weak", instance="2"}', values: 100+0x30}
       - {series: 'certificate_expiry_timestamp_seconds{job="weak", instance="2"}', values: 86400+0x30}
@@ -33,6 +36,9 @@ tests:
           - {labels: '{alertname="QuorumAtRisk", job="weak"}', value: 1}
           - {labels: '{alertname="MemberLagging", job="weak"}', value: 1}
           - {labels: '{alertname="DiskNearlyFull", job="weak"}', value: 1}
+          - {labels: '{alertname="DiskHangs", job="weak"}', value: 1}
+          - {labels: '{alertname="MemberCutOff", job="weak"}', value: 1}
+          - {labels: '{alertname="LogBlocked", job="weak"}', value: 1}
           - {labels: '{alertname="DiskFull", job="weak"}', value: 1}
           - {labels: '{alertname="CertificateExpiring", job="weak"}', value: 1}
           - {labels: '{alertname="BackupDown", job="vanished"}', value: 1}

@@ -19,7 +19,7 @@ public interface Health {
   enum Check {
     /** The server's data hasn't diverged from its leader's. */
     DATA_CORRUPTION,
-    /** The server's replica responds. */
+    /** The server's replica responds, or waits for a disk. */
     SERIALIZABLE_READ,
     /** The server serves clients, and has applied everything committed before the check. */
     LINEARIZABLE_READ;

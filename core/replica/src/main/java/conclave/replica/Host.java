@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Host extends Epochs.Store {
 
+  /** How long a commit mark waits for the log's next write, which saves a thread's wake-up. */
+  long MARK_DELAY_MS = 5;
+
   // --- the log and the disk
 
   /**
@@ -59,7 +62,11 @@ public interface Host extends Epochs.Store {
   /** The mark that was last written, as far as the disk has it. */
   CommitMark commitMark();
 
-  /** Overwrites the mark, without a sync. */
+  /**
+   * Starts to overwrite the mark, without a sync. This mark or a later one is written before
+   * transactions that are flushed afterwards, and before a truncation or an installation. Otherwise
+   * the write begins after {@link #MARK_DELAY_MS}.
+   */
   void writeCommitMark(CommitMark mark);
 
   /** What {@link #writeAnnouncements} has last stored; null if that is missing or damaged. */

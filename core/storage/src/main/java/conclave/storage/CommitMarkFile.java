@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A member's {@link CommitMark}, in the file {@code conclave.committed} beside the log. It is
- * synced only when a process first writes it. Used by the replica's thread.
+ * synced only when a process first writes it. Written by the log thread.
  *
  * <pre>
  * twice: "CCMT" int, version 1 int, number of the write long, committedZxid long, token long,

@@ -166,11 +166,6 @@ final class DeferredDisk extends ForwardingDisk {
   }
 
   @Override
-  public DiskFile openMapped(Path path) throws IOException {
-    return committed ? disk.openMapped(path) : openForWrite(path);
-  }
-
-  @Override
   public DiskFile openForRead(Path path) throws IOException {
     if (!changed.containsKey(path) && !deleted.contains(path)) {
       return disk.openForRead(path);

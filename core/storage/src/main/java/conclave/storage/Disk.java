@@ -44,11 +44,14 @@ public interface Disk {
   DiskFile openForWrite(Path path) throws IOException;
 
   /**
-   * Opens a small existing file that is overwritten in place frequently. Its size can't change. A
-   * write only copies to memory; the operating system writes it to disk later. So a killed process
-   * may leave an incomplete last write.
+   * Same as {@link #openForWrite}.
+   *
+   * @deprecated the server maps no files
    */
-  DiskFile openMapped(Path path) throws IOException;
+  @Deprecated
+  default DiskFile openMapped(Path path) throws IOException {
+    return openForWrite(path);
+  }
 
   /** Opens an existing file for reading. */
   DiskFile openForRead(Path path) throws IOException;

@@ -39,11 +39,6 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
-  public DiskFile openMapped(Path path) throws IOException {
-    return disk.openMapped(path);
-  }
-
-  @Override
   public DiskFile openForRead(Path path) throws IOException {
     return disk.openForRead(path);
   }

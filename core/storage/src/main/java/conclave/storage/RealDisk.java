@@ -3,7 +3,6 @@ package conclave.storage;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -80,14 +79,6 @@ public final class RealDisk implements Disk {
   @Override
   public DiskFile openForWrite(Path path) throws IOException {
     return new RealFile(FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
-  }
-
-  @Override
-  public DiskFile openMapped(Path path) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      return new MappedFile(path, channel.map(FileChannel.MapMode.READ_WRITE, 0, channel.size()));
-    }
   }
 
   @Override
@@ -193,54 +184,5 @@ public final class RealDisk implements Disk {
     public void close() throws IOException {
       channel.close();
     }
-  }
-
-  /** The mapping is released when it is garbage-collected. */
-  private record MappedFile(Path path, MappedByteBuffer memory) implements DiskFile {
-    @Override
-    public long size() {
-      return memory.capacity();
-    }
-
-    @Override
-    public int read(ByteBuffer into, long position) throws IOException {
-      int count = (int) Math.min(into.remaining(), memory.capacity() - position);
-      if (count <= 0) {
-        return into.hasRemaining() ? -1 : 0;
-      }
-      return accessMapped(() -> into.put(memory.slice((int) position, count)), count);
-    }
-
-    @Override
-    public void write(ByteBuffer from, long position) throws IOException {
-      int count = from.remaining();
-      accessMapped(() -> memory.slice((int) position, count).put(from), count);
-    }
-
-    /**
-     * If a page can't be loaded, the operating system sends a signal, which the JVM converts to an
-     * InternalError.
-     */
-    private int accessMapped(Runnable access, int count) throws IOException {
-      try {
-        access.run();
-        return count;
-      } catch (InternalError e) {
-        throw new IOException("cannot access the memory mapping of " + path + "", e);
-      }
-    }
-
-    @Override
-    public void truncate(long size) throws IOException {
-      throw new IOException("cannot resize " + path + " while it is mapped");
-    }
-
-    @Override
-    public void force(boolean metadata) {
-      memory.force();
-    }
-
-    @Override
-    public void close() {}
   }
 }

@@ -70,13 +70,13 @@ class DiskContractTest {
 
   @ParameterizedTest
   @MethodSource("disks")
-  void mappedFileIsOverwrittenInPlace(Disk disk) throws IOException {
+  void fileIsOverwrittenInPlace(Disk disk) throws IOException {
     Path path = directory(disk).resolve("file");
-    assertThatThrownBy(() -> disk.openMapped(path)).isInstanceOf(IOException.class);
+    assertThatThrownBy(() -> disk.openForWrite(path)).isInstanceOf(IOException.class);
     try (DiskFile file = disk.create(path)) {
       file.write(bytes("0123456789"), 0);
     }
-    try (DiskFile file = disk.openMapped(path);
+    try (DiskFile file = disk.openForWrite(path);
         DiskFile reader = disk.openForRead(path)) {
       assertThat(file.size()).isEqualTo(10);
       file.write(bytes("ab"), 0);

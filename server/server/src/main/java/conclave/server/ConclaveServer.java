@@ -8,6 +8,7 @@ import conclave.replica.role.Replica;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.FourLetterWords;
+import conclave.server.admin.HungDisk;
 import conclave.server.admin.SlowedTenants;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.Identities;
@@ -23,6 +24,7 @@ import conclave.server.loop.FatalErrorHandler;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.server.loop.SnapshotKeeper;
+import conclave.server.loop.WatchedDisk;
 import conclave.server.quorum.QuorumNetwork;
 import conclave.server.transport.ClientPort;
 import conclave.server.transport.FourLetterWordHandler;
@@ -95,7 +97,9 @@ public final class ConclaveServer implements AutoCloseable {
     SaslLogin sasl = SaslLogin.open(config.security());
     Storage storage =
         Storage.openForStart(
-            PartFactory.storageOptions(config), disk, ServerFiles.retainedSnapshots(config));
+            PartFactory.storageOptions(config),
+            new WatchedDisk(disk),
+            ServerFiles.retainedSnapshots(config));
     try {
 
       return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk);
@@ -207,6 +211,7 @@ public final class ConclaveServer implements AutoCloseable {
           "Forecast of disk space",
           () -> snapshots.betweenSnapshots(status::checkDisks));
     }
+    loops.every(HungDisk.PERIOD, "Check for a hung disk", new HungDisk(status)::check);
     SlowedTenants slowed = new SlowedTenants(status::tenants);
     loops.every(SlowedTenants.PERIOD, "Check for slowed clients", slowed::check);
   }

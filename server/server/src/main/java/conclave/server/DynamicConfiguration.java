@@ -10,6 +10,7 @@ import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.Listener;
 import conclave.server.config.StaticFile;
 import conclave.server.loop.MembershipFiles;
+import conclave.server.loop.WatchedDisk;
 import conclave.storage.Disk;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageFailedException;
@@ -68,7 +69,7 @@ final class DynamicConfiguration implements MembershipFiles {
           "reconfigEnabled requires write permission for the directory of " + file);
     }
     this.current = configured(config);
-    this.disk = RealDisk.withPermissionsOf(file);
+    this.disk = new WatchedDisk(RealDisk.withPermissionsOf(file));
     Path proposed = beside("next");
     this.next = Files.exists(proposed) ? read(proposed) : null;
     this.clientAddressAtStart = ownClientAddress(current);
@@ -229,7 +230,9 @@ final class DynamicConfiguration implements MembershipFiles {
 
   private void forget(Path path) {
     try {
-      Files.deleteIfExists(path);
+      if (disk.exists(path)) {
+        disk.delete(path);
+      }
     } catch (IOException e) {
       // An obsolete proposal makes elections slower until a leader discards it.
       LOG.warn("Cannot delete {}: {}", path, e.getMessage());

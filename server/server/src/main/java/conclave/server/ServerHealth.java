@@ -22,6 +22,9 @@ final class ServerHealth implements Health {
   private static final String BEHIND =
       "this server hasn't caught up with a quorum within " + TIMEOUT_S + " s";
 
+  /** For a standalone server, which needs no {@code syncLimit}. */
+  private static final int DEFAULT_SYNC_LIMIT_TICKS = 5;
+
   private final ReplicaLoop replica;
   private final SharedTree tree;
   private final ServerView view;
@@ -38,11 +41,31 @@ final class ServerHealth implements Health {
     Consumer<@Nullable String> finish = failure -> result.complete(new Result(check, failure));
     switch (check) {
       case DATA_CORRUPTION -> replica.submitNow(ignored -> finish.accept(divergence()));
-      case SERIALIZABLE_READ -> replica.submitNow(ignored -> finish.accept(null));
+      case SERIALIZABLE_READ -> {
+        if (replica.hasWaitedForDiskWithin(0)) {
+          finish.accept(null);
+        } else {
+          replica.submitNow(ignored -> finish.accept(null));
+        }
+      }
       case LINEARIZABLE_READ -> catchUp(finish);
     }
-    Result late = new Result(check, check == Check.LINEARIZABLE_READ ? BEHIND : STUCK);
-    return result.completeOnTimeout(late, TIMEOUT_S, TimeUnit.SECONDS);
+    return result
+        .orTimeout(TIMEOUT_S, TimeUnit.SECONDS)
+        .exceptionally(timeout -> new Result(check, whyLate(check)));
+  }
+
+  /** A replica that waits for its disk is live, because a restart would only wait for it, too. */
+  private @Nullable String whyLate(Check check) {
+    if (check == Check.LINEARIZABLE_READ) {
+      return BEHIND;
+    }
+    return replica.hasWaitedForDiskWithin(TimeUnit.SECONDS.toMillis(TIMEOUT_S)) ? null : STUCK;
+  }
+
+  private long syncLimitMs() {
+    long ticks = view.config().ensemble().timing().syncLimitTicks();
+    return (ticks == 0 ? DEFAULT_SYNC_LIMIT_TICKS : ticks) * view.config().timing().tickTimeMs();
   }
 
   /**
@@ -80,6 +103,12 @@ final class ServerHealth implements Health {
   private @Nullable String whyNotServing() {
     if (view.clientPort() < 0 && view.secureClientPort() < 0) {
       return "the client port isn't open yet";
+    }
+    if (view.unsyncedAgeMs() >= syncLimitMs()) {
+      return "the disk hangs: a write has waited for longer than syncLimit";
+    }
+    if (view.isCutOff()) {
+      return "this server is cut off from the quorum";
     }
     if (view.isServing() && !view.isReadOnly()) {
       return null;

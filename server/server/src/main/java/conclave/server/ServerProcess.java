@@ -1,6 +1,7 @@
 package conclave.server;
 
 import conclave.server.admin.DaemonThreads;
+import conclave.server.admin.LogQueue;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.FatalErrorHandler;
 import java.io.IOException;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class ServerProcess implements FatalErrorHandler {
   private static final Logger LOG = LoggerFactory.getLogger(ServerProcess.class);
   private static final long LONGEST_STOP_MS = 1_800;
+
+  /** The time for queued log lines before a halt, within the two seconds. */
+  private static final long LAST_FLUSH_MS = 100;
 
   /**
    * The time limit for a stop during startup. It is shorter, because there are no requests to
@@ -59,7 +63,7 @@ public final class ServerProcess implements FatalErrorHandler {
    */
   public static int run(ServerConfig config, Consumer<ConclaveServer> started)
       throws IOException, InterruptedException {
-    ServerProcess process = new ServerProcess(LONGEST_STOP_MS, Runtime.getRuntime()::halt);
+    ServerProcess process = new ServerProcess(LONGEST_STOP_MS, ServerProcess::halt);
     Signals.handle("TERM", process::signalled);
     Signals.handle("INT", process::signalled);
     // As in ZooKeeper, unknown settings become system properties, which other code may read.
@@ -78,6 +82,11 @@ public final class ServerProcess implements FatalErrorHandler {
         .flatMap(cause -> FullDisk.advice(config, cause))
         .ifPresent(LOG::error);
     return process.exitCode;
+  }
+
+  private static void halt(int code) {
+    LogQueue.flush(LAST_FLUSH_MS);
+    Runtime.getRuntime().halt(code);
   }
 
   /** A warning that any host can join the ensemble, unless servers must authenticate. */

@@ -33,10 +33,6 @@ import conclave.state.StateMachine;
 import conclave.state.Subtrees;
 import conclave.state.WatchTable;
 import conclave.state.ZxidDigest;
-import java.io.File;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,10 +46,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the server's state for operators on request. */
@@ -76,6 +70,7 @@ final class ServerStatus implements ServerView {
   private final Admission admission;
   private final JvmEnvironment environment = new JvmEnvironment();
   private final DiskForecast forecast = new DiskForecast();
+  private final FileFigures files = new FileFigures();
   private final long startedNanos;
   private volatile @Nullable EtcdPort etcd;
   private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
@@ -195,8 +190,7 @@ final class ServerStatus implements ServerView {
   @Override
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>();
-    List<Path> kept =
-        KeptDirectories.in(config.directories().dataDir(), config.directories().dataLogDir());
+    List<Path> kept = files.kept(config.directories().dataDir(), config.directories().dataLogDir());
     if (!kept.isEmpty()) {
       warnings.add(
           "Files were moved aside to %s. Check that no data is missing, then delete them."
@@ -314,12 +308,12 @@ final class ServerStatus implements ServerView {
 
   @Override
   public long dataDirSizeBytes() {
-    return sizeOf(config.directories().dataDir());
+    return files.sizeBytes(config.directories().dataDir());
   }
 
   @Override
   public long logDirSizeBytes() {
-    return sizeOf(config.directories().dataLogDir());
+    return files.sizeBytes(config.directories().dataLogDir());
   }
 
   @Override
@@ -336,28 +330,29 @@ final class ServerStatus implements ServerView {
     return forecast.secondsLeft();
   }
 
-  /** The total size of a directory's files; files that vanish meanwhile count as 0. */
-  private static long sizeOf(Path directory) {
-    File[] files = directory.resolve("version-2").toFile().listFiles();
-    return files == null ? 0 : Stream.of(files).mapToLong(File::length).sum();
+  @Override
+  public Space space(Path directory) {
+    return files.space(directory);
+  }
+
+  @Override
+  public long unsyncedAgeMs() {
+    return replica.unsyncedAgeMs();
+  }
+
+  @Override
+  public boolean isCutOff() {
+    return replica.isCutOff();
+  }
+
+  @Override
+  public int leaderTimeoutMs() {
+    return replica.leaderTimeoutMs();
   }
 
   @Override
   public SnapshotFile lastSnapshot() {
-    SnapshotFile last = new SnapshotFile(-1, -1);
-    Path directory = config.directories().dataDir().resolve("version-2");
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
-      for (Path file : files) {
-        long zxid = SnapshotFile.zxidOf(file);
-        if (zxid > last.zxid()) {
-          last = new SnapshotFile(zxid, Files.getLastModifiedTime(file).to(TimeUnit.SECONDS));
-        }
-      }
-    } catch (IOException e) {
-      // The file was purged meanwhile; the previous result applies.
-      return last;
-    }
-    return last;
+    return files.lastSnapshot(config.directories().dataDir());
   }
 
   @Override

@@ -398,6 +398,13 @@ final class SimulatedClients extends SessionLoop {
     return admission;
   }
 
+  /** In processes with low limits, the audit log is blocked for a part of each second. */
+  @Override
+  protected boolean isAuditFull() {
+    return settings.outstandingLimit() < 1000
+        && Math.floorMod(host.member.monotonicMs(), 1000) < 30;
+  }
+
   @Override
   protected long sessionCount() {
     return state().sessionCount();

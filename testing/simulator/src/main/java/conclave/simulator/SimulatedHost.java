@@ -315,7 +315,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   @Override
   public void writeCommitMark(CommitMark mark) {
     effect();
-    storage().commitMark().write(mark);
+    log.mark(mark);
   }
 
   @Override

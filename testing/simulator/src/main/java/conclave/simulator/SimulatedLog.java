@@ -1,8 +1,11 @@
 package conclave.simulator;
 
+import conclave.replica.Host;
+import conclave.state.CommitMark;
 import conclave.storage.SnapshotCadence;
 import conclave.storage.TxnLog;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /** The log thread: appends what is queued, syncs it, and reports it as durable. */
 final class SimulatedLog {
@@ -16,6 +19,11 @@ final class SimulatedLog {
   private final ArrayDeque<Object> queue = new ArrayDeque<>();
 
   private boolean busy;
+
+  /** The latest commit mark, until it is written. */
+  private @Nullable CommitMark mark;
+
+  private boolean isMarkScheduled;
 
   /** The last transaction of a member that writes no log, and the last one reported as durable. */
   private long unlogged;
@@ -38,7 +46,34 @@ final class SimulatedLog {
     }
   }
 
+  void mark(CommitMark latest) {
+    mark = latest;
+    scheduleMark();
+  }
+
+  private void scheduleMark() {
+    if (mark != null && !isMarkScheduled) {
+      isMarkScheduled = true;
+      host.after(
+          Host.MARK_DELAY_MS * Scheduler.MS,
+          () -> {
+            isMarkScheduled = false;
+            if (!busy) {
+              writeMark();
+            }
+          });
+    }
+  }
+
+  private void writeMark() {
+    if (mark != null) {
+      host.storage().commitMark().write(mark);
+      mark = null;
+    }
+  }
+
   void flush() {
+    scheduleMark();
     if (unlogged > reported) {
       reported = unlogged;
       host.memberLog.durable(reported);
@@ -66,12 +101,14 @@ final class SimulatedLog {
   }
 
   private void step() {
+    writeMark();
     ((Runnable) queue.removeFirst()).run();
     busy = false;
     flush();
   }
 
   private void write() {
+    writeMark();
     TxnLog log = host.storage().log();
     boolean snapshot = false;
     while (queue.peekFirst() instanceof Entry entry) {

@@ -58,6 +58,7 @@ final class Diagnosis {
     checkIds();
     for (MemberStatus server : report.servers()) {
       checkService(server);
+      checkStalls(server);
       checkData(server);
       checkDisk(server, "data_dir", "dataDir");
       checkDisk(server, "log_dir", "dataLogDir");
@@ -120,6 +121,19 @@ final class Diagnosis {
           "is standalone, and shares no data with the other servers");
     } else if (lag != null && lag > MAX_LAG_TXNS) {
       add(Level.WARNING, Kind.LAG, server, lag + " transactions behind the leader");
+    }
+  }
+
+  private void checkStalls(MemberStatus server) {
+    MemberIdentity said = server.identity();
+    if (said.hungDisk() != null) {
+      add(Level.CRITICAL, Kind.DISK, server, "its disk hangs: " + said.hungDisk());
+    }
+    if (said.cutOff() != null) {
+      add(Level.WARNING, Kind.MEMBER, server, "is cut off: " + said.cutOff());
+    }
+    if (server.monitored("audit_queue_full") > 0) {
+      add(Level.CRITICAL, Kind.MEMBER, server, "writes wait, because its audit log is blocked");
     }
   }
 

@@ -104,7 +104,16 @@ public record EnsembleReport(
 
   /** How many more voters may fail; null if counting the known ones doesn't answer that. */
   @Nullable Long mayFail() {
-    return leader != null && isMajority() ? votersUp - (voters / 2 + 1) : null;
+    if (leader == null || !isMajority()) {
+      return null;
+    }
+    // The leader counts a stalled voter as synchronised until syncLimit has passed.
+    long stalled =
+        servers.stream()
+            .filter(server -> server.isLeader() || server.role().equals("follower"))
+            .filter(server -> server.identity().isStalled())
+            .count();
+    return Math.max(0, Math.min(votersUp, voters - stalled) - (voters / 2 + 1));
   }
 
   /** Whether there is a leader with a quorum, or a standalone server. */

@@ -11,15 +11,18 @@ import org.jspecify.annotations.Nullable;
  * @param advice what an operator can do about them
  * @param warnings about its data, such as files that were moved aside
  * @param position null if the server has a quorum, or is of another version
+ * @param hungDisk for how long its disk has hung, as a clause; null if it works
+ * @param cutOff why it answers no clients despite its role; null if it does
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
     List<String> conflicts,
     List<String> advice,
     List<String> warnings,
-    @Nullable DataPosition position) {
-  static final MemberIdentity UNKNOWN =
-      new MemberIdentity(null, List.of(), List.of(), List.of(), null);
+    @Nullable DataPosition position,
+    @Nullable String hungDisk,
+    @Nullable String cutOff) {
+  static final MemberIdentity UNKNOWN = parse("");
 
   static MemberIdentity parse(String answer) {
     return new MemberIdentity(
@@ -30,7 +33,18 @@ public record MemberIdentity(
         values(answer, "Conflict: "),
         values(answer, "Advice: "),
         values(answer, "Warning: "),
-        DataPosition.parse(answer));
+        DataPosition.parse(answer),
+        value(answer, "Disk hangs: "),
+        value(answer, "Cut off: "));
+  }
+
+  /** Whether the server can't acknowledge writes, although it may have a role. */
+  boolean isStalled() {
+    return hungDisk != null || cutOff != null;
+  }
+
+  private static @Nullable String value(String answer, String key) {
+    return values(answer, key).stream().findFirst().orElse(null);
   }
 
   private static List<String> values(String answer, String key) {

@@ -51,6 +51,7 @@ class DiagnosisTest {
   @CsvSource({
     "data_dir_free_bytes=999999999, WARNING, DISK",
     "data_dir_free_bytes=0, CRITICAL, DISK",
+    "audit_queue_full=1, CRITICAL, MEMBER",
     "tree_bytes=81, WARNING, MEMORY",
     "memory_bytes=100, CRITICAL, MEMORY",
     "etcd_space_alarm=1, CRITICAL, MEMORY",
@@ -62,6 +63,16 @@ class DiagnosisTest {
     Verdict verdict = of(server("standalone", 1, metric));
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.findings()).extracting(Verdict.Finding::kind).containsExactly(kind);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Disk hangs: long, CRITICAL, DISK", "Cut off: alone, WARNING, MEMBER"})
+  void aStalledVoterIsAFindingWithoutMntrAndCountsAsFailed(String ensm, Level level, Kind kind) {
+    MemberStatus stalled = server("follower", 1).with(Map.of(), MemberIdentity.parse(ensm));
+    Verdict verdict = of(server("leader", 1), server("follower", 1), stalled);
+    assertThat(verdict.level()).isEqualTo(level);
+    assertThat(verdict.findings().get(0).kind()).isEqualTo(kind);
+    assertThat(verdict.mayFail()).isZero();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package conclave.cli;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.log.BackgroundLog;
 import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
 import conclave.server.FullDisk;
@@ -128,6 +129,7 @@ final class ServerCommand implements Callable<Integer> {
 
   private static int run(ServerConfig config, boolean hasDefaultEtcdPort, boolean hasDefaultConsole)
       throws CommandFailure {
+    BackgroundLog log = new BackgroundLog();
     try {
       return ServerProcess.run(
           config,
@@ -166,6 +168,8 @@ final class ServerCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.UNEXPECTED;
+    } finally {
+      log.close();
     }
   }
 

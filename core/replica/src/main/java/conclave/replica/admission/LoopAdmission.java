@@ -34,6 +34,7 @@ public final class LoopAdmission<W extends Waiter> {
   private final ArrayDeque<W> overCapacity = new ArrayDeque<>();
   private final ArrayDeque<W> throttled = new ArrayDeque<>();
   private final ArrayDeque<W> withoutLeader = new ArrayDeque<>();
+  private final ArrayDeque<W> behindAudit = new ArrayDeque<>();
   private final QuotaQueue<W> overQuota = new QuotaQueue<>();
   private long turnBytes;
   private volatile int inFlight;
@@ -58,6 +59,7 @@ public final class LoopAdmission<W extends Waiter> {
       }
       case THROTTLE -> throttled.add(waiter);
       case NO_LEADER -> withoutLeader.add(waiter);
+      case AUDIT -> behindAudit.add(waiter);
       case TURN -> ready(waiter);
       case QUOTA -> overQuota.add(waiter);
       case EVENTS, MEMORY -> {
@@ -103,6 +105,20 @@ public final class LoopAdmission<W extends Waiter> {
 
   public void releaseAfterElection() {
     release(withoutLeader, WaitReason.NO_LEADER);
+  }
+
+  public boolean hasBehindAudit() {
+    return !behindAudit.isEmpty();
+  }
+
+  public void releaseAfterAudit() {
+    release(behindAudit, WaitReason.AUDIT);
+  }
+
+  /** The client's connection has ended. An audit log may stay blocked for many such clients. */
+  public void leaveAudit(W waiter) {
+    behindAudit.remove(waiter);
+    waiter.waitEnded(WaitReason.AUDIT);
   }
 
   private void release(ArrayDeque<W> waiters, WaitReason reason) {

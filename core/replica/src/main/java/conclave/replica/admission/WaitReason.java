@@ -14,6 +14,9 @@ public enum WaitReason {
   QUOTA,
   /** The next read waits for {@link ReplyMemory}. */
   MEMORY,
+  /** The next write waits for room in the queue of the audit log. */
+  AUDIT,
+
   /** The member has no leader. Not even pings are answered, because they would prove a session. */
   NO_LEADER;
 

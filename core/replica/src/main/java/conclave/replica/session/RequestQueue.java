@@ -137,6 +137,7 @@ final class RequestQueue {
     }
     if (stopped
         || isThrottled()
+        || mustWaitForAudit(request)
         || !isSettled() && (exceedsEphemerals(request) || mustWaitForEvents())) {
       return false;
     }
@@ -165,6 +166,12 @@ final class RequestQueue {
         !(request instanceof Request.CloseSession)
             && session.tenant().exceedsQuota(loop.nowNanos());
     return waitIf(isOver, WaitReason.QUOTA);
+  }
+
+  private boolean mustWaitForAudit(@Nullable Request request) {
+    boolean isAudited =
+        !(request instanceof Request.CloseSession || request instanceof Request.Sync);
+    return waitIf(isAudited && loop.isAuditFull(), WaitReason.AUDIT);
   }
 
   private boolean mustWaitForEvents() {
@@ -264,8 +271,8 @@ final class RequestQueue {
     switch (reason) {
       case QUOTA -> session.tenant().waitedForQuota(nanos);
       case CAPACITY, TURN, EVENTS, MEMORY -> session.tenant().waited(nanos);
-      case THROTTLE, NO_LEADER -> {
-        // The first is counted for each request, and no tenant causes the second.
+      case THROTTLE, NO_LEADER, AUDIT -> {
+        // The first is counted for each request, and no tenant causes the others.
       }
     }
   }
@@ -368,8 +375,15 @@ final class RequestQueue {
 
   /** Drops the requests that wait. */
   void clear() {
+    leaveAudit();
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       release(next.bytes());
+    }
+  }
+
+  private void leaveAudit() {
+    if (waits.isActive(WaitReason.AUDIT)) {
+      loop.queues().leaveAudit(session);
     }
   }
 
@@ -380,10 +394,12 @@ final class RequestQueue {
 
   /**
    * The client has disconnected: submits its writes. Clients often do so after closeSession. Writes
-   * beyond the quota are dropped, because a client could otherwise bypass it by reconnecting.
+   * that wait for the quota or the audit log are dropped, because a client could otherwise bypass
+   * it by reconnecting.
    */
   void submitWrites() {
-    boolean drops = stopped || waits.isActive(WaitReason.QUOTA);
+    boolean drops = stopped || waits.isActive(WaitReason.QUOTA) || loop.isAuditFull();
+    leaveAudit();
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       Request request = next.request();
       drops |= next.throttled() && loop.settings().throttle().dropsWithConnection();

@@ -219,12 +219,15 @@ public abstract class SessionLoop {
 
   /** Whether {@link #checkTimedWaits} must be called some milliseconds later. */
   public boolean hasTimedWaits() {
-    return queues.hasOverQuota() || isPaused() || !longReplies.isEmpty();
+    return queues.hasOverQuota() || queues.hasBehindAudit() || isPaused() || !longReplies.isEmpty();
   }
 
-  /** Ends the waits for quotas, memory and a leader that have lasted long enough. */
+  /** Ends the waits for quotas, memory, the audit log and a leader that have lasted long enough. */
   public void checkTimedWaits() {
     queues.releaseWithinQuota(nowNanos());
+    if (!isAuditFull()) {
+      queues.releaseAfterAudit();
+    }
     gate.closeOverdue();
     List.copyOf(longReplies).forEach(LongReply::check);
   }
@@ -357,6 +360,11 @@ public abstract class SessionLoop {
 
   /** The limits that all event loops share. */
   protected abstract Admission admission();
+
+  /** Whether writes must wait, because too many lines of the audit log are unwritten. */
+  protected boolean isAuditFull() {
+    return false;
+  }
 
   /** The number of the server's event loops for sessions. */
   protected int loopCount() {

@@ -336,11 +336,6 @@ public final class SimulatedDisk implements Disk {
   }
 
   @Override
-  public DiskFile openMapped(Path path) throws IOException {
-    return openForWrite(path);
-  }
-
-  @Override
   public DiskFile openForRead(Path path) throws IOException {
     return new OpenFile(path, find(path), false);
   }

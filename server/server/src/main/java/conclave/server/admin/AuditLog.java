@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * ZooKeeper's format and under the name of its logger. Successes have level INFO, failures ERROR.
  */
 public final class AuditLog {
-  private static final Logger LOG =
-      LoggerFactory.getLogger("org.apache.zookeeper.audit.Slf4jAuditLogger");
+  public static final String LOGGER = "org.apache.zookeeper.audit.Slf4jAuditLogger";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
 
   private static final String SUCCESS = "success";
   private static final String FAILURE = "failure";

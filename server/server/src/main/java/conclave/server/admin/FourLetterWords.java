@@ -36,6 +36,8 @@ public final class FourLetterWords {
   /** ClickHouse Keeper's word. {@code srvr} enables it, because every client can read the flags. */
   private static final String FEATURE_FLAGS = "ftfl";
 
+  private static final Set<String> READING_FILES = Set.of("conf", "dirs", "mntr", ENSEMBLE);
+
   private static final long DEFAULT_TRACE_MASK = 0x132;
 
   private final Set<String> enabled;
@@ -89,7 +91,17 @@ public final class FourLetterWords {
   public Report answer(String word, ServerView view) {
     boolean isServing = view.isServing();
     Report listing = isServing && enabled.contains(word) ? listing(word, view) : null;
-    return listing != null ? listing : Report.of(shortAnswer(word, view, isServing));
+    if (listing != null) {
+      return listing;
+    }
+    return readsFiles(word)
+        ? new Report(0, kept -> Text.of(shortAnswer(word, view, isServing)).pieces())
+        : Report.of(shortAnswer(word, view, isServing));
+  }
+
+  /** Whether a word's report must not be captured on an event loop. */
+  public static boolean readsFiles(String word) {
+    return READING_FILES.contains(word);
   }
 
   /** Returns null unless the answer grows with the clients or their data. */
@@ -208,6 +220,13 @@ public final class FourLetterWords {
         .map(Conflict::advice)
         .distinct()
         .forEach(advice -> out.append("Advice: ").append(advice).append('\n'));
+    long unsyncedMs = view.unsyncedAgeMs();
+    if (unsyncedMs >= HungDisk.AFTER_MS) {
+      out.append("Disk hangs: a write has waited for ").append(unsyncedMs).append(" ms\n");
+    }
+    if (view.isCutOff()) {
+      out.append("Cut off: no quorum confirms its heartbeats, so it answers no clients\n");
+    }
     view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
     return out.toString();
   }

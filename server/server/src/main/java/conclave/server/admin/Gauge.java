@@ -15,6 +15,9 @@ public enum Gauge implements Metric {
   DATA_DIR_TOTAL_BYTES("size of the disk of dataDir"),
   LOG_DIR_FREE_BYTES("free space on the disk of a separate dataLogDir"),
   LOG_DIR_TOTAL_BYTES("size of the disk of a separate dataLogDir"),
+  UNSYNCED_WRITE_AGE_MS("how long the oldest unsynced write has waited for the disk"),
+  DROPPED_LOG_LINES("log lines dropped since the start, because their output was blocked"),
+  AUDIT_QUEUE_FULL("1 while writes wait for the audit log"),
   PURGE_INTERVAL_HOURS("autopurge.purgeInterval; 0 if the server keeps all files"),
   DISK_FULL_IN_SECONDS("without autopurge, while files grow: time until a disk is full"),
   CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
@@ -56,6 +59,8 @@ public enum Gauge implements Metric {
   SUBTREE_BYTES("bytes in each of the 20 largest children of the root"),
   QUORUM_SIZE("voters"),
   ENSEMBLE_CONFLICTS("servers with another ensemble id, history or digest; must stay 0"),
+  CUT_OFF("1 while no quorum confirms this member's heartbeats"),
+  LEADER_TIMEOUT_MS("how long a leader may be silent; 0 while syncLimit applies"),
   LEADER_UPTIME("leader: time since it began to serve clients"),
   LEARNERS("leader: connected followers and observers"),
   SYNCED_FOLLOWERS("leader: synchronised followers"),

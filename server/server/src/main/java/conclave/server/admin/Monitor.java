@@ -3,7 +3,7 @@ package conclave.server.admin;
 import conclave.protocol.Zxid;
 import conclave.server.config.ServerConfig;
 import conclave.state.QuotaUse;
-import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -63,26 +63,35 @@ public final class Monitor {
       sink.gauge(Gauge.MAX_PROPOSAL_SIZE, leader.maxProposalBytes());
       sink.gauge(Gauge.MIN_PROPOSAL_SIZE, leader.minProposalBytes());
     }
+    sink.gauge(Gauge.CUT_OFF, view.isCutOff() ? 1 : 0);
+    sink.gauge(Gauge.LEADER_TIMEOUT_MS, view.leaderTimeoutMs());
   }
 
   private void condition() {
     long zxid = view.lastProcessedZxid();
     sink.gauge(Gauge.APPLIED_EPOCH, Zxid.epoch(zxid));
     sink.gauge(Gauge.APPLIED_COUNTER, Zxid.counter(zxid));
-    File data = view.config().directories().dataDir().toFile();
-    File log = view.config().directories().dataLogDir().toFile();
-    sink.gauge(Gauge.DATA_DIR_FREE_BYTES, data.getUsableSpace());
-    sink.gauge(Gauge.DATA_DIR_TOTAL_BYTES, data.getTotalSpace());
+    Path data = view.config().directories().dataDir();
+    Path log = view.config().directories().dataLogDir();
+    space(data, Gauge.DATA_DIR_FREE_BYTES, Gauge.DATA_DIR_TOTAL_BYTES);
     if (!log.equals(data)) {
-      sink.gauge(Gauge.LOG_DIR_FREE_BYTES, log.getUsableSpace());
-      sink.gauge(Gauge.LOG_DIR_TOTAL_BYTES, log.getTotalSpace());
+      space(log, Gauge.LOG_DIR_FREE_BYTES, Gauge.LOG_DIR_TOTAL_BYTES);
     }
+    sink.gauge(Gauge.UNSYNCED_WRITE_AGE_MS, view.unsyncedAgeMs());
+    sink.gauge(Gauge.DROPPED_LOG_LINES, LogQueue.droppedLines());
+    sink.gauge(Gauge.AUDIT_QUEUE_FULL, LogQueue.isAuditFull() ? 1 : 0);
     sink.gauge(Gauge.PURGE_INTERVAL_HOURS, view.config().purge().intervalHours());
     view.secondsUntilDiskIsFull()
         .ifPresent(seconds -> sink.gauge(Gauge.DISK_FULL_IN_SECONDS, seconds));
     view.certificateExpiry()
         .ifPresent(
             at -> sink.gauge(Gauge.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS, at.getEpochSecond()));
+  }
+
+  private void space(Path directory, Gauge free, Gauge total) {
+    ServerView.Space space = view.space(directory);
+    sink.gauge(free, space.freeBytes());
+    sink.gauge(total, space.totalBytes());
   }
 
   private void keys() {

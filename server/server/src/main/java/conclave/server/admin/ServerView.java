@@ -151,6 +151,31 @@ public interface ServerView {
 
   int secureClientPort();
 
+  /** For how long the oldest unsynced write has waited; 0 without one. */
+  default long unsyncedAgeMs() {
+    return 0;
+  }
+
+  /** Whether this member is in a term, but no quorum confirms its heartbeats. */
+  default boolean isCutOff() {
+    return false;
+  }
+
+  /** For how long a leader may be silent; 0 while {@code syncLimit} applies. */
+  default int leaderTimeoutMs() {
+    return 0;
+  }
+
+  /** The space on a directory's disk; both numbers are 0 if it is unknown. */
+  record Space(long freeBytes, long totalBytes) {
+    public static final Space UNKNOWN = new Space(0, 0);
+  }
+
+  /** Not for event loops, like all methods that look at files. */
+  default Space space(Path directory) {
+    return Space.UNKNOWN;
+  }
+
   /** Sizes of the files in {@code version-2} of the two directories. */
   long dataDirSizeBytes();
 

@@ -4,6 +4,7 @@ import conclave.protocol.LoggedTxn;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
+import conclave.state.CommitMark;
 import conclave.storage.SnapshotCadence;
 import conclave.storage.Storage;
 import conclave.storage.StorageException;
@@ -13,15 +14,16 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the transaction log and the names of snapshots. Appends all queued transactions, syncs them
- * once, and reports how far the log is durable. Transactions that arrive during a sync are the next
- * batch.
+ * Owns the transaction log, its marks and the names of snapshots. Appends all queued transactions,
+ * syncs them once, and reports how far the log is durable. Transactions that arrive during a sync
+ * are the next batch.
  */
 final class LogThread implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
@@ -29,12 +31,22 @@ final class LogThread implements Executor {
   /** An encoded transaction. */
   private record Entry(long zxid, byte[] bytes) {}
 
-  /** Lists of transactions, and {@link Runnable}s. */
+  /** Transactions that the replica has flushed together. */
+  private record Flushed(List<Object> txns, long atMs) {}
+
+  /** {@link Flushed} transactions, and {@link Runnable}s. */
   private final LinkedBlockingQueue<Object> queue = new LinkedBlockingQueue<>();
 
   /** Transactions that wait for {@link #flush}. Replica only. */
   private List<Object> unflushed = new ArrayList<>();
 
+  /** The latest commit mark, until it is written. */
+  private final AtomicReference<@Nullable CommitMark> mark = new AtomicReference<>();
+
+  /** When the oldest transaction of the current batch was flushed; the maximum without a batch. */
+  private volatile long unsyncedSinceMs = Long.MAX_VALUE;
+
+  private final DiskWait diskWait;
   private final Storage storage;
   private final SnapshotCadence cadence;
   private final LongConsumer durable;
@@ -73,6 +85,7 @@ final class LogThread implements Executor {
     this.durable = durable;
     this.recorder = recorder;
     this.clock = clock;
+    this.diskWait = new DiskWait(clock);
     this.fatalErrors = fatalErrors;
   }
 
@@ -93,9 +106,27 @@ final class LogThread implements Executor {
   /** Replica only. */
   void flush() {
     if (!unflushed.isEmpty()) {
-      queue.add(unflushed);
+      queue.add(new Flushed(unflushed, clock.monotonicMs()));
       unflushed = new ArrayList<>();
     }
+  }
+
+  /** Replaces the commit mark that is written before the next transaction or step. */
+  void mark(CommitMark latest) {
+    mark.set(latest);
+  }
+
+  /** Lets the commit mark be written even if no transaction follows. */
+  void flushMark() {
+    if (mark.get() != null && queue.isEmpty()) {
+      queue.add(new Flushed(List.of(), 0));
+    }
+  }
+
+  /** For how long the oldest unsynced write has waited, or 0; any thread. */
+  long unsyncedAgeMs() {
+    long nowMs = clock.monotonicMs();
+    return Math.max(diskWait.currentMs(), nowMs - Math.min(nowMs, unsyncedSinceMs));
   }
 
   /** Runs {@code step} on this thread when every flushed transaction is durable; any thread. */
@@ -112,17 +143,22 @@ final class LogThread implements Executor {
   }
 
   private void run() {
+    diskWait.watchThisThread();
     try {
       while (!isStopping) {
         Object next = queue.take();
         long deadlineMs =
             options.flushDelayMs() > 0 ? clock.monotonicMs() + options.flushDelayMs() : 0;
-        while (next instanceof List<?> txns) {
-          txns.forEach(this::write);
+        while (next instanceof Flushed flushed) {
+          writeMark();
+          for (Object txn : flushed.txns()) {
+            write(txn, flushed.atMs());
+          }
           next = next(deadlineMs);
         }
         endBatch();
         if (next instanceof Runnable step) {
+          writeMark();
           step.run();
         }
       }
@@ -146,7 +182,17 @@ final class LogThread implements Executor {
     return queue.poll(waitMs, TimeUnit.MILLISECONDS);
   }
 
-  private void write(Object txn) {
+  private void writeMark() {
+    CommitMark latest = mark.getAndSet(null);
+    if (latest != null) {
+      storage.commitMark().write(latest);
+    }
+  }
+
+  private void write(Object txn, long flushedAtMs) {
+    if (count == 0) {
+      unsyncedSinceMs = flushedAtMs;
+    }
     int bytes;
     if (txn instanceof Entry entry) {
       storage.log().append(entry.zxid(), entry.bytes());
@@ -170,6 +216,7 @@ final class LogThread implements Executor {
     TxnLog log = storage.log();
     sync(log, count);
     count = 0;
+    unsyncedSinceMs = Long.MAX_VALUE;
     durable.accept(lastZxid);
     boolean isFull = options.rollAfterBytes() > 0 && log.fileBytes() > options.rollAfterBytes();
     if (isSnapshotDue || isFull || cadence.isRollDue()) {

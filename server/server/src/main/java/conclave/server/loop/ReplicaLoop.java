@@ -67,6 +67,7 @@ public final class ReplicaLoop {
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
   private final LogThread log;
+  private final DiskWait diskWait;
   private final SnapshotKeeper snapshots;
   private final ReplicaMetrics figures;
   private final Replica replica;
@@ -132,6 +133,7 @@ public final class ReplicaLoop {
     this.parts = parts;
     this.loop = parts.loop();
     this.clock = parts.clock();
+    this.diskWait = new DiskWait(clock);
     this.fatalErrors = parts.fatalErrors();
     this.snapshots = parts.snapshots();
     this.figures = new ReplicaMetrics(parts.metrics().newRecorder(), parts.audit());
@@ -189,6 +191,7 @@ public final class ReplicaLoop {
         () ->
             guarded(
                 () -> {
+                  diskWait.watchThisThread();
                   begin();
                   replica.start();
                   finish();
@@ -307,6 +310,16 @@ public final class ReplicaLoop {
   /** See {@link Replica#leaderTimeoutMs}. */
   public int leaderTimeoutMs() {
     return replica.leaderTimeoutMs();
+  }
+
+  /** For how long the oldest write of the log or of the replica has waited for the disk, or 0. */
+  public long unsyncedAgeMs() {
+    return Math.max(log.unsyncedAgeMs(), diskWait.currentMs());
+  }
+
+  /** Whether the replica's thread waits for a disk, or has done so less than that long ago. */
+  public boolean hasWaitedForDiskWithin(long ms) {
+    return diskWait.hasWaitedWithin(ms);
   }
 
   /** For how long clients wait for a leader. */

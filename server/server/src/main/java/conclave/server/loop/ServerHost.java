@@ -21,6 +21,7 @@ import conclave.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ final class ServerHost implements Host {
   private final ReplacementListener listener;
   private final DiskLog diskLog;
   private long appendedZxid;
+  private boolean isMarkScheduled;
 
   /** Called on the log thread after a truncation or an installation. */
   interface ReplacementListener {
@@ -175,7 +177,16 @@ final class ServerHost implements Host {
 
   @Override
   public void writeCommitMark(CommitMark mark) {
-    storage.commitMark().write(mark);
+    log.mark(mark);
+    if (!isMarkScheduled) {
+      isMarkScheduled = true;
+      parts.loop().schedule(this::flushMark, MARK_DELAY_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void flushMark() {
+    isMarkScheduled = false;
+    log.flushMark();
   }
 
   @Override

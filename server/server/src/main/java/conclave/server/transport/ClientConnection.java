@@ -257,7 +257,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
             answer,
             server.admission().unread(),
             loop.eventLoop(),
-            Runnable::run,
+            FourLetterWords.readsFiles(answer.word()) ? loop.wordThread() : Runnable::run,
             server.config().limits().sessionlessCnxnTimeoutMs())
         .start();
   }

@@ -1,5 +1,6 @@
 package conclave.server.transport;
 
+import conclave.http.PageThread;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
@@ -17,6 +18,8 @@ import conclave.replica.session.SessionFigure;
 import conclave.replica.session.SessionLoop;
 import conclave.replica.session.SessionSettings;
 import conclave.server.admin.Counter;
+import conclave.server.admin.DaemonThreads;
+import conclave.server.admin.LogQueue;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
 import conclave.server.config.HeapShares;
@@ -32,6 +35,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -68,6 +72,7 @@ final class IoLoop extends SessionLoop {
   private final List<ClientOutput> unflushed = new ArrayList<>();
 
   private final byte[] input = new byte[INPUT_BYTES];
+  private final PageThread wordThread = new PageThread(DaemonThreads.named("conclave-words"));
   private final Clock clock;
   private final Recorder recorder;
   private long nowNanos;
@@ -90,6 +95,7 @@ final class IoLoop extends SessionLoop {
     this.clock = clock;
     this.recorder = recorder;
     this.nowNanos = clock.nanos();
+    eventLoop.terminationFuture().addListener(ended -> wordThread.close());
   }
 
   /** Connects the event loop with the server, before the first connection. */
@@ -104,6 +110,11 @@ final class IoLoop extends SessionLoop {
 
   EventLoop eventLoop() {
     return eventLoop;
+  }
+
+  /** For the four-letter words that read files. */
+  Executor wordThread() {
+    return wordThread::execute;
   }
 
   /** Connections may come and go during an iteration. */
@@ -306,6 +317,11 @@ final class IoLoop extends SessionLoop {
   @Override
   protected long electionPauseMs() {
     return server().replica().electionPauseMs();
+  }
+
+  @Override
+  protected boolean isAuditFull() {
+    return LogQueue.isAuditFull();
   }
 
   @Override

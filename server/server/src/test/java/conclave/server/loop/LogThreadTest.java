@@ -7,6 +7,7 @@ import conclave.protocol.LoggedTxn;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.server.admin.ServerMetrics;
+import conclave.state.CommitMark;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
 import conclave.storage.SnapshotCadence;
@@ -69,6 +70,19 @@ class LogThreadTest {
           new LoggedTxn(new TxnHeader(1, 1, appended, 1), new Txn.Error(ErrorCode.NO_NODE), null));
     }
     log.flush();
+  }
+
+  @Test
+  void theCommitMarkPrecedesTheLogsWrite() throws InterruptedException {
+    LogThread log = start(new LogOptions(1000, 0, 0, 0, 1000));
+    CommitMark mark = new CommitMark(0, 1, 2, 1, 3);
+    disk.faults(
+        (operation, path, call) -> path.endsWith("log.1") ? Faults.Fault.ERROR : Faults.Fault.NONE);
+    log.mark(mark);
+    append(log, 1);
+    log.stop();
+    assertThat(exitCodes).hasSize(1);
+    assertThat(storage.commitMark().read()).isEqualTo(mark);
   }
 
   @Test

@@ -3,6 +3,7 @@ package conclave.cli.failover;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.log.BackgroundLog;
 import conclave.failover.CommandCheck;
 import conclave.failover.ConfigException;
 import conclave.failover.ConfigFile;
