@@ -1,0 +1,125 @@
+package conclave.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.admin.MemberStatus;
+import conclave.harness.ChildProcess;
+import conclave.harness.Jvm;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A member with its own network namespace, volume and log pipe. The namespace of {@link
+ * GreyScenario} routes between the members, so it can drop packets silently.
+ */
+final class GreyMember extends ChildProcess {
+  static final int CLIENT_PORT = 2181;
+  static final int QUORUM_PORT = 2888;
+  static final int ELECTION_PORT = 3888;
+
+  private static final String SETUP =
+      """
+      ip netns add m$1
+      ip link add v$1 type veth peer name eth0 netns m$1
+      ip addr add 10.0.$1.1/24 dev v$1
+      ip link set v$1 up
+      ip -n m$1 addr add 10.0.$1.2/24 dev eth0
+      ip -n m$1 link set lo up
+      ip -n m$1 link set eth0 up
+      ip -n m$1 route add default via 10.0.$1.1
+      cd "$2"
+      truncate -s 512M volume
+      mkfs.ext4 -q volume
+      mkdir data
+      mount -o loop volume data
+      echo $1 >data/myid
+      cat >zoo.cfg <<END
+      tickTime=2000
+      initLimit=10
+      syncLimit=5
+      dataDir=$2/data
+      clientPort=2181
+      etcdClientPort=2379
+      etcdClientPortAddress=10.0.$1.2
+      server.1=10.0.1.2:2888:3888
+      server.2=10.0.2.2:2888:3888
+      server.3=10.0.3.2:2888:3888
+      END
+      """;
+
+  final String host;
+  final BlockablePipe output;
+  private final Path home;
+
+  GreyMember(int id, Path home, boolean hasSlowSyncs) throws Exception {
+    super(home.resolve("start.log"));
+    this.home = Files.createDirectory(home);
+    this.host = "10.0." + id + ".2";
+    shell(SETUP, Integer.toString(id), home.toString());
+    output = new BlockablePipe(home);
+    Path config = home.resolve("zoo.cfg");
+    List<String> command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/m" + id));
+    command.addAll(Jvm.shortLived("-Xmx256m", "-Djdk.net.hosts.file=/dev/null", "-cp"));
+    command.addAll(
+        hasSlowSyncs
+            ? List.of(
+                System.getProperty("java.class.path"),
+                SlowSyncServer.class.getName(),
+                config.toString(),
+                home.resolve("delay").toString())
+            : List.of(
+                Target.CONCLAVE.classPath(), "conclave.cli.Main", "server", config.toString()));
+    start(output.from(command));
+  }
+
+  static void shell(String script, String... arguments) throws Exception {
+    ProcessBuilder shell = new ProcessBuilder("sh", "-ec", script, "sh").inheritIO();
+    shell.command().addAll(List.of(arguments));
+    assertThat(shell.start().waitFor()).as(script).isZero();
+  }
+
+  String address() {
+    return host + ":" + CLIENT_PORT;
+  }
+
+  MemberStatus status() {
+    return MemberStatus.ask(host, CLIENT_PORT, null, 5_000);
+  }
+
+  int probe(String path) throws IOException {
+    return ((HttpURLConnection)
+            URI.create("http://" + host + ":8080" + path).toURL().openConnection())
+        .getResponseCode();
+  }
+
+  /** Freezes the volume until the result is closed, or this JVM ends. */
+  AutoCloseable freezeVolume() throws IOException {
+    String script = "mountpoint -q data && fsfreeze -f data && echo && cat && fsfreeze -u data";
+    Process freezer =
+        new ProcessBuilder("setsid", "sh", "-c", script).directory(home.toFile()).start();
+    assertThat(freezer.getInputStream().read()).as("fsfreeze succeeds").isEqualTo('\n');
+    return freezer.getOutputStream();
+  }
+
+  /** Delays each sync until the result is closed. */
+  AutoCloseable delaySyncs(int ms) throws IOException {
+    Path file = Files.writeString(home.resolve("delay"), Integer.toString(ms));
+    return () -> Files.writeString(file, "0");
+  }
+
+  /**
+   * Drops packets to another member until the result is closed.
+   *
+   * @param selector further conditions of {@code ip rule}
+   */
+  AutoCloseable dropTo(GreyMember other, String selector) throws Exception {
+    String rule = " from %s to %s %s blackhole".formatted(host, other.host, selector);
+    shell("ip rule add" + rule);
+    return () -> shell("ip rule del" + rule);
+  }
+}

@@ -1,0 +1,244 @@
+package conclave.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.admin.EnsembleReport;
+import conclave.harness.Await;
+import conclave.harness.RawClient;
+import conclave.protocol.Request.SetData;
+import conclave.protocol.Request.Sync;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.apache.curator.framework.state.ConnectionState;
+
+/** One fault of {@link GreyFailureTest}. Its members and clients end with this process. */
+final class GreyScenario {
+  /** Longer than syncLimit, and than a session with the time that a new leader adds. */
+  private static final long FAULT_MS = 13_000;
+
+  /** Well below syncLimit, with room for a busy machine. */
+  private static final long MAX_GAP_MS = 7_000;
+
+  enum Fault {
+    LOG_BLOCKED,
+    FOLLOWER_VOLUME_FROZEN,
+    LEADER_VOLUME_FROZEN,
+    LEADER_STOPPED,
+    LEADER_CUT_OFF,
+    LEADER_DEAF,
+    LEADER_CUT_OFF_FOR_8_S,
+    FOLLOWER_CUT_FROM_LEADER,
+    LEADER_QUORUM_PORT_CUT,
+    HAND_OVER_TO_HUNG_DISK,
+    LEADER_SYNC_HANGS,
+    LEADER_KILLED_WITH_SLOW_SYNCS,
+    PIPELINED_SYNCS
+  }
+
+  private final Fault fault;
+  private final List<GreyMember> members = new ArrayList<>();
+  private final Map<GreyMember, GreyClients> clients = new HashMap<>();
+  private final List<AutoCloseable> repairs = new ArrayList<>();
+  private final GreyMember leader;
+  private final GreyMember faulty;
+  private final List<GreyMember> healthy;
+  private final GreyLocks locks;
+
+  /** Takes the fault and a directory. */
+  public static void main(String[] args) {
+    try {
+      new GreyScenario(Fault.valueOf(args[0]), Path.of(args[1])).run();
+      System.exit(0);
+    } catch (Exception | AssertionError e) {
+      e.printStackTrace();
+      System.exit(1);
+    }
+  }
+
+  private GreyScenario(Fault fault, Path home) throws Exception {
+    this.fault = fault;
+    GreyMember.shell(
+        """
+        test -z "$(ip link show up)" # only in a new namespace
+        mount -t tmpfs none /run
+        ip link set lo up
+        echo 1 >/proc/sys/net/ipv4/ip_forward
+        """);
+    boolean hasSlowSyncs =
+        fault == Fault.LEADER_SYNC_HANGS || fault == Fault.LEADER_KILLED_WITH_SLOW_SYNCS;
+    for (int id = 1; id <= 3; id++) {
+      members.add(new GreyMember(id, home.resolve("member" + id), hasSlowSyncs));
+    }
+    for (GreyMember member : members) {
+      Await.until("a member serves", 60_000, () -> member.status().problem() == null);
+      clients.put(member, new GreyClients(member));
+    }
+    leader = members.stream().filter(each -> each.status().isLeader()).findAny().orElseThrow();
+    faulty = fault.name().startsWith("LEADER") ? leader : without(leader).get(0);
+    healthy = without(faulty);
+    locks =
+        new GreyLocks(
+            home,
+            faulty,
+            clients.get(faulty).idle,
+            healthy.get(0),
+            clients.get(healthy.get(0)).idle);
+  }
+
+  private List<GreyMember> without(GreyMember one) {
+    return members.stream().filter(each -> each != one).toList();
+  }
+
+  private long takeGapMs(Function<GreyClients, GreyClients.Writer> writer) {
+    return healthy.stream()
+        .map(clients::get)
+        .map(writer)
+        .mapToLong(GreyClients.Writer::takeGapMs)
+        .max()
+        .orElseThrow();
+  }
+
+  private void run() throws Exception {
+    assertThat(leader.status().isLeader()).as("no election before the fault").isTrue();
+    takeGapMs(each -> each.sets);
+    takeGapMs(each -> each.puts);
+    inject();
+    if (fault == Fault.FOLLOWER_CUT_FROM_LEADER) {
+      Await.until("status shows it", () -> faulty.status().identity().cutOff() != null);
+    }
+    Thread.sleep(fault == Fault.LEADER_CUT_OFF_FOR_8_S ? 8_000 : FAULT_MS);
+    checkMonitoring();
+    for (AutoCloseable repair : repairs) {
+      repair.close();
+    }
+    Await.until(
+        "the member is ready again",
+        60_000,
+        () -> !faulty.alive() || faulty.probe("/ready") == 200);
+    long setGapMs = takeGapMs(each -> each.sets);
+    long putGapMs = takeGapMs(each -> each.puts);
+    long disconnections =
+        healthy.stream()
+            .flatMap(each -> clients.get(each).changes.stream())
+            .filter(ConnectionState.SUSPENDED::equals)
+            .count();
+    System.out.printf(
+        "%s: gap %d ms (Curator), %d ms (jetcd); %d disconnections; %d locks passed on%n",
+        fault, setGapMs, putGapMs, disconnections, locks.passed());
+    locks.assertNoOverlap();
+    for (GreyMember member : healthy) {
+      clients.get(member).assertNothingIsLost();
+    }
+    if (fault == Fault.LOG_BLOCKED) {
+      clients.get(faulty).assertNothingIsLost();
+    }
+    assertThat(Math.max(setGapMs, putGapMs)).isLessThan(MAX_GAP_MS);
+  }
+
+  private void inject() throws Exception {
+    switch (fault) {
+      case LOG_BLOCKED -> blockLog();
+      case FOLLOWER_VOLUME_FROZEN, LEADER_VOLUME_FROZEN -> repairs.add(faulty.freezeVolume());
+      case LEADER_STOPPED -> {
+        faulty.pause();
+        repairs.add(faulty::resume);
+      }
+      case LEADER_CUT_OFF, LEADER_CUT_OFF_FOR_8_S -> cutFrom(healthy);
+      case LEADER_DEAF -> dropIncoming("");
+      case FOLLOWER_CUT_FROM_LEADER -> cutFrom(List.of(leader));
+      case LEADER_QUORUM_PORT_CUT -> dropIncoming("ipproto tcp dport " + GreyMember.QUORUM_PORT);
+      case HAND_OVER_TO_HUNG_DISK -> handOverToHungDisk();
+      case LEADER_SYNC_HANGS -> repairs.add(faulty.delaySyncs(Integer.MAX_VALUE));
+      case LEADER_KILLED_WITH_SLOW_SYNCS -> {
+        for (GreyMember member : members) {
+          repairs.add(member.delaySyncs(100));
+        }
+        clients.get(leader).assertNothingIsLost();
+        leader.kill();
+      }
+      case PIPELINED_SYNCS -> pipelineSyncs();
+    }
+  }
+
+  private void cutFrom(List<GreyMember> others) throws Exception {
+    for (GreyMember other : others) {
+      repairs.add(other.dropTo(faulty, ""));
+      repairs.add(faulty.dropTo(other, ""));
+    }
+  }
+
+  private void dropIncoming(String selector) throws Exception {
+    for (GreyMember other : healthy) {
+      repairs.add(other.dropTo(faulty, selector));
+    }
+  }
+
+  /** A request at the wrong port makes the replica's thread, or an event loop, log a warning. */
+  private void blockLog() throws Exception {
+    faulty.output.block();
+    for (int port : List.of(GreyMember.ELECTION_PORT, GreyMember.CLIENT_PORT)) {
+      Socket socket = new Socket(faulty.host, port);
+      repairs.add(socket);
+      socket
+          .getOutputStream()
+          .write("GET / HTTP/1.1\r\nHost: member\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    }
+    int logged = faulty.output.log().length();
+    repairs.add(
+        () -> {
+          faulty.output.resume();
+          Await.until(
+              "the queued line", () -> faulty.output.log().substring(logged).contains("lection"));
+        });
+  }
+
+  private void handOverToHungDisk() throws Exception {
+    clients.values().forEach(each -> each.isWriting = false);
+    long successor = clients.get(faulty).memberId();
+    repairs.add(faulty.freezeVolume());
+    CompletableFuture<?> move =
+        clients.get(leader).etcd.getMaintenanceClient().moveLeader(successor);
+    // The request must arrive before a write shows that the disk hangs.
+    Thread.sleep(300);
+    clients.values().forEach(each -> each.isWriting = true);
+    repairs.add(() -> assertThat(move).isCompletedExceptionally());
+  }
+
+  private void pipelineSyncs() throws IOException {
+    List<conclave.protocol.Request> requests = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      requests.add(new SetData("/", new byte[1], -1));
+      requests.add(new Sync("/"));
+    }
+    try (RawClient client =
+        RawClient.on(new Socket(faulty.host, GreyMember.CLIENT_PORT)).withSession()) {
+      client.sendBytes(RawClient.frames(1, requests));
+      List<Long> zxids = new ArrayList<>();
+      while (zxids.size() < requests.size()) {
+        zxids.add(client.readReply().zxid());
+      }
+      assertThat(zxids).isSorted();
+    }
+  }
+
+  private void checkMonitoring() throws IOException {
+    if (faulty.running()) {
+      assertThat(faulty.probe("/live")).isEqualTo(200);
+    }
+    if (fault.name().matches(".*(FROZEN|HUNG_DISK|HANGS)")) {
+      assertThat(faulty.probe("/ready")).isEqualTo(503);
+      assertThat(faulty.output.log()).contains("The disk hangs");
+      assertThat(
+              EnsembleReport.of(members.stream().map(GreyMember::status).toList()).verdict().text())
+          .contains(faulty.address() + ": its disk hangs", "no voter may fail");
+    }
+  }
+}
