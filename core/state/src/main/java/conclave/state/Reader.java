@@ -46,6 +46,7 @@ final class Reader {
     return switch (request.op()) {
       case EXISTS -> exists(((Request.Exists) request).path(), caller, out);
       case GET_DATA -> getData(((Request.GetData) request).path(), caller, out);
+      case GET_CHILDREN, GET_CHILDREN2 -> getChildren((Request.GetChildren) request, caller, out);
       case GET_ACL -> getAcl(((Request.GetAcl) request).path(), caller, out);
       case GET_ALL_CHILDREN_NUMBER ->
           getAllChildrenNumber(((Request.GetAllChildrenNumber) request).path(), caller, out);
@@ -170,6 +171,23 @@ final class Reader {
     return path.equals(Extensions.PATH)
         ? Extensions.announcement()
         : KeeperFlag.announcement(keeperFlags.get());
+  }
+
+  private ErrorCode getChildren(Request.GetChildren request, Caller caller, JuteWriter out) {
+    Znode node = tree.findShown(request.path());
+    if (node == null || !permits(node, Acl.READ, caller)) {
+      return node == null ? ErrorCode.NO_NODE : ErrorCode.NO_AUTH;
+    }
+    Znode[] children = node.children();
+    out.writeInt(children.length);
+    for (Znode child : children) {
+      byte[] content = child.content;
+      out.writeBuffer(content, Content.nameStart(content), Content.nameLength(content));
+    }
+    if (request.op() == OpCode.GET_CHILDREN2) {
+      stats.write(node, node.content, out);
+    }
+    return ErrorCode.OK;
   }
 
   private ErrorCode getAcl(String path, Caller caller, JuteWriter out) {

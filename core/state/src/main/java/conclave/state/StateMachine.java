@@ -482,6 +482,12 @@ public final class StateMachine {
     return isReleased ? 0 : reader.captureBytes(request, caller);
   }
 
+  /** The number of a znode's children; 0 if it doesn't exist. */
+  public int childCount(String path) {
+    Znode node = tree.find(path);
+    return node == null ? 0 : node.childCount();
+  }
+
   /** Like {@link #read}, for a reply that is encoded after the shared lock is released. */
   public CapturedReply capture(Request request, Caller caller) {
     return isReleased

@@ -72,27 +72,40 @@ enum FullHeap {
               reader, ALL, 100, i -> new Request.Exists("/" + reader.sessionId() + "-" + i, true));
         }
       }
-      case SMALL_KEYS -> putKeys(server, 128, 0, 0);
+      case SMALL_KEYS -> {
+        // These come first, and end the console's export before it has made 15,000 requests.
+        for (int i = 0; i < 8; i++) {
+          assertThat(server.etcd("kv/put", put("-" + i, LARGE_BYTES, 0))).isTrue();
+        }
+        putKeys(server, 128, 0, 0);
+      }
       case LARGE_KEYS -> putKeys(server, 1, 500_000, 400_000);
     }
     writer.ok(create("/rest", 0));
     repeat(writer, ALL, 10, i -> create("/rest/" + i, 50_000));
   }
 
+  private static String put(String name, int valueBytes, int lease) {
+    Base64.Encoder base64 = Base64.getEncoder();
+    return "{\"key\":\"%s\",\"value\":\"%s\",\"lease\":%s}"
+        .formatted(
+            base64.encodeToString((EveryRead.KEY_PREFIX + name).getBytes(UTF_8)),
+            base64.encodeToString(new byte[valueBytes]),
+            lease);
+  }
+
   private static void putKeys(SmallServer server, int batch, int nameLength, int valueBytes)
       throws Exception {
     assertThat(server.etcd("lease/grant", "{\"ID\":" + EveryRead.LEASE + ",\"TTL\":10000}"))
         .isTrue();
-    Base64.Encoder base64 = Base64.getEncoder();
     IntFunction<String> put =
         i ->
-            "{\"request_put\":{\"key\":\"%s\",\"value\":\"%s\",\"lease\":%s}}"
-                .formatted(
-                    base64.encodeToString(
-                        (EveryRead.KEY_PREFIX + i + "n".repeat(i == 0 ? 0 : nameLength))
-                            .getBytes(UTF_8)),
-                    base64.encodeToString(new byte[valueBytes]),
-                    i % 4 == 0 ? 0 : EveryRead.LEASE);
+            "{\"request_put\":"
+                + put(
+                    i + "n".repeat(i == 0 ? 0 : nameLength),
+                    valueBytes,
+                    i % 4 == 0 ? 0 : EveryRead.LEASE)
+                + "}";
     int keys = 0;
     while (server.etcd(
         "kv/txn",

@@ -47,6 +47,9 @@ final class Reads {
    */
   private static final int DIRECT_PIECES = 4;
 
+  /** So is a list of up to so many children, which is a third faster than a capture. */
+  private static final int DIRECT_CHILDREN = 100;
+
   private static final int HEADER_BYTES = Integer.BYTES + ReplyHeader.LENGTH;
 
   private enum Result {
@@ -252,7 +255,9 @@ final class Reads {
       reply(session, xid, ErrorCode.OK, Reply.NOTHING);
     } else if (request instanceof Request.WhoAmI) {
       reply(session, xid, ErrorCode.OK, new Reply.OfClients(loop.whoAmI(session.ids())));
-    } else if (request.op().isPointRead()) {
+    } else if (request.op().isPointRead()
+        || request instanceof Request.GetChildren list
+            && state.childCount(list.path()) <= DIRECT_CHILDREN) {
       JuteWriter writer = beginDirectReply();
       setWatch(session, request, loop.reply(xid, request, session.reader(), writer));
       session.endReply(writer);
