@@ -101,7 +101,7 @@ final class EtcdMembers {
 
   /** As in etcd, a member that has never started has no name and no client URL. */
   private KeyspaceService.Member member(ServerConfig.EnsembleServer server) {
-    boolean isUnstarted = server.id() != ownId() && tree.announced().isUnstarted(server.id());
+    boolean isUnstarted = server.id() != ownId() && replica.announced().isUnstarted(server.id());
     return new KeyspaceService.Member(
         id(server.id()),
         isUnstarted ? "" : "server." + server.id(),

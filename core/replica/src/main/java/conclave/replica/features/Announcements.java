@@ -27,7 +27,7 @@ import java.util.stream.LongStream;
 public final class Announcements {
   private final Host host;
   private final Memberships memberships;
-  private FeatureTable table = FeatureTable.EMPTY;
+  private volatile FeatureTable table = FeatureTable.EMPTY;
 
   /** The voters that aren't connected to the leader, as far as it reports them. */
   private List<Long> absentVoters = List.of();
@@ -42,6 +42,7 @@ public final class Announcements {
     table = stored == null ? FeatureTable.EMPTY : FeatureTable.read(new JuteReader(stored));
   }
 
+  /** Any thread. */
   public FeatureTable table() {
     return table;
   }

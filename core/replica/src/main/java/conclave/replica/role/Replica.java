@@ -25,6 +25,7 @@ import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
+import conclave.replica.features.FeatureTable;
 import conclave.replica.identity.Conflict;
 import conclave.state.SessionExpiry;
 import conclave.state.StateMachine;
@@ -47,9 +48,7 @@ import org.jspecify.annotations.Nullable;
  * becomes a transaction, too.
  *
  * <p>Belongs to one thread. Inputs come in batches: {@link #begin}, any inputs, {@link #finish}.
- * Other threads may call {@link #newSessionId}, {@link #sessions}, {@link #sessionCount}, {@link
- * #role}, {@link #ensembleId}, {@link #position}, {@link #conflicts}, {@link #leaderFigures} and
- * {@link #hostedObservers}.
+ * Methods for other threads say so.
  */
 public final class Replica implements PeerListener {
   /** After this time, a leader that hands over steps down without a successor. */
@@ -712,6 +711,11 @@ public final class Replica implements PeerListener {
   /** For how long the leader may be silent; 0 if syncLimit applies. Any thread. */
   public int leaderTimeoutMs() {
     return leaderTimeoutMs;
+  }
+
+  /** What the members have last announced; any thread. */
+  public FeatureTable announced() {
+    return context.announcements.table();
   }
 
   /** The id in this member's tree, or 0; any thread. */

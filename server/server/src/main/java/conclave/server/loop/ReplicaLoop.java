@@ -7,6 +7,7 @@ import conclave.replica.Peers;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Submission;
+import conclave.replica.features.FeatureTable;
 import conclave.replica.identity.Conflict;
 import conclave.replica.role.HostedObservers;
 import conclave.replica.role.LeaderFigures;
@@ -326,6 +327,11 @@ public final class ReplicaLoop {
   public int electionPauseMs() {
     ReplicaConfig.Ensemble ensemble = parts.config().ensemble();
     return ensemble == null ? 0 : ensemble.electionPauseMs();
+  }
+
+  /** What the members have last announced. */
+  public FeatureTable announced() {
+    return replica.announced();
   }
 
   /** The id in this server's tree, or 0. */

@@ -191,16 +191,12 @@ final class ServerHost implements Host {
 
   @Override
   public byte @Nullable [] announcements() {
-    byte[] table = storage.announcements().read();
-    if (table != null) {
-      parts.tree().publishAnnounced(table);
-    }
-    return table;
+    return storage.announcements().read();
   }
 
   @Override
   public void writeAnnouncements(byte[] table) {
-    parts.tree().publishAnnounced(table);
+
     log.execute(
         () -> {
           try {

@@ -3,10 +3,8 @@ package conclave.server.loop;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
 import conclave.protocol.ErrorCode;
-import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.Request;
-import conclave.replica.features.FeatureTable;
 import conclave.state.Caller;
 import conclave.state.ClientQuota;
 import conclave.state.SnapshotImage;
@@ -36,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class SharedTree {
   private final StampedLock lock = new StampedLock();
   private final List<WatchTable> watches = new ArrayList<>();
-  private volatile FeatureTable announced = FeatureTable.EMPTY;
 
   /** Replaced only under the exclusive lock, after a truncation or an installation. */
   private volatile StateMachine state;
@@ -214,14 +211,5 @@ public final class SharedTree {
       out.putInt(errorAt, error.code());
     }
     return error;
-  }
-
-  /** What the members have last announced. Needs no lock. */
-  public FeatureTable announced() {
-    return announced;
-  }
-
-  void publishAnnounced(byte[] table) {
-    announced = FeatureTable.read(new JuteReader(table));
   }
 }
