@@ -2,6 +2,7 @@ package conclave.etcd;
 
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
+import conclave.http.PageThread;
 import conclave.keyspace.KeyspaceService;
 import conclave.replica.admission.Budget;
 import io.netty.bootstrap.ServerBootstrap;
@@ -11,6 +12,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -42,6 +44,8 @@ public final class EtcdServer implements AutoCloseable {
   private final RpcMethods methods;
   private final PageStream.Site site;
   private final HttpPort port;
+  private final PageThread metricsThread =
+      new PageThread(new DefaultThreadFactory("conclave-metrics", true));
 
   /**
    * Opens the port.
@@ -87,7 +91,7 @@ public final class EtcdServer implements AutoCloseable {
             .channel(channelType)
             // Finds clients that have disappeared while nothing is sent to them.
             .childOption(ChannelOption.SO_KEEPALIVE, true);
-    this.site = new PageStream.Site(new Gateway(methods).routes(), limits(options));
+    this.site = new PageStream.Site(new Gateway(methods, metricsThread).routes(), limits(options));
     HttpPort.Options http =
         new HttpPort.Options(
             site.limits(), tls == null ? null : tls::newHandler, this::grpc, admission::admits);
@@ -123,7 +127,8 @@ public final class EtcdServer implements AutoCloseable {
   public HttpPort openMetricsPort(ServerBootstrap sockets, InetSocketAddress address)
       throws BindException {
     HttpPort.Options plain = new HttpPort.Options(HttpLimits.DEFAULT, null);
-    return new HttpPort(sockets, address, new Gateway(methods).monitoringRoutes(), plain);
+    return new HttpPort(
+        sockets, address, new Gateway(methods, metricsThread).monitoringRoutes(), plain);
   }
 
   /** The number of watchers on all connections. */
@@ -155,5 +160,6 @@ public final class EtcdServer implements AutoCloseable {
   void close(long drainMs) {
     port.drain(drainMs);
     port.close();
+    metricsThread.close();
   }
 }

@@ -2,6 +2,7 @@ package conclave.etcd;
 
 import conclave.http.Exchange;
 import conclave.http.Page;
+import conclave.http.PageThread;
 import conclave.http.PrometheusText;
 import conclave.http.RequestHead;
 import conclave.http.Routes;
@@ -20,7 +21,11 @@ final class Gateway {
 
   private final RpcMethods methods;
 
-  Gateway(RpcMethods methods) {
+  /** The process's metrics come from files. */
+  private final PageThread metricsThread;
+
+  Gateway(RpcMethods methods, PageThread metricsThread) {
+    this.metricsThread = metricsThread;
     this.methods = methods;
   }
 
@@ -58,7 +63,7 @@ final class Gateway {
             Page.plain(404, "404 page not found\n"), Page.plain(405, "Method Not Allowed\n"));
     routes.options(Page.plain(200, ""));
     methods.healthPages().addTo(routes);
-    return routes.add(Routes.GET, "/metrics"::equals, exchange -> exchange.respond(metrics()));
+    return routes.add(Routes.GET, "/metrics"::equals, metricsThread.running(request -> metrics()));
   }
 
   private void call(Exchange exchange) {

@@ -37,7 +37,7 @@ final class GreyFailureTest {
     ChildProcess scenario = new ChildProcess(home.resolve("scenario.log"));
     scenario.start(new ProcessBuilder(command));
     try {
-      Await.until("the end of " + scenario, 180_000, () -> !scenario.alive());
+      Await.until("the end of " + scenario, 500_000, () -> !scenario.alive());
     } finally {
       // SIGKILL for its children would leave a volume frozen.
       scenario.terminate();

@@ -3,15 +3,20 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.SaslOptions;
 import conclave.protocol.ClientInfo;
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Kerberos authentication of clients, with a key distribution centre in this process. */
 @Timeout(300)
@@ -227,6 +233,39 @@ final class KerberosTest extends OneServer {
       assertThat(changed).isCompleted();
       assertThat(ann.whoAmI().join()).contains(new ClientInfo("sasl", "ann@" + Kdc.REALM));
     }
+  }
+
+  /** Reading a pipe without a writer blocks, like a name server that doesn't answer. */
+  @Test
+  void aLoginLooksUpNoName(@TempDir Path directory) throws Exception {
+    assumeFalse(target.isApache());
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+    ServerSpec spec =
+        kerberos()
+            .property("jdk.net.hosts.file", hosts.toString())
+            .property("sun.net.inetaddr.ttl", "0");
+    try (ServerProcess other = ServerProcess.start(target, spec)) {
+      Files.delete(hosts);
+      assertThat(new ProcessBuilder("mkfifo", hosts.toString()).start().waitFor()).isZero();
+      official(other).close();
+    }
+  }
+
+  @Test
+  void aReplacedKeytabTakesEffect() throws Exception {
+    KDC.server().getKadmin().updateKeys(SERVICE + "@" + Kdc.REALM);
+    Files.delete(Path.of(KDC.file("keys")));
+    KDC.server().exportPrincipals(new File(KDC.file("keys")));
+    Ensemble.await(
+        "a login with the new key",
+        () -> {
+          try {
+            ours(server).close();
+            return true;
+          } catch (CompletionException refused) {
+            return false;
+          }
+        });
   }
 
   @Test

@@ -26,7 +26,9 @@ public final class ClientTls implements AutoCloseable {
   private final ReloadedContext context;
   private final HandshakeThreads threads = new HandshakeThreads();
 
-  /** Runs a handshake's tasks: the event loop itself, unless the tasks look up hosts. */
+  /**
+   * Runs a handshake's tasks: the event loop itself, unless the tasks look up hosts or revocations.
+   */
   private final Executor tasks;
 
   /**
@@ -38,7 +40,8 @@ public final class ClientTls implements AutoCloseable {
     this.context =
         new ReloadedContext(
             tls, () -> TlsContext.build(tls, tls.clientHostnameVerification(), Set::of));
-    boolean looksUpHosts = tls.clientHostnameVerification() && tls.allowReverseDnsLookup();
+    boolean looksUpHosts =
+        tls.clientHostnameVerification() && tls.allowReverseDnsLookup() || tls.crl() || tls.ocsp();
     this.tasks = looksUpHosts ? threads.executor() : ImmediateExecutor.INSTANCE;
     if (tls.certReload()) {
       threads.watch(context::reloadIfChanged);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its keys come from a keytab, which a JAAS section names. They don't expire, so they need no
  * renewal.
  */
-record KerberosAcceptor(Subject subject, String service, String host) {
+record KerberosAcceptor(ServiceKeys keys, String service, String host) {
   /**
    * Logs in; the login module may contact the key distribution centre.
    *
@@ -31,7 +31,9 @@ record KerberosAcceptor(Subject subject, String service, String host) {
       int at = name.indexOf('@', slash);
       if (slash > 0 && at > slash) {
         return new KerberosAcceptor(
-            subject, name.substring(0, slash), name.substring(slash + 1, at));
+            new ServiceKeys(subject, principal),
+            name.substring(0, slash),
+            name.substring(slash + 1, at));
       }
     }
     throw new SaslSetupException(
@@ -42,11 +44,14 @@ record KerberosAcceptor(Subject subject, String service, String host) {
   /** Starts the exchange with one client. */
   @SuppressWarnings("removal") // Subject.callAs, which replaces this method, isn't in Java 17.
   @Nullable SaslServer begin(CallbackHandler handler) throws SaslException {
+    // The JDK would look up a host's name. The keys bind the exchange to the principal already,
+    // but a native library ignores them.
+    String boundHost = Boolean.getBoolean("sun.security.jgss.native") ? host : null;
     try {
       return Subject.doAs(
-          subject,
+          keys.subject(),
           (PrivilegedExceptionAction<@Nullable SaslServer>)
-              () -> Sasl.createSaslServer("GSSAPI", service, host, Map.of(), handler));
+              () -> Sasl.createSaslServer("GSSAPI", service, boundHost, Map.of(), handler));
     } catch (PrivilegedActionException e) {
       throw new SaslException("cannot use the keys of " + service + "/" + host, e);
     }
