@@ -23,6 +23,7 @@ final class AuditTest extends OneServer {
 
   @Test
   void serverStartIsLogged() {
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !allLines().isEmpty());
     assertThat(allLines())
         .anyMatch(
             line ->

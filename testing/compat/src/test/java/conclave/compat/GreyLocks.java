@@ -34,7 +34,10 @@ final class GreyLocks {
       throws Exception {
     this.home = home;
     run(faulty, "exec flock -F resource sh -c 'touch held; exec sleep 600'");
-    Await.until("the command holds its lock", 60_000, () -> Files.exists(home.resolve("held")));
+    Await.until(
+        "the command holds its lock",
+        GreyScenario.WAIT_MS,
+        () -> Files.exists(home.resolve("held")));
     run(healthy, "flock -n resource true || touch overlap; touch passed");
     new InterProcessMutex(holder, "/curator").acquire();
     AtomicBoolean isLost = new AtomicBoolean();
@@ -57,7 +60,7 @@ final class GreyLocks {
     for (String path : List.of("/command", "/curator")) {
       Await.until(
           "a contender for " + path,
-          60_000,
+          GreyScenario.WAIT_MS,
           () -> contender.getChildren().forPath(path).size() == 2);
     }
   }
@@ -69,10 +72,16 @@ final class GreyLocks {
   }
 
   private void run(GreyMember at, String script) throws IOException {
-    List<String> command = Jvm.conclave("-Djdk.net.hosts.file=/dev/null");
+    List<String> command =
+        Jvm.shortLived(
+            "-Djdk.net.hosts.file=/dev/null",
+            "-cp",
+            Target.CONCLAVE.classPath(),
+            "conclave.cli.Main");
     command.addAll(
         List.of(
             "lock",
+            "--connect-within=180",
             "--server",
             at.address(),
             "--session-timeout=" + GreyClients.SESSION_MS,

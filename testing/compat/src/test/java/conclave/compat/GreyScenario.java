@@ -27,6 +27,9 @@ final class GreyScenario {
   /** Well below syncLimit, with room for a busy machine. */
   private static final long MAX_GAP_MS = 7_000;
 
+  /** For the start of a JVM on a busy machine. */
+  static final int WAIT_MS = 180_000;
+
   enum Fault {
     LOG_BLOCKED,
     FOLLOWER_VOLUME_FROZEN,
@@ -78,7 +81,7 @@ final class GreyScenario {
       members.add(new GreyMember(id, home.resolve("member" + id), hasSlowSyncs));
     }
     for (GreyMember member : members) {
-      Await.until("a member serves", 60_000, () -> member.status().problem() == null);
+      Await.until("a member serves", WAIT_MS, () -> member.status().problem() == null);
       clients.put(member, new GreyClients(member));
     }
     leader = members.stream().filter(each -> each.status().isLeader()).findAny().orElseThrow();
@@ -121,7 +124,7 @@ final class GreyScenario {
     }
     Await.until(
         "the member is ready again",
-        60_000,
+        WAIT_MS,
         () -> !faulty.alive() || faulty.probe("/ready") == 200);
     long setGapMs = takeGapMs(each -> each.sets);
     long putGapMs = takeGapMs(each -> each.puts);
