@@ -199,7 +199,8 @@ final class GreyScenario {
         () -> {
           faulty.output.resume();
           Await.until(
-              "the queued line", () -> faulty.output.log().substring(logged).contains("lection"));
+              "the queued line",
+              () -> faulty.output.log().substring(logged).contains("QuorumNetwork"));
         });
   }
 
