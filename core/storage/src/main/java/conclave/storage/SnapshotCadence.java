@@ -26,6 +26,7 @@ public final class SnapshotCadence {
   private final long sizeLimitBytes;
   private final LongUnaryOperator random;
 
+  private LongSupplier affordableBytes = () -> Long.MAX_VALUE;
   private long txns;
   private long bytes;
   private long txnsLimit;
@@ -65,6 +66,11 @@ public final class SnapshotCadence {
     draw();
   }
 
+  /** Also makes a snapshot due after so many bytes of log, which depend on the free space. */
+  public void limitBy(LongSupplier affordableBytes) {
+    this.affordableBytes = affordableBytes;
+  }
+
   /** Counts the log that a start has replayed, so that restarts don't postpone the snapshot. */
   public void continueAfter(Recovered start) {
     txns += start.replayed();
@@ -77,7 +83,8 @@ public final class SnapshotCadence {
     bytes += entryBytes;
     fileTxns++;
     fileBytes += entryBytes;
-    return txns > txnsLimit && !isDeferred() || bytes > bytesLimit;
+    return txns > txnsLimit && !isDeferred()
+        || bytes > Math.min(bytesLimit, affordableBytes.getAsLong());
   }
 
   private boolean isDeferred() {

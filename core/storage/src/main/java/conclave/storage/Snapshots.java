@@ -31,6 +31,11 @@ public final class Snapshots {
   /** More than the log grows between two checks of the free space. */
   private static final long RESERVE_BYTES = 1L << 30;
 
+  /** The least log between early snapshots, in bytes and as a fraction of a checkpoint. */
+  private static final long LEAST_LOG_BYTES = 1 << 20;
+
+  private static final int LEAST_LOG_DIVISOR = 4;
+
   private final Disk disk;
   private final Path directory;
   private final Path logDirectory;
@@ -373,7 +378,7 @@ public final class Snapshots {
   }
 
   /** Whether a purge may find files, judged by names alone: verifying snapshots takes long. */
-  boolean mayHaveOldFiles(int retain) throws IOException {
+  public boolean mayHaveOldFiles(int retain) throws IOException {
     List<SnapshotName> all = list(disk, directory);
     return all.size() > retain
         || all.size() == retain && !unneededLogs(all.get(retain - 1).zxid()).isEmpty();
@@ -384,10 +389,29 @@ public final class Snapshots {
    * a leader sends, which is written twice.
    */
   public boolean isSpaceShort() throws IOException {
-    List<SnapshotName> all = list(disk, directory);
-    long checkpoint = all.isEmpty() ? 0 : checkpointBytes(directory.resolve(all.get(0).name()));
+    long checkpoint = newestCheckpointBytes(list(disk, directory));
     return disk.usableBytes(logDirectory) < RESERVE_BYTES
         || disk.usableBytes(directory) < RESERVE_BYTES + 3 * checkpoint;
+  }
+
+  /**
+   * Returns after how many bytes of log a snapshot is due, so that a purge can delete that log
+   * before the disk is full. Unlimited if the snapshots that a purge needs don't fit.
+   */
+  public long affordableLogBytes(int retain) throws IOException {
+    List<SnapshotName> all = list(disk, directory);
+    long checkpoint = newestCheckpointBytes(all);
+    if (disk.usableBytes(directory) < Math.max(1, retain + 1L - all.size()) * checkpoint) {
+      return Long.MAX_VALUE;
+    }
+    // Two spare shares: a log file can span the oldest snapshot, and the log grows during the
+    // newest.
+    long share = disk.usableBytes(logDirectory) / (retain + 2L);
+    return Math.max(share, Math.max(LEAST_LOG_BYTES, checkpoint / LEAST_LOG_DIVISOR));
+  }
+
+  private long newestCheckpointBytes(List<SnapshotName> all) throws IOException {
+    return all.isEmpty() ? 0 : checkpointBytes(directory.resolve(all.get(0).name()));
   }
 
   private List<Path> purgeBefore(long oldestKept, long oldestKeys) throws IOException {

@@ -10,10 +10,14 @@ import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import conclave.replica.Serving;
 import conclave.server.ConclaveServer;
+import conclave.state.Notices;
+import conclave.state.StateConfig;
 import conclave.storage.DamagedException;
 import conclave.storage.Disk;
 import conclave.storage.RealDisk;
+import conclave.storage.Storage;
 import conclave.storage.StorageException;
+import conclave.storage.StorageOptions;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -208,6 +212,20 @@ class FullDiskTest {
           Await.until("a snapshot", () -> files("snapshot.").size() > 1);
         }
       }
+    }
+  }
+
+  @Test
+  void earlySnapshotsAreBoundedAndNeedRoom() throws Exception {
+    FillingDisk disk = new FillingDisk(Integer.MAX_VALUE);
+    try (Storage storage = Storage.open(StorageOptions.in(data()), disk)) {
+      storage.recover(StateConfig.DEFAULT, Notices.NONE);
+      disk.usableBytes = 200 << 20;
+      assertThat(storage.snapshots().affordableLogBytes(3)).isEqualTo(40 << 20);
+      disk.usableBytes = 100_000;
+      assertThat(storage.snapshots().affordableLogBytes(3)).isEqualTo(1 << 20);
+      disk.usableBytes = 100;
+      assertThat(storage.snapshots().affordableLogBytes(3)).isEqualTo(Long.MAX_VALUE);
     }
   }
 }

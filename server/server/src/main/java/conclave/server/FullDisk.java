@@ -1,7 +1,9 @@
 package conclave.server;
 
 import conclave.server.config.ServerConfig;
+import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
+import conclave.storage.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,7 +27,13 @@ public final class FullDisk {
       return Optional.empty();
     }
     int retained = config.purge().snapRetainCount();
-    if (config.purge().intervalHours() > 0) {
+    boolean isPurging = config.purge().intervalHours() > 0;
+    if (!mayHaveOldFiles(data, log, retained)) {
+      return Optional.of(
+          "The disk is full, and no snapshot or log is old enough to be purged. Enlarge the disk, or move the data to a larger one; don't delete log files by hand."
+              + (isPurging ? "" : " Then set autopurge.purgeInterval=1."));
+    }
+    if (isPurging) {
       return Optional.of(
           "The disk is full. Each start first purges all but %d snapshots (autopurge.snapRetainCount). If that frees too little, enlarge the disk; don't delete log files by hand."
               .formatted(retained));
@@ -35,6 +43,14 @@ public final class FullDisk {
     return Optional.of(
         "The disk is full. To delete old snapshots and logs, set autopurge.purgeInterval=1, or run `conclave purge %s -n %d`. Then start the server again."
             .formatted(directories, retained));
+  }
+
+  private static boolean mayHaveOldFiles(Path data, Path log, int retained) {
+    try {
+      return Snapshots.at(new RealDisk(), data, log).mayHaveOldFiles(retained);
+    } catch (IOException | DataDirectoryException purgeWouldFailToo) {
+      return false;
+    }
   }
 
   /** Java reports no error number, and the system's message depends on the locale. */

@@ -209,6 +209,7 @@ final class PartFactory {
             config.snapshots().snapSizeLimitKiB() * 1024,
             bound -> ThreadLocalRandom.current().nextLong(bound),
             config.snapshots().isSnapCountGiven() ? null : snapshots::checkpointBytes);
+    cadence.limitBy(snapshots::affordableLogBytes);
     // A member takes a snapshot when it starts.
     if (!config.ensemble().isDistributed()) {
       cadence.continueAfter(start);

@@ -112,7 +112,7 @@ class FullVolumeTest {
   }
 
   private void fillVolume() {
-    assertThatThrownBy(() -> Files.write(volume.resolve("filler"), new byte[8 << 20]))
+    assertThatThrownBy(() -> Files.write(volume.resolve("filler"), new byte[9 << 20]))
         .isInstanceOf(IOException.class);
   }
 
@@ -151,10 +151,35 @@ class FullVolumeTest {
 
   @Test
   void runningServerEndsWithTheCommand() throws Exception {
+    writeSnapshots(Compression.NONE);
     startContainer(0);
     server.awaitServing();
     fillVolume();
     assertThatThrownBy(() -> RawClient.connect(server.port()).close());
     assertThat(advisedCommand()).endsWith("-n 3");
+  }
+
+  @Test
+  void purgeIsNotAdvisedWithoutOldFiles() throws Exception {
+    startContainer(0);
+    server.awaitServing();
+    fillVolume();
+    assertThatThrownBy(() -> RawClient.connect(server.port()).close());
+    assertThat(server.awaitEnd()).isNotZero();
+    assertThat(server.log()).contains("Enlarge the disk").doesNotContain("`conclave purge /");
+  }
+
+  @Test
+  void earlySnapshotsLetTheLogExceedTheVolume() throws Exception {
+    assertThat(system("mount", "-o", "remount,size=32m", volume.toString())).isZero();
+    startContainer(1);
+    server.awaitServing();
+    try (RawClient client = RawClient.connect(server.port())) {
+      for (int i = 0; i < 800; i++) {
+        client.ok(new Request.SetData("/", new byte[100_000], i));
+      }
+    }
+    assertThat(server.log().lines().filter(line -> line.contains("Snapshot written")))
+        .hasSizeBetween(3, 60);
   }
 }

@@ -65,6 +65,8 @@ public final class SnapshotKeeper {
 
   private volatile long checkpointBytes;
 
+  private volatile long affordableLogBytes = Long.MAX_VALUE;
+
   /** Counts calls of {@link #abandon}: a snapshot that began before the last one is cancelled. */
   private volatile int history;
 
@@ -95,6 +97,14 @@ public final class SnapshotKeeper {
    */
   public long checkpointBytes() {
     return busy.get() ? Long.MAX_VALUE : checkpointBytes;
+  }
+
+  /**
+   * See {@link Snapshots#affordableLogBytes}; any thread. Unlimited without purging, and while a
+   * snapshot is being written.
+   */
+  public long affordableLogBytes() {
+    return busy.get() ? Long.MAX_VALUE : affordableLogBytes;
   }
 
   /**
@@ -156,7 +166,7 @@ public final class SnapshotKeeper {
       try {
         Snapshots.Unnamed written;
         try {
-          purgeIfSpaceIsShort();
+          adaptToFreeSpace();
           written = target.writeUnnamed(image, shared);
         } finally {
           tree.endImage(image);
@@ -215,22 +225,26 @@ public final class SnapshotKeeper {
     }
   }
 
-  /** Purges in the background if a disk is short of space; any thread. */
+  /** Measures the free space in the background, and purges if it is short; any thread. */
   public void checkSpace() {
     if (isSpaceCheckQueued.compareAndSet(false, true)) {
       betweenSnapshots(
           () -> {
             isSpaceCheckQueued.set(false);
-            purgeIfSpaceIsShort();
+            adaptToFreeSpace();
           });
     }
   }
 
-  private void purgeIfSpaceIsShort() {
+  private void adaptToFreeSpace() {
+    if (retained == 0) {
+      return;
+    }
     try {
-      if (retained > 0 && hasSnapshotSincePurge && snapshots.isSpaceShort()) {
+      if (hasSnapshotSincePurge && snapshots.isSpaceShort()) {
         purgeNow();
       }
+      affordableLogBytes = snapshots.affordableLogBytes(retained);
     } catch (IOException e) {
       LOG.debug("Cannot check the free space", e);
     }
