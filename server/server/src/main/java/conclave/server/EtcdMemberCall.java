@@ -119,7 +119,17 @@ sealed interface EtcdMemberCall {
     List<EnsembleMember.Address> addresses =
         urls.stream().map(url -> url.address(electionPort)).toList();
     HostPort client = client(id, urls.get(0), model, current);
-    if (client.port() == 0 || addresses.stream().anyMatch(at -> at.electionPort() == 0)) {
+    // As with only secureClientPort, where a client address would open a plaintext port.
+    boolean mayLackClient =
+        current.members().containsKey(id)
+            || current.members().values().stream().allMatch(member -> member.client() == null);
+    boolean lacksElectionPort = addresses.stream().anyMatch(at -> at.electionPort() == 0);
+    if (mayLackClient && lacksElectionPort) {
+      return new Impossible(
+          new Refused(
+              "a member needs an election port: use a peer URL like http://HOST:2888?electionPort=3888"));
+    }
+    if (client.port() == 0 && !mayLackClient || lacksElectionPort) {
       return new Impossible(
           new Refused(
               "a member has three ports: use a peer URL like http://HOST:2888?electionPort=3888&clientPort=2181, or \"conclave member\""));
@@ -133,7 +143,7 @@ sealed interface EtcdMemberCall {
           new Refused("the quorum port, the election port and the client port must differ"));
     }
     return new Planned(
-        new EnsembleMember(id, addresses, isObserver, client),
+        new EnsembleMember(id, addresses, isObserver, client.port() == 0 ? null : client),
         current.members().containsKey(id) ? MemberPlan.Mode.MOVE : MemberPlan.Mode.AT_ONCE);
   }
 

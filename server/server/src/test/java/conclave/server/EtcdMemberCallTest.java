@@ -69,4 +69,20 @@ class EtcdMemberCallTest {
     assertThat(plan(new MemberChange.Promote(1))).isEqualTo(Refused.NOT_LEARNER.why());
     assertThat(plan(new MemberChange.Promote(8))).isEqualTo(Refused.NOT_FOUND.why());
   }
+
+  @Test
+  void clientPortIsOptionalIfNoMemberHasOne() {
+    MembershipText members =
+        MembershipText.parse("server.1=a:1:2\nserver.2=b:1:2\nserver.3=c:1:2:observer");
+    List<String> urls = List.of("https://d:5?electionPort=6");
+    for (MemberChange change :
+        List.of(new MemberChange.Add(urls, true), new MemberChange.Update(3, urls))) {
+      var call = (EtcdMemberCall.Planned) EtcdMemberCall.of(change, members, id -> false);
+      var step =
+          (MemberStep.Reconfig)
+              new MemberProcedure(call.plan(), 0, 0).next(members, members.members().keySet(), 0);
+      assertThat(step.request(members).newMembers()).contains("d:5:6:observer").doesNotContain(";");
+    }
+    assertThat(plan(new MemberChange.Add(urls, true))).startsWith("a member has three ports");
+  }
 }
