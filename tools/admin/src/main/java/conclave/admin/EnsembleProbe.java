@@ -4,6 +4,8 @@ import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.client.Outcome;
+import conclave.client.RefusedException;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
 import java.nio.charset.StandardCharsets;
@@ -20,9 +22,15 @@ import org.jspecify.annotations.Nullable;
  *     weights or an oracle)
  * @param serverId the lowest byte of the server's id, from the session's id; -1 without a session
  * @param config the configuration of the ensemble, or null if the server does not send it
+ * @param needsLogin whether the server has closed the session for lack of authentication
  */
-public record EnsembleProbe(boolean commits, long serverId, @Nullable MembershipText config) {
+public record EnsembleProbe(
+    boolean commits, long serverId, @Nullable MembershipText config, boolean needsLogin) {
   static final EnsembleProbe NOTHING = new EnsembleProbe(false, -1, null);
+
+  public EnsembleProbe(boolean commits, long serverId, @Nullable MembershipText config) {
+    this(commits, serverId, config, false);
+  }
 
   /** Opens a session with exactly this server, reads the configuration and closes the session. */
   static EnsembleProbe ask(String address, ClientOptions options, int timeoutMs) {
@@ -38,7 +46,7 @@ public record EnsembleProbe(boolean commits, long serverId, @Nullable Membership
                 .withRenewSession(false));
     try {
       ConclaveClient client = connecting.get(2L * timeoutMs, TimeUnit.MILLISECONDS);
-      return new EnsembleProbe(true, client.sessionId() >>> 56, config(client, timeoutMs));
+      return read(client, timeoutMs);
     } catch (ExecutionException | TimeoutException e) {
       return NOTHING;
     } catch (InterruptedException e) {
@@ -53,18 +61,25 @@ public record EnsembleProbe(boolean commits, long serverId, @Nullable Membership
     }
   }
 
-  private static @Nullable MembershipText config(ConclaveClient client, int timeoutMs)
+  private static EnsembleProbe read(ConclaveClient client, int timeoutMs)
       throws InterruptedException {
+    long serverId = client.sessionId() >>> 56;
     try {
       // A local session alone doesn't show that the server has caught up.
       client.sync("/").get(2L * timeoutMs, TimeUnit.MILLISECONDS);
       Outcome<Node> outcome = client.getConfig().get(2L * timeoutMs, TimeUnit.MILLISECONDS);
       byte[] data = outcome.value().map(Node::data).orElse(null);
-      return data == null || data.length == 0
-          ? null
-          : MembershipText.parse(new String(data, StandardCharsets.UTF_8));
+      return new EnsembleProbe(
+          true,
+          serverId,
+          data == null || data.length == 0
+              ? null
+              : MembershipText.parse(new String(data, StandardCharsets.UTF_8)));
     } catch (ExecutionException | TimeoutException | MalformedRecordException e) {
-      return null;
+      boolean needsLogin =
+          e.getCause() instanceof RefusedException refused
+              && refused.error() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH;
+      return new EnsembleProbe(true, serverId, null, needsLogin);
     }
   }
 

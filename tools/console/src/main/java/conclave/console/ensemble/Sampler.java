@@ -120,10 +120,11 @@ public final class Sampler implements AutoCloseable {
   private EnsembleReport report() {
     List<MemberStatus> servers = members.ask(this::status);
     List<String> roles = servers.stream().map(server -> server.role() + server.epoch()).toList();
+    // A server that requires a login warns of each probe, so only a change repeats it.
     if (probe == null
         || !probe.commits()
         || !roles.equals(probedRoles)
-        || ++samples % SAMPLES_PER_PROBE == 0) {
+        || !probe.needsLogin() && ++samples % SAMPLES_PER_PROBE == 0) {
       probe = EnsembleReport.probe(servers, members.client(), Member.TIMEOUT_MS);
       probedRoles = roles;
     }
