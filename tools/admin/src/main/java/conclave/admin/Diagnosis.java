@@ -201,7 +201,11 @@ final class Diagnosis {
       }
     }
     if (server.equals(report.leader()) && server.monitored("etcd_space_alarm") > 0) {
-      add(Level.CRITICAL, Kind.MEMORY, null, "the alarm NOSPACE refuses puts of etcd's clients");
+      add(
+          Level.CRITICAL,
+          Kind.MEMORY,
+          null,
+          "the alarm NOSPACE refuses puts of etcd's clients; free space, then run `etcdctl alarm disarm`");
     }
   }
 

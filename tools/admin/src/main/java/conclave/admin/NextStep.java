@@ -18,6 +18,11 @@ final class NextStep {
     List<MemberStatus> known =
         servers.stream().filter(each -> each.identity().position() != null).toList();
     long incomplete = known.stream().filter(each -> position(each).isIncomplete()).count();
+    if (incomplete == 0
+        && known.stream().allMatch(each -> position(each).epoch() == 0)
+        && known.stream().anyMatch(each -> position(each).lastZxid() > 0)) {
+      return "The data comes from a standalone server. Leave that server running, and start only as many new servers as a quorum needs. Start the rest when there is a leader.";
+    }
     String where =
         known.stream()
             .filter(each -> position(each).lastZxid() > 0)
@@ -26,7 +31,8 @@ final class NextStep {
             .orElse("a survivor");
     String first;
     if (2 * incomplete >= servers.size()) {
-      first = "Members that have lost files have no vote. If no quorum of voters is intact";
+      first =
+          "Members whose files were reset or lost have no vote. If no quorum of voters is intact";
     } else if (servers.stream().allMatch(MemberStatus::refusesWrites)) {
       first = "Read in the servers' logs which voters are missing. If a majority is lost for good";
     } else {

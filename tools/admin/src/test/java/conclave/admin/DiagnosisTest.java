@@ -127,4 +127,22 @@ class DiagnosisTest {
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.text()).endsWith(end + "\n");
   }
+
+  @Test
+  void spaceAlarmNamesItsRemedy() {
+    assertThat(of(server("standalone", 1, "etcd_space_alarm=1")).text())
+        .contains("etcdctl alarm disarm");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, only as many new servers", "1, conclave recover"})
+  void growingStandaloneServerNeedsNoRecovery(int epoch, String advice) {
+    MemberStatus first =
+        server("read-only", 5)
+            .with(
+                Map.of(),
+                MemberIdentity.parse("Server id: 1\nLast zxid: 0x5\nCurrent epoch: " + epoch));
+    assertThat(NextStep.of(List.of(first, MemberStatus.unknown("b:1", "unreachable"))))
+        .contains(advice);
+  }
 }

@@ -62,7 +62,7 @@ class AbsentMembersTest extends ThreeMembers {
       Await.until("a member warns", () -> log.messages().toString().contains("No leader for"));
       assertThat(log.messages().toString())
           .contains(
-              "Servers [1, 2, 3] have lost transactions", "server 3 has 0x", "conclave recover");
+              "Servers [1, 2, 3] can't vote until a leader", "server 3 has 0x", "conclave recover");
     }
   }
 }

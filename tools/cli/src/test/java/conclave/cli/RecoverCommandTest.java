@@ -288,6 +288,7 @@ class RecoverCommandTest {
     members.start(3);
     Await.until("a conflict", () -> status(0, "--timeout=20000").contains("another ensemble"));
     assertThat(members.isServing(3)).isFalse();
+    assertThat(status(0, "--timeout=20000")).contains("--join");
     assertThat(children(2)).contains("kept");
   }
 
@@ -378,5 +379,22 @@ class RecoverCommandTest {
     members.awaitNoQuorum();
     assertThat(recover(1, 1, members.address(2), "--timeout=30000"))
         .contains("latest data is that of server 2");
+  }
+
+  @Test
+  @Tag("full")
+  void joiningNamesTheNeededVotersAndLaterData() throws Exception {
+    String observer = members.line(4, "observer");
+    startThree(observer);
+    members.configure(4, members.lines(1, 2, 3), observer, "peerType=observer");
+    members.serve(4);
+    members.stop(4);
+    create(3, "/later");
+    members.stop(1, 2, 3);
+    String output = recover(0, 4, "--stopped=1,2,3", "--keep-members", "--yes");
+    assertThat(output).contains("4 voters instead of 3", "recover zoo.cfg --join");
+    assertThat(join(0, 3, output)).contains("has no vote", "servers [1, 2]", "later data");
+    assertThat(join(0, 3, output)).doesNotContain("later data");
+    assertThat(join(0, 1, output)).doesNotContain("has no vote");
   }
 }

@@ -85,7 +85,9 @@ public record Conflict(long server, Kind kind, String description) {
         """;
     return switch (kind) {
       case ENSEMBLE ->
-          "No data was changed. Check dataDir and the server.N lines of both. " + reset;
+          "No data was changed. Check dataDir and the server.N lines of both. "
+              + reset
+              + " After `conclave recover`, run the line with --join that it has printed on the old member instead.";
       case HISTORY ->
           """
           No data was changed. One of them has files that were used by another ensemble or \

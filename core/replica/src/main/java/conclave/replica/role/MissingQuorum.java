@@ -72,7 +72,7 @@ final class MissingQuorum {
     return (zxids.isEmpty() ? "" : " Last zxids: " + zxids + ".")
         + (incomplete.isEmpty()
             ? ""
-            : " Servers %s have lost transactions, by missing or damaged files, and can't vote."
+            : " Servers %s can't vote until a leader resynchronises them: their files were reset, lost or damaged."
                 .formatted(incomplete))
         + nextStep(notConnected, incomplete);
   }

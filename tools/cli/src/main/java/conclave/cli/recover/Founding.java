@@ -69,7 +69,7 @@ record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Choices c
               .formatted(source.id(), local.id));
     }
     survey.checkStopped(choices.stopped());
-    found(survey, files, stored);
+    found(survey, files, source.lastZxid(), stored);
   }
 
   private MajorityRecovery files() {
@@ -189,7 +189,7 @@ record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Choices c
     }
   }
 
-  private void found(Survey survey, Survivor.Stored source, List<Survivor> stored)
+  private void found(Survey survey, Survivor.Stored source, long sourceZxid, List<Survivor> stored)
       throws CommandFailure, HistoryException, IOException {
     Membership members =
         choices.members() != null
@@ -202,9 +202,16 @@ record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Choices c
         new JoinToken(
             Lineage.format(state.lineage().ensembleId()),
             Zxid.epoch(state.lastAppliedZxid()),
+            sourceZxid,
             electors,
             members);
     printPlan(state, token);
+    int votersBefore = survey.configurations().get(0).voters().size();
+    if (choices.members() == null && members.voters().size() > votersBefore) {
+      dialog.print(
+          "Warning: this server becomes a voter, so there are %s voters instead of %s. To choose the voters, use --members."
+              .formatted(members.voters().size(), votersBefore));
+    }
     if (dialog.confirm("Make this server the first member of a new ensemble?")) {
       if (!dialog.yes()) {
         checkUnchanged(survey, survey(stored));
@@ -269,16 +276,15 @@ record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Choices c
     dialog.print(
         "Recovered. Stop all other survivors, and start this server. Then run this on the servers "
             + others
-            + ", and start them:");
+            + ", each with its own zoo.cfg, and start them:");
     dialog.print(
-        "  conclave recover %s --join %s --members %s"
-            .formatted(
-                ShellWords.quoted(String.valueOf(local.config.file())),
-                token.text(),
-                ShellWords.quoted(token.membersText())));
+        "  conclave recover zoo.cfg --join %s --members %s"
+            .formatted(token.text(), ShellWords.quoted(token.membersText())));
     if (!token.electors().isEmpty()) {
       dialog.print(
-          "The ensemble serves as soon as the servers " + token.electors() + " have joined.");
+          "The ensemble serves as soon as the servers "
+              + token.electors()
+              + " have joined. No other server can take their place in the first election.");
     }
   }
 }

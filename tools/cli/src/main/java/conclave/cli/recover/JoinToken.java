@@ -24,12 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the other members need to join a recovered server.
  *
+ * @param sourceZxid the last transaction of the old ensemble that was recovered
  * @param electors the members that vote while they are empty. They are a quorum only with the
  *     recovered server, so no order of starting gives an empty ensemble.
  */
-record JoinToken(String ensembleId, long epoch, List<Long> electors, Membership members) {
+record JoinToken(
+    String ensembleId, long epoch, long sourceZxid, List<Long> electors, Membership members) {
   private static final Pattern FORM =
-      Pattern.compile("j1-([0-9a-f]{16}|none)-(\\d{1,10})((?:-\\d{1,18})*)-[0-9a-f]{8}");
+      Pattern.compile(
+          "j1-([0-9a-f]{16}|none)-(\\d{1,10})-0x([0-9a-f]{1,16})((?:-\\d{1,18})*)-[0-9a-f]{8}");
 
   /** Bounds the search among groups and weights. */
   private static final int MOST_CANDIDATES = 20;
@@ -77,7 +80,8 @@ record JoinToken(String ensembleId, long epoch, List<Long> electors, Membership 
           new JoinToken(
               parts.group(1),
               Long.parseLong(parts.group(2)),
-              Stream.of(parts.group(3).split("-")).skip(1).map(Long::valueOf).toList(),
+              Long.parseUnsignedLong(parts.group(3), 16),
+              Stream.of(parts.group(4).split("-")).skip(1).map(Long::valueOf).toList(),
               parseMembers(members));
       if (token.text().equals(parts.group())) {
         return token;
@@ -95,6 +99,8 @@ record JoinToken(String ensembleId, long epoch, List<Long> electors, Membership 
             + ensembleId
             + "-"
             + epoch
+            + "-"
+            + Zxid.hex(sourceZxid)
             + electors.stream().map(id -> "-" + id).collect(Collectors.joining());
     CRC32 checksum = new CRC32();
     checksum.update((fields + membersText()).getBytes(UTF_8));

@@ -41,6 +41,11 @@ record Joining(LocalMember local, MemberFinder finder, Dialog dialog, JoinToken 
     }
     local.checkCanStore(token.members());
     dialog.print("This is " + own.text());
+    if (own.lastZxid() > token.sourceZxid()) {
+      dialog.print(
+          "Warning: this server has later data than the recovery, which ends at zxid %s. The new ensemble WILL LACK those writes; they stay only in the files that are moved aside."
+              .formatted(Zxid.hex(token.sourceZxid())));
+    }
     dialog.printMembers(token.members());
     if (!dialog.confirm("Move this server's files aside, and join the new ensemble?")) {
       return;
@@ -48,9 +53,17 @@ record Joining(LocalMember local, MemberFinder finder, Dialog dialog, JoinToken 
     // The vote comes last: with the old members, it could complete a quorum of the old ensemble.
     dialog.printKept(storage.reset(false));
     local.storeMembers(token, dialog);
-    if (token.electors().contains(local.id)
-        && running.stream().noneMatch(MemberFinder.Answer::hasQuorum)) {
-      storage.reset(true);
+    if (running.stream().noneMatch(MemberFinder.Answer::hasQuorum)) {
+      if (token.electors().contains(local.id)) {
+        storage.reset(true);
+      } else {
+        dialog.print("This server has no vote in the first election.");
+      }
+      dialog.print(
+          "The first leader needs the recovered server"
+              + (token.electors().isEmpty()
+                  ? "."
+                  : ", and the servers " + token.electors() + " after their --join."));
     }
     dialog.print("Start this server. It gets the data from the new ensemble's leader.");
   }

@@ -30,7 +30,7 @@ class JoinTokenTest {
     Membership members = voters(9, "group.1=1:2:3,group.2=4:5:6,group.3=7:8:9");
     List<Long> electors = JoinToken.electors(members, 9, id -> true);
     assertThat(electors).containsExactly(1L, 2L, 7L);
-    JoinToken token = new JoinToken("none", 1001, electors, members);
+    JoinToken token = new JoinToken("none", 1001, 7, electors, members);
     assertThat(JoinToken.parse(token.text(), token.membersText()).members().config())
         .isEqualTo(members.config());
   }
