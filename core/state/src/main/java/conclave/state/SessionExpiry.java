@@ -63,6 +63,11 @@ public final class SessionExpiry {
       HEARD_MS.lazySet(this, nowMs);
     }
 
+    /** Records earlier activity, without overwriting what another thread records. */
+    public void touchUnlessLater(long atMs) {
+      HEARD_MS.accumulateAndGet(this, atMs, Math::max);
+    }
+
     /** Changes the timeout, for example after a reconnection. */
     public void timeoutMs(int newTimeoutMs) {
       timeoutMs = newTimeoutMs;

@@ -348,6 +348,21 @@ class SingleFaultTest {
     assertThat(script.simulation.invariants().log().model().sessions()).hasSize(4);
   }
 
+  /** The leader closes the link after syncLimit, which must not start the timeout anew. */
+  @Test
+  void longSessionsOfAMemberThatIsCutOffEndInTime() {
+    script = new Script(1, calm(3, 0));
+    SimulatedClient client = script.simulation.client(3000, List.of(follower()), 1, 1);
+    client.timeoutMs(10_000);
+    client.start();
+    client.rest();
+    script.pass(4_000);
+    assertThat(client.isConnected()).isTrue();
+    script.cutOff(follower(), 60_000);
+    script.pass(2_000 + 10_000 + 3_100);
+    assertThat(script.simulation.invariants().log().model().sessions()).isEmpty();
+  }
+
   @Test
   void callsOfEtcdsClientsFailAtAMemberThatIsCutOff() {
     start(1, calm(3, 0));

@@ -56,8 +56,11 @@ public final class Permissions implements ActivityReports {
 
   /** Is notified when a learner's activity will never be reported. */
   public interface LossListener {
-    /** See {@link Reported#appliedZxid}. */
-    void reportsLost(long link, long appliedZxid);
+    /**
+     * @param appliedZxid see {@link Reported#appliedZxid}
+     * @param untilMs the latest time of that activity
+     */
+    void reportsLost(long link, long appliedZxid, long untilMs);
   }
 
   private final ReplicaState replica;
@@ -115,7 +118,7 @@ public final class Permissions implements ActivityReports {
     learner.priority = reply.priority();
     Reported before = learner.reported;
     if (reply.reported().losses() != before.losses()) {
-      listener.reportsLost(link, before.appliedZxid());
+      listener.reportsLost(link, before.appliedZxid(), replica.nowMs());
     }
     long ageMs = ActivityReports.withDrift(reply.sentMs() - reply.reported().untilMs());
     learner.reported =
@@ -148,7 +151,8 @@ public final class Permissions implements ActivityReports {
         learner -> {
           boolean hasEnded = replica.nowMs() > learner.permittedUntilMs;
           if (hasEnded) {
-            listener.reportsLost(learner.view.link(), learner.reported.appliedZxid());
+            listener.reportsLost(
+                learner.view.link(), learner.reported.appliedZxid(), learner.permittedUntilMs);
           }
           return hasEnded;
         });

@@ -428,7 +428,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   /** The clients of a learner whose report never came need time to reconnect elsewhere. */
   private void endReports(long link) {
     if (reports.isLate(link, context.nowMs())) {
-      context.sessions.timeouts.touchAll(link, Long.MAX_VALUE);
+      context.sessions.timeouts.touchAll(link, Long.MAX_VALUE, context.nowMs());
     }
     reports.closed(link);
   }

@@ -49,7 +49,7 @@ final class ObserverMaster implements LearnerMasterPort {
     this.context = context;
     this.follower = follower;
     this.watch = watch;
-    this.permissions = new Permissions(context, this, (link, zxid) -> losses++);
+    this.permissions = new Permissions(context, this, (link, zxid, untilMs) -> losses++);
     this.hosting =
         new Hosting(
             follower.leaderSettings(follower.hostingFeatures()),

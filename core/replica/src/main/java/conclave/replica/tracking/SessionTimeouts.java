@@ -113,14 +113,14 @@ public final class SessionTimeouts {
   }
 
   /**
-   * Gives their whole timeout to the sessions of a learner, and to those that have moved after the
-   * last transaction that it has applied.
+   * Records activity at that time for the sessions of a learner, and to those that have moved after
+   * the last transaction that it has applied.
    */
-  public void touchAll(long link, long appliedZxid) {
+  public void touchAll(long link, long appliedZxid, long atMs) {
     for (Entry entry : entries.byId.values()) {
       SessionExpiry.Handle handle = entry.handle;
       if (handle != null && (entry.source == link || entry.moveZxid > appliedZxid)) {
-        handle.touch(clockMs.getAsLong());
+        handle.touchUnlessLater(atMs);
       }
     }
   }
