@@ -135,6 +135,8 @@ class StopTest {
           () -> conclaveThreads().stream().anyMatch("conclave-snapshot"::equals));
       Set<String> running = conclaveThreads();
       running.removeAll(before);
+      // It starts with the first look at the directories, which nothing here waits for.
+      running.remove("conclave-files");
       // The names of event loops contain the numbers of their group and of the loop.
       Set<String> kinds =
           running.stream()
