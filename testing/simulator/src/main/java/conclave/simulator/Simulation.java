@@ -385,6 +385,8 @@ public final class Simulation {
     // the sessions can use up several.
     long epochs = invariants.log().model().sessions().size() / options.zxidsPerEpoch;
     long leaders = options.zxidsPerEpoch < Zxid.LAST_COUNTER ? 3 + epochs : 1;
+    // The leader may still move to each of the two higher priorities.
+    leaders += options.priorities.isEmpty() ? 0 : 2;
     await(
         "silent sessions expire",
         leaders * MAX_SESSION_TIMEOUT_MS + 10L * options.tickTimeMs,
