@@ -50,7 +50,7 @@ public final class Election {
   /** How long a server with an oracle waits for a leader that has reported itself. */
   private static final int SOLE_LEADER_MS = 1000;
 
-  /** How long a server that is the last resort waits for another candidate. */
+  /** How long a server that stands back waits for another candidate. */
   private static final int STAND_BACK_MS = 500;
 
   private final long self;
@@ -99,6 +99,9 @@ public final class Election {
 
   /** Whether this server proposes itself only if no other one can lead. */
   private boolean isLastResort;
+
+  /** Whether this server was elected in vain since there last was a leader. */
+  private boolean hasFailedToLead;
 
   private boolean isStandingBack;
 
@@ -203,7 +206,9 @@ public final class Election {
     withdrawn.clear();
     results.clear();
     otherLeadsSinceMs = NEVER;
-    isStandingBack = isLastResort && !membership().quorum().isQuorum(voter -> voter == self);
+    isStandingBack =
+        (isLastResort || hasFailedToLead)
+            && !membership().quorum().isQuorum(voter -> voter == self);
     standsBackUntilMs = NEVER;
     own = ownVote(lastLoggedZxid, currentEpoch);
     sender.start(nowMs);
@@ -242,6 +247,7 @@ public final class Election {
     reported.established(vote.leader());
     refused.removeAll(failed);
     failed.clear();
+    hasFailedToLead = false;
     silent = NONE;
   }
 
@@ -287,6 +293,11 @@ public final class Election {
   /** From now on, this server proposes itself only if no other one has its history. */
   public void beLastResort() {
     isLastResort = true;
+  }
+
+  /** As {@link #beLastResort}, and only until there is a leader. */
+  public void standBack() {
+    hasFailedToLead = true;
   }
 
   private void limitStandingBack(long nowMs) {

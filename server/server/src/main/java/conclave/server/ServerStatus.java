@@ -288,6 +288,7 @@ final class ServerStatus implements ServerView {
             of.learners(),
             of.syncedFollowers(),
             of.syncedNonVotingFollowers(),
+            of.silentVoters(),
             of.syncedObservers(),
             of.pendingSyncs(),
             of.lastProposalBytes(),

@@ -22,6 +22,9 @@ final class GreyMember extends ChildProcess {
   static final int QUORUM_PORT = 2888;
   static final int ELECTION_PORT = 3888;
 
+  private static final String SUPER_USER =
+      "-Dzookeeper.DigestAuthenticationProvider.superDigest=" + ServerSpec.SUPER_DIGEST;
+
   private static final String SETUP =
       """
       ip netns add m$1
@@ -64,7 +67,7 @@ final class GreyMember extends ChildProcess {
     output = new BlockablePipe(home);
     Path config = home.resolve("zoo.cfg");
     List<String> command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/m" + id));
-    command.addAll(Jvm.shortLived("-Xmx256m", "-Djdk.net.hosts.file=/dev/null", "-cp"));
+    command.addAll(Jvm.shortLived("-Xmx256m", "-Djdk.net.hosts.file=/dev/null", SUPER_USER, "-cp"));
     command.addAll(
         hasSlowSyncs
             ? List.of(

@@ -3,14 +3,19 @@ package conclave.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.EnsembleReport;
+import conclave.admin.MemberChanges;
+import conclave.client.ClientOptions;
+import conclave.client.ConclaveClient;
 import conclave.harness.Await;
 import conclave.harness.RawClient;
 import conclave.protocol.Request.SetData;
 import conclave.protocol.Request.Sync;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +45,9 @@ final class GreyScenario {
     LEADER_CUT_OFF_FOR_8_S,
     FOLLOWER_CUT_FROM_LEADER,
     LEADER_QUORUM_PORT_CUT,
+    LEADER_STOPPED_AND_CANDIDATES_PORT_CUT,
     HAND_OVER_TO_HUNG_DISK,
+    HAND_OVER_TO_CUT_PORT,
     LEADER_SYNC_HANGS,
     LEADER_KILLED_WITH_SLOW_SYNCS,
     PIPELINED_SYNCS
@@ -115,8 +122,10 @@ final class GreyScenario {
     takeGapMs(each -> each.puts);
     inject();
     if (fault == Fault.FOLLOWER_CUT_FROM_LEADER) {
-      Await.until("status shows it", () -> faulty.status().identity().cutOff() != null);
+      Await.until("status shows it", () -> report().table().contains("it is cut off"));
+      assertThat(report().votersUp()).isEqualTo(2);
     }
+    // The fault's duration is an input of the scenario.
     Thread.sleep(fault == Fault.LEADER_CUT_OFF_FOR_8_S ? 8_000 : FAULT_MS);
     checkMonitoring();
     for (AutoCloseable repair : repairs) {
@@ -150,14 +159,13 @@ final class GreyScenario {
     switch (fault) {
       case LOG_BLOCKED -> blockLog();
       case FOLLOWER_VOLUME_FROZEN, LEADER_VOLUME_FROZEN -> repairs.add(faulty.freezeVolume());
-      case LEADER_STOPPED -> {
-        faulty.pause();
-        repairs.add(faulty::resume);
-      }
+      case LEADER_STOPPED -> stopLeader();
       case LEADER_CUT_OFF, LEADER_CUT_OFF_FOR_8_S -> cutFrom(healthy);
-      case LEADER_DEAF -> dropIncoming("");
+      case LEADER_DEAF -> dropIncoming(faulty, "");
       case FOLLOWER_CUT_FROM_LEADER -> cutFrom(List.of(leader));
-      case LEADER_QUORUM_PORT_CUT -> dropIncoming("ipproto tcp dport " + GreyMember.QUORUM_PORT);
+      case LEADER_QUORUM_PORT_CUT -> cutQuorumPort(faulty);
+      case LEADER_STOPPED_AND_CANDIDATES_PORT_CUT -> stopLeaderBesideUnreachableCandidate();
+      case HAND_OVER_TO_CUT_PORT -> handOverToCutPort();
       case HAND_OVER_TO_HUNG_DISK -> handOverToHungDisk();
       case LEADER_SYNC_HANGS -> repairs.add(faulty.delaySyncs(Integer.MAX_VALUE));
       case LEADER_KILLED_WITH_SLOW_SYNCS -> {
@@ -178,10 +186,54 @@ final class GreyScenario {
     }
   }
 
-  private void dropIncoming(String selector) throws Exception {
-    for (GreyMember other : healthy) {
-      repairs.add(other.dropTo(faulty, selector));
+  private void dropIncoming(GreyMember member, String selector) throws Exception {
+    for (GreyMember other : without(member)) {
+      repairs.add(other.dropTo(member, selector));
     }
+  }
+
+  private void cutQuorumPort(GreyMember member) throws Exception {
+    dropIncoming(member, "ipproto tcp dport " + GreyMember.QUORUM_PORT);
+  }
+
+  private void stopLeader() throws Exception {
+    leader.pause();
+    repairs.add(leader::resume);
+  }
+
+  /** Of two survivors with the same history, the one with the higher id is elected. */
+  private void stopLeaderBesideUnreachableCandidate() throws Exception {
+    cutQuorumPort(healthy.get(1));
+    setWriting(false);
+    Await.until(
+        "all members have the same history",
+        () -> members.stream().map(each -> each.status().zxid()).distinct().count() == 1);
+    stopLeader();
+    setWriting(true);
+    repairs.add(0, () -> assertThat(healthy.get(0).status().isLeader()).isTrue());
+  }
+
+  private void setWriting(boolean isWriting) {
+    clients.values().forEach(each -> each.isWriting = isWriting);
+  }
+
+  private void handOverToCutPort() throws Exception {
+    cutQuorumPort(faulty);
+    long epoch = leader.status().epoch();
+    ClientOptions options =
+        ClientOptions.defaults()
+            .withCredentials("digest", "super:secret".getBytes(StandardCharsets.US_ASCII));
+    List<InetSocketAddress> servers =
+        List.of(new InetSocketAddress(leader.host, GreyMember.CLIENT_PORT));
+    try (ConclaveClient client = ConclaveClient.connect(leader.address(), options).join()) {
+      MemberChanges changes = new MemberChanges(client, servers, options, step -> {});
+      assertThat(changes.lead(clients.get(faulty).memberId(), Duration.ofMillis(WAIT_MS)))
+          .get()
+          .asString()
+          .contains("is still the leader");
+    }
+    assertThat(leader.status().epoch()).isEqualTo(epoch);
+    assertThat(leader.output.log()).contains("its quorum port is unreachable");
   }
 
   /** A request at the wrong port makes the replica's thread, or an event loop, log a warning. */
@@ -205,14 +257,15 @@ final class GreyScenario {
   }
 
   private void handOverToHungDisk() throws Exception {
-    clients.values().forEach(each -> each.isWriting = false);
+    setWriting(false);
     long successor = clients.get(faulty).memberId();
     repairs.add(faulty.freezeVolume());
+    long zxid = leader.status().zxid();
     CompletableFuture<?> move =
         clients.get(leader).etcd.getMaintenanceClient().moveLeader(successor);
     // The request must arrive before a write shows that the disk hangs.
-    Thread.sleep(300);
-    clients.values().forEach(each -> each.isWriting = true);
+    Await.until("the successor's check", () -> leader.status().zxid() > zxid);
+    setWriting(true);
     repairs.add(() -> assertThat(move).isCompletedExceptionally());
   }
 
@@ -233,6 +286,10 @@ final class GreyScenario {
     }
   }
 
+  private EnsembleReport report() {
+    return EnsembleReport.of(members.stream().map(GreyMember::status).toList());
+  }
+
   private void checkMonitoring() throws IOException {
     if (faulty.running()) {
       assertThat(faulty.probe("/live")).isEqualTo(200);
@@ -240,8 +297,7 @@ final class GreyScenario {
     if (fault.name().matches(".*(FROZEN|HUNG_DISK|HANGS)")) {
       assertThat(faulty.probe("/ready")).isEqualTo(503);
       assertThat(faulty.output.log()).contains("The disk hangs");
-      assertThat(
-              EnsembleReport.of(members.stream().map(GreyMember::status).toList()).verdict().text())
+      assertThat(report().verdict().text())
           .contains(faulty.address() + ": its disk hangs", "no voter may fail");
     }
   }

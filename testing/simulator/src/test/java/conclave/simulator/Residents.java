@@ -18,6 +18,9 @@ final class Residents {
   private final SimulatedClient writer;
   private final List<SimulatedClient> clients;
   private List<Long> sessions = List.of();
+  private CompletableFuture<Long> renewal = CompletableFuture.completedFuture(0L);
+  private SimulatedHost renewedAt;
+  private boolean isWriting = true;
   private long wroteUs;
   private long longestGapUs;
 
@@ -47,12 +50,24 @@ final class Residents {
     }
   }
 
+  /** As on a stream of renewals, each waits for the previous one, unless its member has failed. */
   private void renew() {
-    submit(new KeyCall.KeepAlive(member.sid(), new CompletableFuture<>()));
+    if (renewal.isDone() || member.host() != renewedAt) {
+      renewal = new CompletableFuture<>();
+      renewedAt = member.host();
+      submit(new KeyCall.KeepAlive(member.sid(), renewal));
+    }
     scheduler.after(5 * Scheduler.SECOND / 3, this::renew);
   }
 
+  void stopWriting() {
+    isWriting = false;
+  }
+
   private void write() {
+    if (!isWriting) {
+      return;
+    }
     longestGapUs = Math.max(longestGapUs, scheduler.nowUs() - wroteUs);
     if (!writer.wants()) {
       wroteUs = scheduler.nowUs();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one fault costs in a calm ensemble with the default settings. */
 class SingleFaultTest {
@@ -160,6 +161,16 @@ class SingleFaultTest {
   }
 
   @Sweep({1, 2, 3, 4})
+  void candidateWithoutItsQuorumPortVotesForTheOnlyOtherSurvivor(long seed) {
+    start(seed, calm(3, 0));
+    int leader = script.leader();
+    script.now(new Fault.PortCut(leader == 2 ? 1 : 2, true, 60_000));
+    script.now(new Fault.Pause(leader, 60_000));
+    script.pass(20_000);
+    assertOthersAreServed(leader, 5_000, false);
+  }
+
+  @Sweep({1, 2, 3, 4})
   void leaderWithoutItsQuorumPortIsNotElectedForEver(long seed) {
     start(seed, calm(3, 0));
     script.now(new Fault.HandOver(2));
@@ -170,16 +181,28 @@ class SingleFaultTest {
     assertOthersAreServed(2, 5_000, false);
   }
 
-  @Test
-  void leaderDoesNotHandOverToAHangingDisk() {
-    script = new Script(1, calm(3, 0));
+  @ParameterizedTest
+  @EnumSource(names = {"LOSES_ITS_QUORUM_PORT", "DISK_HANGS"})
+  void leaderDoesNotHandOverToAMemberThatCannotLead(Failure failure) {
+    start(1, calm(3, 0));
     int leader = script.leader();
     long epoch = epoch();
-    script.now(new Fault.HangingDisk(follower(), 30_000));
+    inject(failure, follower(), 30_000);
     script.now(new Fault.HandOver(follower()));
     script.pass(5_000);
     assertThat(script.leader()).isEqualTo(leader);
     assertThat(epoch()).isEqualTo(epoch);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leasesAndSessionsOutlastAQuorumThatCannotCommit(boolean leadersDiskHangs) {
+    start(1, calm(3, 0));
+    int down = (script.leader() + 2) % 3;
+    script.now(new Fault.Crash(down, Fault.CrashKind.KILL, 0, 60_000));
+    inject(Failure.DISK_HANGS, leadersDiskHangs ? script.leader() : follower(), FAULT_MS);
+    script.pass(FAULT_MS + 4_000);
+    assertOthersAreServed(down, FAULT_MS + 1_000, false);
   }
 
   @Sweep({1, 2, 3})
@@ -268,11 +291,18 @@ class SingleFaultTest {
     assertOthersAreServed(leader, 11_000, true);
   }
 
+  /** A write that can't be committed would stop the time of leases, too. */
+  private void deafenIdleLeader() {
+    residents.forEach(Residents::stopWriting);
+    script.pass(200);
+    inject(Failure.HEARS_NOTHING, script.leader(), 8_000);
+    script.pass(20_000);
+  }
+
   @Test
   void leaderWithoutAQuorumEndsNoSessionAndNoLease() {
     startMixed(Mutation.NONE);
-    inject(Failure.HEARS_NOTHING, script.leader(), 8_000);
-    script.pass(20_000);
+    deafenIdleLeader();
     assertOthersAreServed(-1, 11_000, false);
   }
 
@@ -288,8 +318,7 @@ class SingleFaultTest {
                 : List.of();
           }
         });
-    inject(Failure.HEARS_NOTHING, script.leader(), 8_000);
-    script.pass(20_000);
+    deafenIdleLeader();
     assertThat(residents).anyMatch(each -> !each.haveKeptLease());
   }
 

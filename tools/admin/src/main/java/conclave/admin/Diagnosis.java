@@ -55,6 +55,7 @@ final class Diagnosis {
 
   Verdict verdict() {
     checkQuorum();
+    checkLeaderTimeout();
     checkIds();
     for (MemberStatus server : report.servers()) {
       checkService(server);
@@ -95,6 +96,20 @@ final class Diagnosis {
     }
   }
 
+  private void checkLeaderTimeout() {
+    MemberStatus leader = report.leader();
+    if (leader != null && report.voters() > 1 && leader.monitored("leader_timeout_ms") == 0) {
+      add(
+          Level.OK,
+          Kind.QUORUM,
+          null,
+          """
+          a member is older than 0.4.0, has never connected, or has leaderTimeoutMs=0. So a silent \
+          leader is replaced after syncLimit, and a lock with a short session can have two holders\
+          """);
+    }
+  }
+
   private void checkIds() {
     if (report.servers().stream()
             .map(each -> each.identity().ensembleId())
@@ -128,9 +143,6 @@ final class Diagnosis {
     MemberIdentity said = server.identity();
     if (said.hungDisk() != null) {
       add(Level.CRITICAL, Kind.DISK, server, "its disk hangs: " + said.hungDisk());
-    }
-    if (said.cutOff() != null) {
-      add(Level.WARNING, Kind.MEMBER, server, "is cut off: " + said.cutOff());
     }
     if (server.monitored("audit_queue_full") > 0) {
       add(Level.CRITICAL, Kind.MEMBER, server, "writes wait, because its audit log is blocked");

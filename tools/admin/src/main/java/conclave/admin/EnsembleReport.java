@@ -45,7 +45,7 @@ public record EnsembleReport(
 
   /** Opens a short session with the leader, or else with a follower. Blocks. */
   public static EnsembleProbe probe(List<MemberStatus> all, ClientOptions options, int timeoutMs) {
-    MemberStatus member = toProbe(all);
+    MemberStatus member = toProbe(withoutOutdatedRoles(all));
     return member == null
         ? EnsembleProbe.NOTHING
         : EnsembleProbe.ask(member.address(), options, timeoutMs);
@@ -54,6 +54,10 @@ public record EnsembleReport(
   /** Returns a report from four-letter words alone. */
   public static EnsembleReport of(List<MemberStatus> servers) {
     return of(servers, EnsembleProbe.NOTHING);
+  }
+
+  private static List<MemberStatus> withoutOutdatedRoles(List<MemberStatus> servers) {
+    return servers.stream().map(MemberStatus::withoutOutdatedRole).toList();
   }
 
   /** Returns the server to probe: the leader of the latest epoch, else any follower, else null. */
@@ -78,7 +82,8 @@ public record EnsembleReport(
   }
 
   /** Returns a report from four-letter words and a {@link #probe}. */
-  public static EnsembleReport of(List<MemberStatus> servers, EnsembleProbe probe) {
+  public static EnsembleReport of(List<MemberStatus> answers, EnsembleProbe probe) {
+    List<MemberStatus> servers = withoutOutdatedRoles(answers);
     MemberStatus leader = leader(servers);
     if (leader == null && servers.size() == 1 && servers.get(0).role().equals("standalone")) {
       return new EnsembleReport(servers, servers.get(0), 1, 1, probe);
@@ -92,8 +97,9 @@ public record EnsembleReport(
     long size = probe.voters() > 0 ? probe.voters() : leader.monitored("quorum_size");
     long synced = leader.monitored("synced_followers");
     long withoutVote = Math.max(0, leader.monitored("synced_non_voting_followers"));
+    long silent = Math.max(0, leader.monitored("silent_voters"));
     long all = size > 0 ? size : voters;
-    long following = synced >= 0 ? Math.max(0, synced - withoutVote) : up;
+    long following = synced >= 0 ? Math.max(0, synced - withoutVote - silent) : up;
     return new EnsembleReport(servers, leader, all, Math.min(all, 1 + following), probe);
   }
 
@@ -107,11 +113,11 @@ public record EnsembleReport(
     if (leader == null || !isMajority()) {
       return null;
     }
-    // The leader counts a stalled voter as synchronised until syncLimit has passed.
+    // A voter whose disk hangs answers heartbeats, and stays synchronised until syncLimit.
     long stalled =
         servers.stream()
             .filter(server -> server.isLeader() || server.role().equals("follower"))
-            .filter(server -> server.identity().isStalled())
+            .filter(server -> server.identity().hungDisk() != null)
             .count();
     return Math.max(0, Math.min(votersUp, voters - stalled) - (voters / 2 + 1));
   }

@@ -7,11 +7,15 @@ import conclave.client.RefusedException;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HandOverRequest;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 
 /** Asks the leader to hand over to a voter, and waits for the result. */
 record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
   private static final long PAUSE_MS = 100;
+
+  /** A leader checks its successor for up to 2 s, and then hands over within 500 ms. */
+  private static final Duration DECIDED_WITHIN = Duration.ofSeconds(3);
 
   /** Returns the reason if the server hasn't become the leader. */
   Optional<String> run(Duration limit) throws InterruptedException {
@@ -19,12 +23,22 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     if (!before.voters().contains(id)) {
       return Optional.of("Server %d is no voter; the voters are %s".formatted(id, before.voters()));
     }
-    if (leads(before)) {
+    if (leader(before).equals(Optional.of(id))) {
       return Optional.empty();
     }
     Optional<String> refusal = request();
     long beganNanos = System.nanoTime();
-    while (refusal.isEmpty() && !leads()) {
+    while (refusal.isEmpty()) {
+      boolean isDecided = System.nanoTime() - beganNanos > DECIDED_WITHIN.toNanos();
+      Optional<Long> leader = currentLeader();
+      if (leader.equals(Optional.of(id))) {
+        break;
+      }
+      if (isDecided && leader.isPresent() && leader.equals(leader(before))) {
+        return Optional.of(
+            "Server %d is still the leader; its log has the reason. Check the disk and the quorum port of server %d"
+                .formatted(leader.get(), id));
+      }
       if (System.nanoTime() - beganNanos > limit.toNanos()) {
         return Optional.of(
             "Server %d wasn't seen as the leader within %d s. Check it with \"conclave member list\""
@@ -67,15 +81,18 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     throw answer;
   }
 
-  private boolean leads() {
+  private Optional<Long> currentLeader() {
     try {
-      return leads(ensemble.roster());
+      return leader(ensemble.roster());
     } catch (ConnectionLostException | DeadlineException duringTheElection) {
-      return false;
+      return Optional.empty();
     }
   }
 
-  private boolean leads(Roster roster) {
-    return "leader".equals(roster.roles().get(id));
+  /** Servers aren't asked at one instant, so two may have led. Then the wanted one counts. */
+  private Optional<Long> leader(Roster roster) {
+    return roster.roles().keySet().stream()
+        .filter(server -> "leader".equals(roster.roles().get(server)))
+        .max(Comparator.comparing(server -> server == id));
   }
 }

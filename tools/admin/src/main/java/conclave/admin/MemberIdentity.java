@@ -38,11 +38,6 @@ public record MemberIdentity(
         value(answer, "Cut off: "));
   }
 
-  /** Whether the server can't acknowledge writes, although it may have a role. */
-  boolean isStalled() {
-    return hungDisk != null || cutOff != null;
-  }
-
   private static @Nullable String value(String answer, String key) {
     return values(answer, key).stream().findFirst().orElse(null);
   }

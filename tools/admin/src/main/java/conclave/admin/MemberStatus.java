@@ -35,6 +35,7 @@ public record MemberStatus(
     Map<String, String> monitored,
     MemberIdentity identity) {
   private static final String NOT_SERVING = "not serving: it has no quorum, or is catching up";
+  private static final String CUT_OFF = "not serving: it is cut off from its quorum";
   private static final String CLOSED =
       "closed the connection without a response: maxClientCnxns or maxCnxns is reached, it expects"
           + " TLS, or it is still starting";
@@ -156,9 +157,14 @@ public record MemberStatus(
         address, problem, role, zxid, clients, outstanding, version, pairs, found);
   }
 
+  /** A member that is cut off serves no clients, but reports its last role until syncLimit. */
+  MemberStatus withoutOutdatedRole() {
+    return identity.cutOff() == null ? this : unknown(address, CUT_OFF).with(monitored, identity);
+  }
+
   /** Whether the server has reported that it accepts no writes. */
   public boolean refusesWrites() {
-    return NOT_SERVING.equals(problem) || role.equals("read-only");
+    return NOT_SERVING.equals(problem) || CUT_OFF.equals(problem) || role.equals("read-only");
   }
 
   /** Whether the server accepted the connection, but did not report its state. */

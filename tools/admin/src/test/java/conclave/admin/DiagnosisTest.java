@@ -71,8 +71,38 @@ class DiagnosisTest {
     MemberStatus stalled = server("follower", 1).with(Map.of(), MemberIdentity.parse(ensm));
     Verdict verdict = of(server("leader", 1), server("follower", 1), stalled);
     assertThat(verdict.level()).isEqualTo(level);
-    assertThat(verdict.findings().get(0).kind()).isEqualTo(kind);
+    assertThat(verdict.findings()).extracting(Verdict.Finding::kind).contains(kind);
     assertThat(verdict.mayFail()).isZero();
+  }
+
+  @Test
+  void voterThatTheLeaderDoesNotHearIsNotUp() {
+    MemberStatus leader =
+        server("leader", 1, "quorum_size=3", "synced_followers=2", "silent_voters=1");
+    assertThat(of(leader).text())
+        .startsWith("Verdict: warning; no voter may fail.")
+        .contains("only 2 of 3 voters");
+  }
+
+  @Test
+  void leaderThatIsCutOffIsNoLeader() {
+    MemberStatus former = server("leader", 1, "quorum_size=3", "synced_followers=2");
+    former = former.with(former.monitored(), MemberIdentity.parse("Cut off: alone"));
+    assertThat(of(former).level()).isEqualTo(Level.CRITICAL);
+    assertThat(EnsembleReport.of(List.of(former, server("leader", 1L << 32))).json())
+        .containsOnlyOnce("\"role\":\"leader\"")
+        .contains("it is cut off");
+  }
+
+  @Test
+  void syncLimitForASilentLeaderIsNoted() {
+    Verdict verdict =
+        of(
+            server("leader", 1, "leader_timeout_ms=0"),
+            server("follower", 1),
+            server("follower", 1));
+    assertThat(verdict.level()).isEqualTo(Level.OK);
+    assertThat(verdict.text()).contains("syncLimit", "two holders");
   }
 
   @Test

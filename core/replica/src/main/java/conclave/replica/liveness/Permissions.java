@@ -24,6 +24,7 @@ public final class Permissions implements ActivityReports {
   static final class Learner {
     final LearnerView view;
     final boolean hasHeartbeats;
+    final long readyMs;
 
     /** When its last bytes arrived. */
     long heardMs;
@@ -42,6 +43,7 @@ public final class Permissions implements ActivityReports {
     private Learner(LearnerView view, long nowMs, long committedZxid) {
       this.view = view;
       this.hasHeartbeats = (view.features() & QuorumFeatures.HEARTBEATS) != 0;
+      this.readyMs = nowMs;
       this.heardMs = nowMs;
       this.confirmedMs = hasHeartbeats ? Heartbeat.LONG_AGO : nowMs;
       this.reported = new Reported(nowMs, committedZxid, 0);

@@ -33,7 +33,6 @@ public final class QuorumContact implements ActivityReports {
   /** The term is established. */
   public void begin() {
     beganMs = replica.nowMs();
-
     if (replica.hasHeartbeats()) {
       earlierTermsEndMs = replica.nowMs() + ActivityReports.withDrift(Heartbeat.MAX_PERMISSION_MS);
       nextBeatMs = replica.nowMs();
@@ -114,9 +113,26 @@ public final class QuorumContact implements ActivityReports {
     return replica.nowMs() - Math.max(beganMs, confirmedMs);
   }
 
-  /** Whether the time counts for sessions and leases. Older learners answer twice a tick. */
+  /** Whether the time counts for sessions and leases. */
   public boolean isPresent() {
-    return unconfirmedMs() < Math.max(Heartbeat.MAX_PERMISSION_MS, replica.config.tickTimeMs());
+    return unconfirmedMs() < silentAfterMs();
+  }
+
+  /** Older learners answer twice a tick. */
+  private long silentAfterMs() {
+    return Math.max(Heartbeat.MAX_PERMISSION_MS, replica.config.tickTimeMs());
+  }
+
+  /** The synchronised voters that have stopped answering. They stay connected for syncLimit. */
+  public int silentVoters() {
+    int count = 0;
+    for (Learner learner : permissions.learners()) {
+      boolean isVoter =
+          !learner.view.observer() && replica.memberships.electorate().isVoter(learner.view.sid());
+      long silentMs = replica.nowMs() - Math.max(learner.readyMs, learner.confirmedMs);
+      count += isVoter && silentMs >= silentAfterMs() ? 1 : 0;
+    }
+    return count;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package conclave.replica.role;
 
+import conclave.consensus.Proposal;
 import conclave.protocol.Request;
 import conclave.replica.keys.KeyOrder;
 import conclave.replica.liveness.QuorumContact;
@@ -10,9 +11,21 @@ import java.util.function.BiConsumer;
 
 /** Ends sessions and leases for a leader, and only for times that its quorum has confirmed. */
 final class LeaderExpiry {
+  /**
+   * Renewals of leases are answered after the commits before them, and a client sends the next
+   * renewal only then. So no more of a wait for a commit counts for leases.
+   */
+  private static final long MAX_COMMIT_WAIT_MS = 500;
+
+  private final ReplicaContext context;
   private final QuorumContact contact;
   private final KeyOrder keys;
   private final ExpiryTimer sessions;
+
+  /** The first transaction that was uncommitted at the last tick, and since when; or -1. */
+  private long awaitedZxid = -1;
+
+  private long awaitedSinceMs;
 
   /**
    * @param requests executes this server's own requests
@@ -23,6 +36,7 @@ final class LeaderExpiry {
       LearnerReports reports,
       KeyOrder keys,
       BiConsumer<Caller, Request> requests) {
+    this.context = context;
     this.contact = contact;
     this.keys = keys;
     this.sessions =
@@ -37,7 +51,13 @@ final class LeaderExpiry {
 
   /** Without a quorum, the sessions aren't checked, and that time doesn't count for them. */
   void tick() {
-    keys.suspendLeases(!contact.isPresent());
+    Proposal next = context.history.nextToCommit();
+    if (next == null || next.zxid() != awaitedZxid) {
+      awaitedZxid = next == null ? -1 : next.zxid();
+      awaitedSinceMs = context.nowMs();
+    }
+    boolean isStalled = context.nowMs() - awaitedSinceMs >= MAX_COMMIT_WAIT_MS;
+    keys.suspendLeases(isStalled || !contact.isPresent());
     if (contact.isPresent()) {
       sessions.tick();
       keys.tick(contact.unconfirmedMs());

@@ -9,6 +9,7 @@ public final class LeaderFigures {
   private final long sinceMs;
   private volatile boolean established;
   private volatile List<LearnerView> learners = List.of();
+  private volatile int silentVoters;
   private volatile int pendingSyncs;
   private volatile int lastProposalBytes = -1;
   private volatile int minProposalBytes = -1;
@@ -48,6 +49,11 @@ public final class LeaderFigures {
     return synced(learner -> !learner.voter() && !learner.observer()).size();
   }
 
+  /** The voters among {@link #syncedFollowers} that have stopped answering heartbeats. */
+  public int silentVoters() {
+    return silentVoters;
+  }
+
   public int syncedObservers() {
     return observerIds().size();
   }
@@ -81,6 +87,10 @@ public final class LeaderFigures {
 
   void learners(List<LearnerView> views) {
     learners = List.copyOf(views);
+  }
+
+  void silentVoters(int count) {
+    silentVoters = count;
   }
 
   void pendingSyncs(int count) {

@@ -14,18 +14,16 @@ final class LeaderHandOver {
   /** After this time, a leader that hands over steps down without a successor. */
   static final long TIMEOUT_MS = 500;
 
-  /** The time for a successor to prove that its disk works. Clients don't wait meanwhile. */
-  private static final long PROBE_MS = 2_000;
-
   private final Role role;
   private final ReplicaContext context;
   private final Election election;
   private final Leading leading;
   private final LeaderPlacement placement;
 
-  /** Waits until its successor has synced a transaction after {@link #probeAfterZxid}. */
-  private @Nullable HandOver probed;
+  /** Precedes a hand-over to a chosen voter. Clients don't wait meanwhile. */
+  private @Nullable SuccessorProbe probe;
 
+  /** A successor proves its disk by a transaction after this one. */
   private long probeAfterZxid = -1;
 
   /**
@@ -64,15 +62,14 @@ final class LeaderHandOver {
 
   /** See {@link Replica#handOver}. */
   @Nullable String to(long wanted) {
-    if (handOver != null || probed != null) {
+    if (handOver != null || probe != null) {
       return "a hand-over is in progress";
     }
     HandOver planned = leading.handOver(wanted);
     String obstacle = obstacle(planned);
     if (obstacle == null && context.hasHeartbeats()) {
-      probed = planned;
+      probe = new SuccessorProbe(context, planned, wanted);
       probeAfterZxid = context.history.lastZxid();
-      deadlineMs = context.nowMs() + PROBE_MS;
     } else if (obstacle == null) {
       begin(planned);
     }
@@ -119,8 +116,28 @@ final class LeaderHandOver {
   }
 
   void beginIfProven() {
-    if (probed != null && probed.hasCandidateBeyond(probeAfterZxid)) {
-      begin(probed);
+    if (probe != null && probe.hasSucceeded()) {
+      begin(probe.planned());
+    }
+  }
+
+  /** A link that this leader has opened is connected. */
+  void connected(long link) {
+    if (probe != null) {
+      probe.connected(link);
+    }
+  }
+
+  void connectionFailed(long link) {
+    if (probe != null) {
+      probe.connectionFailed(link);
+    }
+  }
+
+  void endProbe() {
+    if (probe != null) {
+      probe.close();
+      probe = null;
     }
   }
 
@@ -142,7 +159,7 @@ final class LeaderHandOver {
 
   private void begin(HandOver planned) {
     handOver = planned;
-    probed = null;
+    endProbe();
     deadlineMs = context.nowMs() + TIMEOUT_MS;
     planned.begin();
   }
@@ -170,11 +187,10 @@ final class LeaderHandOver {
   }
 
   void tick() {
-    if (context.nowMs() >= deadlineMs && probed != null) {
-      probed = null;
-      deadlineMs = Long.MAX_VALUE;
-      context.host.warn(
-          "Not handing over: the successor has synced no transaction within " + PROBE_MS + " ms.");
+    String failure = probe == null ? null : probe.failure();
+    if (failure != null) {
+      endProbe();
+      context.host.warn(failure);
     } else if (context.nowMs() >= deadlineMs) {
       role.end("the hand-over has taken more than " + TIMEOUT_MS + " ms");
     } else if (handOver == null && role.isEstablished() && context.hasHeartbeats()) {
@@ -183,6 +199,6 @@ final class LeaderHandOver {
   }
 
   long nextWakeMs() {
-    return deadlineMs;
+    return probe == null ? deadlineMs : probe.deadlineMs();
   }
 }

@@ -61,8 +61,8 @@ final class LeaderRole extends ServingRole implements LeaderPort {
    */
   private record Task(long zxid, long round, Runnable action) {}
 
-  /** For how long an elected server that no voter has reached lets the others elect without it. */
-  private static final long STAND_BACK_MS = 1_000;
+  /** An elected server that no quorum has reached within this time may be unreachable. */
+  private static final long UNREACHED_MS = 1_000;
 
   private final Election election;
   private final Leading leading;
@@ -141,12 +141,6 @@ final class LeaderRole extends ServingRole implements LeaderPort {
   }
 
   @Override
-  long standBackMs() {
-    boolean hasWaited = context.nowMs() - figures.sinceMs() >= STAND_BACK_MS;
-    return context.hasHeartbeats() && epoch < 0 && hasWaited ? STAND_BACK_MS : 0;
-  }
-
-  @Override
   int leaderTimeoutMs() {
     return contact.timeoutMs();
   }
@@ -192,7 +186,12 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   void close() {
-
+    if (context.hasHeartbeats()
+        && epoch < 0
+        && context.nowMs() - figures.sinceMs() >= UNREACHED_MS) {
+      election.standBack();
+    }
+    handOver.endProbe();
     leading.links().forEach(link -> context.peers().close(link, "this server has stopped leading"));
     context.commits.run();
     ArrayDeque<Submission> newestFirst = new ArrayDeque<>();
@@ -521,6 +520,16 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     return handOver.successor();
   }
 
+  @Override
+  void leaderConnected(long link) {
+    handOver.connected(link);
+  }
+
+  @Override
+  void leaderClosed(long link, String why) {
+    handOver.connectionFailed(link);
+  }
+
   LeaderHandOver handOver() {
     return handOver;
   }
@@ -642,6 +651,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     permissions.closed(link);
     announce();
     figures.learners(leading.learners());
+    figures.silentVoters(contact.silentVoters());
     if (wasReady) {
       context.logMember(sid, " has stopped following.");
     }
@@ -687,6 +697,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     }
     if (isEstablished()) {
       contact.tick();
+      figures.silentVoters(contact.silentVoters());
     }
     if (expiry != null && !handOver.isActive()) {
       expiry.tick();

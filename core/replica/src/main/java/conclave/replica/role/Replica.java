@@ -246,10 +246,7 @@ public final class Replica implements PeerListener {
     long successor = role.successor();
     updateVoters();
     ReplicaConfig.Ensemble ensemble = ofEnsemble(context.config.ensemble());
-    long pauseMs =
-        wasObserving
-            ? context.pauseMs(ensemble, ensemble.pauses().lookingMs())
-            : role.standBackMs();
+    long pauseMs = wasObserving ? context.pauseMs(ensemble, ensemble.pauses().lookingMs()) : 0;
     // The next quorum must not depend on a member that stops.
     pauseMs = context.isStopping() ? STOPPING_PAUSE_MS : pauseMs;
     enter(new LookingRole(context, ofEnsemble(election), incomplete, successor, pauseMs));

@@ -67,11 +67,6 @@ abstract class Role {
     return NO_SUCCESSOR;
   }
 
-  /** For how long this member stays out of the next election. */
-  long standBackMs() {
-    return 0;
-  }
-
   /** For how long the leader may be silent; 0 if syncLimit applies. */
   int leaderTimeoutMs() {
     return 0;
@@ -137,7 +132,7 @@ abstract class Role {
     }
   }
 
-  // --- the link to the leader
+  // --- links to another member's quorum port
 
   void leaderConnected(long link) {
     context.peers().close(link, "this server has no leader");

@@ -65,6 +65,7 @@ public enum Gauge implements Metric {
   LEARNERS("leader: connected followers and observers"),
   SYNCED_FOLLOWERS("leader: synchronised followers"),
   SYNCED_NON_VOTING_FOLLOWERS("leader: synchronised followers without a vote"),
+  SILENT_VOTERS("leader: synchronised voters that have stopped answering heartbeats"),
   SYNCED_OBSERVERS("leader, or follower with observerMasterPort: synchronised observers"),
   PENDING_SYNCS("leader: sync requests that wait"),
   LAST_PROPOSAL_SIZE("leader: bytes of the last proposal"),

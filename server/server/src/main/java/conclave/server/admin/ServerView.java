@@ -121,6 +121,7 @@ public interface ServerView {
       int learners,
       int syncedFollowers,
       int syncedNonVotingFollowers,
+      int silentVoters,
       int syncedObservers,
       int pendingSyncs,
       int lastProposalBytes,

@@ -7,6 +7,11 @@ import picocli.CommandLine.Option;
 
 /** Options for the case that the lock or the leadership is lost while the command runs. */
 final class LossOptions {
+  /** For the help of the commands with these options. */
+  static final String LIMIT =
+      "While a server runs ZooKeeper or Conclave before 0.4.0, or has leaderTimeoutMs=0, a server "
+          + "that is cut off keeps answering for syncLimit. Two commands can overlap for that long.";
+
   @Option(
       names = "--on-loss",
       paramLabel = "kill|term|ignore",
