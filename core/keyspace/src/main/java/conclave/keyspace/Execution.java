@@ -1,8 +1,6 @@
 package conclave.keyspace;
 
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -164,9 +162,12 @@ final class Execution {
       return new Reply.Range(draft.revision(), List.of(), false, all.size());
     }
     int limit = request.limit() <= 0 ? all.size() : (int) Math.min(all.size(), request.limit());
-    List<KeyValue> found = selected(all, limit, request);
-    boolean more = found.size() > limit;
-    List<KeyValue> kvs = more ? found.subList(0, limit) : found;
+    if (SelectedKeys.areNeededFor(request)) {
+      SelectedKeys selected = new SelectedKeys(all, limit, request);
+      return new Reply.Range(draft.revision(), selected, selected.hasMore(), all.size());
+    }
+    boolean more = all.size() > limit;
+    List<KeyValue> kvs = more ? all.subList(0, limit) : all;
     return new Reply.Range(
         draft.revision(),
         request.keysOnly() ? new MappedList<>(kvs, KeyValue::withoutValue) : kvs,
@@ -180,54 +181,6 @@ final class Execution {
 
   /** Whether the answer is more than a view of the keys, which costs nothing. */
   private static boolean needsVisits(Request.Range request) {
-    return !request.countOnly()
-        && (request.keysOnly()
-            || order(request.sort()) != null
-            || !request.filter().equals(Request.Filter.NONE));
-  }
-
-  /** The keys that pass the filter in the requested order, at least one more than the limit. */
-  private static List<KeyValue> selected(List<KeyValue> all, int limit, Request.Range request) {
-    boolean hasOrder = request.sort().order() != Request.Sort.Order.NONE;
-    boolean hasFilter = !request.filter().equals(Request.Filter.NONE);
-    Comparator<KeyValue> order = order(request.sort());
-    if (order == null && !hasFilter) {
-      return all;
-    }
-    // As in etcd: without an explicit order, only the first keys are sorted by another target.
-    int end = hasOrder || hasFilter ? all.size() : Math.min(all.size(), limit + 1);
-    List<KeyValue> found = new ArrayList<>();
-    for (KeyValue kv : all.subList(0, end)) {
-      if (passes(kv, request.filter())) {
-        found.add(kv);
-      }
-    }
-    if (order != null) {
-      found.sort(order);
-    }
-    return found;
-  }
-
-  private static boolean passes(KeyValue kv, Request.Filter filter) {
-    return isWithin(kv.modRevision(), filter.minModRevision(), filter.maxModRevision())
-        && isWithin(kv.createRevision(), filter.minCreateRevision(), filter.maxCreateRevision());
-  }
-
-  private static boolean isWithin(long revision, long min, long max) {
-    return (min == 0 || revision >= min) && (max == 0 || revision <= max);
-  }
-
-  /** Returns null for the order in which keys are stored. */
-  private static @Nullable Comparator<KeyValue> order(Request.Sort sort) {
-    boolean descends = sort.order() == Request.Sort.Order.DESCEND;
-    Comparator<KeyValue> order =
-        switch (sort.target()) {
-          case KEY -> descends ? Comparator.naturalOrder() : null;
-          case VERSION -> Comparator.comparingLong(KeyValue::version);
-          case CREATE -> Comparator.comparingLong(KeyValue::createRevision);
-          case MOD -> Comparator.comparingLong(KeyValue::modRevision);
-          case VALUE -> (a, b) -> Arrays.compareUnsigned(a.value(), b.value());
-        };
-    return order != null && descends ? order.reversed() : order;
+    return !request.countOnly() && (request.keysOnly() || SelectedKeys.areNeededFor(request));
   }
 }

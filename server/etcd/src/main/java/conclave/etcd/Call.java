@@ -270,6 +270,20 @@ abstract class Call<Q extends Message> implements ReplyStream {
   }
 
   @Override
+  public final boolean withMemory(long bytes, Runnable action) {
+    if (!memory.take(bytes)) {
+      endForLackOfMemory();
+      return false;
+    }
+    try {
+      action.run();
+      return true;
+    } finally {
+      memory.release(bytes);
+    }
+  }
+
+  @Override
   public final void send(Message reply) {
     if (hasEnded) {
       return;

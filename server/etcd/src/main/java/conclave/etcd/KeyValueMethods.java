@@ -14,6 +14,7 @@ import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
+import conclave.keyspace.SelectedKeys;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -117,12 +118,23 @@ final class KeyValueMethods {
   }
 
   private void answerInChunks(Reply reply, ReplyStream replies) {
-    if (reply instanceof Reply.Range range) {
+    if (!(reply instanceof Reply.Range range)) {
+      answer(reply, replies);
+    } else if (selectKeys(range, replies)) {
       LargeResponses.replyInChunks(
           range, Responses.header(service.status(), range.revision()), replies);
-    } else {
-      answer(reply, replies);
     }
+  }
+
+  /** Sorts and filters a reply's keys. Returns false if the call has ended for lack of memory. */
+  private static boolean selectKeys(Reply reply, ReplyStream replies) {
+    List<SelectedKeys> selections = SelectedKeys.in(reply);
+    long bytes = 0;
+    for (SelectedKeys keys : selections) {
+      bytes += keys.selectionBytes();
+    }
+    return bytes < PieceEncoder.PIECE_BYTES
+        || replies.withMemory(bytes, () -> selections.forEach(SelectedKeys::select));
   }
 
   private void answer(Reply reply, ReplyStream replies) {
@@ -130,7 +142,9 @@ final class KeyValueMethods {
       replies.end(GrpcStatus.of(refused.refusal()));
       return;
     }
-
+    if (!selectKeys(reply, replies)) {
+      return;
+    }
     ResponseHeader header = Responses.header(service.status(), reply.revision());
     if (Responses.isLarge(reply)) {
       replies.reply(LargeResponses.of(reply, header));

@@ -23,6 +23,11 @@ interface ReplyStream {
   /** Checks the call's token again, and updates {@link #user}; returns false if it isn't valid. */
   boolean authenticate();
 
+  /**
+   * Runs an action with reserved memory. If there is none, ends the call and returns false instead.
+   */
+  boolean withMemory(long bytes, Runnable action);
+
   /** Sends a message. Ignored after the call has ended. */
   void send(Message reply);
 

@@ -234,6 +234,11 @@ class WatchStreamTest {
     }
 
     @Override
+    public boolean withMemory(long bytes, Runnable action) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void markExecuted() {}
 
     @Override

@@ -28,6 +28,9 @@ record ElectionScenario(boolean usesKeys) implements OneByOne {
   private static final List<Consumer<ServerProcess>> FAULTS =
       List.of(ServerProcess::close, ServerProcess::killWithChildren, ServerProcess::pause);
 
+  /** Its failed writes don't count: the writers' own deadlines are shorter than its timeouts. */
+  private static final int FREEZE = 2;
+
   private record Gap(long nanos, boolean hasFailures) {}
 
   List<Metric> metrics() {
@@ -46,9 +49,10 @@ record ElectionScenario(boolean usesKeys) implements OneByOne {
         usesKeys ? bench.startForEtcdClients(Size.THREE) : bench.startEnsemble(3)) {
       int disturbed = 0;
       for (int i = 0; i < FAULTS.size() * bench.settings().failovers(); i++) {
-        Gap gap = endLeader(servers, FAULTS.get(i % FAULTS.size()), bench.settings().settle());
-        bench.record(metrics().get(i % FAULTS.size()), gap.nanos() / 1e6);
-        disturbed += gap.hasFailures() ? 1 : 0;
+        int fault = i % FAULTS.size();
+        Gap gap = endLeader(servers, FAULTS.get(fault), bench.settings().settle());
+        bench.record(metrics().get(fault), gap.nanos() / 1e6);
+        disturbed += gap.hasFailures() && fault != FREEZE ? 1 : 0;
       }
       bench.record(metrics().get(FAULTS.size()), disturbed);
     }

@@ -28,6 +28,9 @@ final class EveryRead {
   /** ClickHouse's default block. */
   private static final int BLOCK_ZNODES = 65_409;
 
+  /** Together they visit nearly as many keys as a transaction may. */
+  private static final int SORTED_RANGES = 6;
+
   private static final String ALL_KEYS = "\"key\":\"AA==\",\"range_end\":\"AA==\"";
 
   /** The methods of etcd that change something, or wait for a change. */
@@ -178,10 +181,23 @@ final class EveryRead {
                             http("POST", path, etcdBody(path)),
                             path.endsWith("watch"),
                             true)));
+    // A transaction that writes is executed by the replica, and its reply waits for the commit.
+    for (String first : List.of("", "{\"request_delete_range\":{\"key\":\"eA==\"}},")) {
+      for (int limit : List.of(0, 5_000)) {
+        String ranges = String.join(",", Collections.nCopies(SORTED_RANGES, sortedRange(limit)));
+        String body = "{\"success\":[" + first + ranges + "]}";
+        all.add(new Query(server.etcdPort, http("POST", "/v3/kv/txn", body), false, true));
+      }
+    }
+  }
+
+  private static String sortedRange(int limit) {
+    return "{\"request_range\":{%s,\"limit\":%s,\"sort_order\":\"DESCEND\"}}"
+        .formatted(ALL_KEYS, limit);
   }
 
   private static String etcdBody(String path) {
-    String sorted = "{\"request_range\":{" + ALL_KEYS + ",\"sort_order\":\"DESCEND\"}}";
+    String sorted = sortedRange(0);
     return switch (Paths.name(path)) {
       case "range" -> "{" + ALL_KEYS + "}";
       case "txn" -> "{\"success\":[" + sorted + "," + sorted + "]}";
