@@ -42,6 +42,11 @@ public final class Epochs {
     accepted = epoch;
   }
 
+  /** Writes the accepted epoch again, which proves that a later one can be written. */
+  public void rewrite() {
+    store.writeAccepted(accepted);
+  }
+
   /** Begins the epoch. The leader's initial history must be on disk. */
   public void enter(long epoch) {
     if (epoch < current || epoch > accepted) {

@@ -167,7 +167,7 @@ final class LearnerLink {
   }
 
   LearnerView view() {
-    return new LearnerView(link, sid, observer, voter, isSynced(), ackedZxid, features);
+    return new LearnerView(link, sid, observer, voter, isSynced(), lastZxid, ackedZxid, features);
   }
 
   @Override

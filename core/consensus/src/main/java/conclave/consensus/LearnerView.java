@@ -6,6 +6,7 @@ package conclave.consensus;
  * @param sid the learner's id; negative for an observer without an id
  * @param voter whether it counts for quorums
  * @param synced whether it has acknowledged NEWLEADER
+ * @param joinedZxid its last transaction before it was synchronised
  * @param ackedZxid the last acknowledged transaction, or 0
  * @param features that both servers have
  */
@@ -15,5 +16,6 @@ public record LearnerView(
     boolean observer,
     boolean voter,
     boolean synced,
+    long joinedZxid,
     long ackedZxid,
     int features) {}

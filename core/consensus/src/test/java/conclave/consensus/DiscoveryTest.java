@@ -73,7 +73,7 @@ class DiscoveryTest extends LeaderFixture {
     assertThat(port.take()).containsExactly("committed 2.1", "1 COMMIT 2.1");
     assertThat(leading.phase()).isEqualTo(Leading.Phase.BROADCAST);
     assertThat(leading.learners())
-        .containsExactly(new LearnerView(1, 1, false, true, true, z(2, 1), 0));
+        .containsExactly(new LearnerView(1, 1, false, true, true, z(1, 5), z(2, 1), 0));
   }
 
   @Test

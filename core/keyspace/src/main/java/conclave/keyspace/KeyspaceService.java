@@ -81,6 +81,11 @@ public interface KeyspaceService {
     return CompletableFuture.completedStage(Optional.of("the leader can't be changed"));
   }
 
+  /** Whether this server has no leader, and a call that requires one shouldn't wait for it. */
+  default boolean isLeaderOverdue() {
+    return false;
+  }
+
   /** What the heap has room for beside the replicated state. */
   default long roomBytes() {
     return 0;

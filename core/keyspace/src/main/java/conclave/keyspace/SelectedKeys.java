@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * thread that has the reply.
  */
 public final class SelectedKeys extends AbstractList<KeyValue> {
-  /** A reference, and another one while it is sorted or copied. */
-  private static final int BYTES_PER_SLOT = 8;
+  private static final int REFERENCE_BYTES = 4;
 
   /** Fewer slots beyond the limit would be sorted too often. */
   private static final int MIN_SPARE_SLOTS = 64;
@@ -62,9 +61,18 @@ public final class SelectedKeys extends AbstractList<KeyValue> {
     return hasMore;
   }
 
-  /** The memory that {@link #select} needs. Afterwards, a reference to each key remains. */
-  public long selectionBytes() {
-    return (long) BYTES_PER_SLOT * slots();
+  /**
+   * The memory for {@link #select} on each in turn. A reference to each key remains, and the slots
+   * of one selection are there twice while they are sorted or copied.
+   */
+  public static long selectionBytes(List<SelectedKeys> selections) {
+    long kept = 0;
+    long passing = 0;
+    for (SelectedKeys keys : selections) {
+      kept += keys.size;
+      passing = Math.max(passing, 2L * keys.slots() - keys.size);
+    }
+    return REFERENCE_BYTES * (kept + passing);
   }
 
   private int slots() {

@@ -66,14 +66,13 @@ class SelectedKeysTest {
     long beforeBytes = thread.getCurrentThreadAllocatedBytes();
     Reply reply = FILLED.evaluate(txn, Limits.DEFAULT, 0).reply();
     assertThat(thread.getCurrentThreadAllocatedBytes() - beforeBytes).isLessThan(100L * KEYS);
-    assertThat(SelectedKeys.in(reply))
-        .hasSize(100)
-        .allMatch(keys -> keys.selectionBytes() >= (long) Integer.BYTES * KEYS);
+    assertThat(SelectedKeys.selectionBytes(SelectedKeys.in(reply)))
+        .isEqualTo(101L * Integer.BYTES * KEYS);
   }
 
   @Test
   void memoryOfASelectionDependsOnItsLimit() {
     Reply reply = read(range(10, NEWEST_VERSION, Filter.NONE));
-    assertThat(SelectedKeys.in(reply).get(0).selectionBytes()).isLessThan(1_000);
+    assertThat(SelectedKeys.selectionBytes(SelectedKeys.in(reply))).isLessThan(1_000);
   }
 }

@@ -129,10 +129,7 @@ final class KeyValueMethods {
   /** Sorts and filters a reply's keys. Returns false if the call has ended for lack of memory. */
   private static boolean selectKeys(Reply reply, ReplyStream replies) {
     List<SelectedKeys> selections = SelectedKeys.in(reply);
-    long bytes = 0;
-    for (SelectedKeys keys : selections) {
-      bytes += keys.selectionBytes();
-    }
+    long bytes = SelectedKeys.selectionBytes(selections);
     return bytes < PieceEncoder.PIECE_BYTES
         || replies.withMemory(bytes, () -> selections.forEach(SelectedKeys::select));
   }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a call that asks for a leader, if the server has none for the whole of {@link
- * EtcdOptions#leaderTimeoutMs}. Belongs to the event loop of the call.
+ * EtcdOptions#leaderTimeoutMs}, or expects none soon. Belongs to the event loop of the call.
  */
 final class LeaderCheck {
   private static final long WITH_LEADER_MS = 500;
@@ -31,7 +31,8 @@ final class LeaderCheck {
     long waitedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
     if (methods.hasLeader()) {
       action.run();
-    } else if (waitedMs >= methods.options().leaderTimeoutMs()) {
+    } else if (waitedMs >= methods.options().leaderTimeoutMs()
+        || methods.service().isLeaderOverdue()) {
       call.end(GrpcStatus.of(UnavailableException.Reason.NO_LEADER));
     } else {
       schedule(() -> await(action, sinceNanos), WITHOUT_LEADER_MS);

@@ -111,11 +111,22 @@ class InterruptedCallsTest {
     return CompletableFuture.runAsync(() -> server.close(LONG_MS));
   }
 
-  @Test
-  void callsThatAskForALeaderOutlastAnElection() throws Exception {
+  private ApiClient askingForALeader() {
     Metadata headers = new Metadata();
     headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
-    ApiClient insisting = client.with(headers);
+    return client.with(headers);
+  }
+
+  @Test
+  void callsThatAskForALeaderDoNotWaitForAnOverdueOne() throws Exception {
+    keyspace.leader = 0;
+    keyspace.isLeaderOverdue = true;
+    assertUnavailable(get(askingForALeader()).end(), "etcdserver: no leader");
+  }
+
+  @Test
+  void callsThatAskForALeaderOutlastAnElection() throws Exception {
+    ApiClient insisting = askingForALeader();
     var open = watch(insisting, WATCH);
     assertThat(open.next().getCreated()).isTrue();
 

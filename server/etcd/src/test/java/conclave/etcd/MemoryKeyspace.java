@@ -34,6 +34,8 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   /** The id of the leader; 0 for none. */
   volatile long leader = 1;
 
+  volatile boolean isLeaderOverdue;
+
   /** If set, it receives the answers of renewals, and the test completes them. */
   volatile Queue<CompletableFuture<Long>> heldRenewals;
 
@@ -170,6 +172,11 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
     return List.of(
         new Member(
             1, "member1", List.of("http://127.0.0.1:1"), List.of("http://127.0.0.1:2"), false));
+  }
+
+  @Override
+  public boolean isLeaderOverdue() {
+    return isLeaderOverdue;
   }
 
   @Override

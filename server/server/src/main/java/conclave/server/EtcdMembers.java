@@ -152,9 +152,7 @@ final class EtcdMembers {
     long leader =
         role.role() == RoleView.Kind.STANDALONE
             ? self
-            : status.isServing() && !status.isReadOnly() && !replica.isCutOff()
-                ? id(role.leader())
-                : 0;
+            : status.isServing() && !status.isReadOnly() ? id(role.leader()) : 0;
     long zxid = tree.lastAppliedZxid();
     // etcd's first term is 1.
     long term = Math.max(1, Math.max(role.epoch(), Zxid.epoch(zxid)));

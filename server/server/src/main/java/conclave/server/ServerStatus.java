@@ -52,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the server's state for operators on request. */
 final class ServerStatus implements ServerView {
+  /** The usual {@code initLimit}; a standalone server needs none. */
+  private static final int MIN_SNAPSHOT_TICKS = 10;
+
   private static final int REPORTED_SUBTREES = 20;
 
   private final ServerConfig config;
@@ -200,6 +203,11 @@ final class ServerStatus implements ServerView {
         && Lineage.isPreventedBy(tree.look(state -> state.data(Paths.ZOOKEEPER)))) {
       warnings.add(Lineage.PREVENTED);
     }
+    LeaderFigures leader = replica.leaderFigures();
+    String ofLearner = leader == null ? null : leader.warning();
+    if (ofLearner != null) {
+      warnings.add(ofLearner);
+    }
     return warnings;
   }
 
@@ -208,7 +216,8 @@ final class ServerStatus implements ServerView {
     RoleView role = replica.role();
     LeaderFigures leader = replica.leaderFigures();
     // A leader with leaderServes=no counts as serving, too.
-    return role.serving() != Serving.NONE || leader != null && leader.isEstablished();
+    return (role.serving() != Serving.NONE || leader != null && leader.isEstablished())
+        && !replica.isCutOff();
   }
 
   @Override
@@ -338,7 +347,11 @@ final class ServerStatus implements ServerView {
 
   @Override
   public long unsyncedAgeMs() {
-    return replica.unsyncedAgeMs();
+    // The sync of a large snapshot takes seconds, but a member must fit it into initLimit.
+    long ticks = Math.max(MIN_SNAPSHOT_TICKS, config.ensemble().timing().initLimitTicks());
+    long snapshotMs = replica.snapshotDiskWaitMs();
+    boolean isOverdue = snapshotMs >= ticks * config.timing().tickTimeMs();
+    return Math.max(replica.unsyncedAgeMs(), isOverdue ? snapshotMs : 0);
   }
 
   @Override

@@ -134,6 +134,21 @@ class HungDiskTest {
   }
 
   @Test
+  void aSnapshotThatHangsIsVisibleAfterInitLimit() throws Exception {
+    try (LogLines log = new LogLines();
+        ConclaveServer server = start(1, member(1) + "initLimit=10\nsnapCount=10\n")) {
+      Await.until("ready", () -> probe(server, "/ready").contains("200 OK"));
+      try (RawClient client = RawClient.connect(server.clientPort())) {
+        hangs = file -> Thread.currentThread().getName().equals("conclave-snapshot");
+        while (blockedThreads.isEmpty()) {
+          client.ok(new Request.SetData("/", new byte[1], -1));
+        }
+        assertVisibleUntilThawed(server, log, "conclave-snapshot");
+      }
+    }
+  }
+
+  @Test
   void aReplicaThatWritesAnEpochIsLive() throws Exception {
     String members = member(1) + member(2);
     hangs =

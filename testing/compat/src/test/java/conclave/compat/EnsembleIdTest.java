@@ -57,6 +57,25 @@ final class EnsembleIdTest {
     }
   }
 
+  @Test
+  void emptyLeaderWarnsWhenItReplacesTheDataOfAStandaloneZooKeeper() throws Exception {
+    try (Ensemble ensemble = Ensemble.prepare(Mix.of("ACC"), Ensemble.spec())) {
+      ensemble.launchAmong(1, List.of());
+      create(ensemble, 1, "/precious");
+      ensemble.server(1).stop();
+      ensemble.server(2).launch();
+      ensemble.server(3).launch();
+      Ensemble.await("the empty servers serve", () -> ensemble.serves(2) && ensemble.serves(3));
+
+      ensemble.launchAmong(1, ensemble.sids());
+      ensemble.awaitServing();
+      ServerProcess leader = ensemble.server(ensemble.leader());
+      String warning = "Server 1 had the history of a standalone server";
+      assertThat(leader.word("ensm")).contains("Warning: " + warning, "Leader timeout: syncLimit");
+      Ensemble.await("the log has it", () -> leader.log().contains(warning));
+    }
+  }
+
   private static String acceptedEpoch(Ensemble ensemble, int sid) throws IOException {
     return Files.readString(ensemble.dataDirectory(sid).resolve("version-2/acceptedEpoch"));
   }
@@ -110,8 +129,8 @@ final class EnsembleIdTest {
   void theIdSurvivesZooKeepersLeaders() throws Exception {
     try (Ensemble ensemble = Ensemble.start(Mix.of("AAC"))) {
       create(ensemble, 1, "/first");
-      String id = ensemble.server(3).word("ensm");
-      assertThat(id).matches("Ensemble id: \\p{XDigit}{16}\n");
+      String id = ensemble.server(3).word("ensm").lines().findFirst().orElseThrow();
+      assertThat(id).matches("Ensemble id: \\p{XDigit}{16}");
       ensemble.server(3).stop();
       ensemble.awaitServing();
       create(ensemble, 1, "/second");
@@ -122,7 +141,7 @@ final class EnsembleIdTest {
             .isEqualTo(ErrorCode.NO_AUTH.code());
         wire.endSession();
       }
-      assertThat(ensemble.server(3).word("ensm")).isEqualTo(id);
+      assertThat(ensemble.server(3).word("ensm")).startsWith(id);
       for (int sid : ensemble.sids()) {
         assertThat(ensemble.figure(sid, "zk_digest_mismatches_count")).hasValue(0);
       }

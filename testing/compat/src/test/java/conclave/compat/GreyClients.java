@@ -92,10 +92,6 @@ final class GreyClients {
     return client;
   }
 
-  long memberId() {
-    return etcd.getKVClient().get(KEY).join().getHeader().getMemberId();
-  }
-
   void assertNothingIsLost() throws Exception {
     idle.setData().forPath("/", new byte[1]);
     assertThat(changes).doesNotContain(ConnectionState.LOST);

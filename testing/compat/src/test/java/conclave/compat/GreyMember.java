@@ -8,10 +8,13 @@ import conclave.harness.Jvm;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A member with its own network namespace, volume and log pipe. The namespace of {@link
@@ -46,6 +49,7 @@ final class GreyMember extends ChildProcess {
       initLimit=10
       syncLimit=5
       dataDir=$2/data
+      dataLogDir=$2/$3
       clientPort=2181
       etcdClientPort=2379
       etcdClientPortAddress=10.0.$1.2
@@ -55,21 +59,30 @@ final class GreyMember extends ChildProcess {
       END
       """;
 
+  /** Only {@code dataDir} is on the volume that can be frozen if the log is separate. */
+  enum Disk {
+    ONE_VOLUME,
+    SEPARATE_LOG,
+    SLOW_SYNCS
+  }
+
+  final int id;
   final String host;
   final BlockablePipe output;
   private final Path home;
 
-  GreyMember(int id, Path home, boolean hasSlowSyncs) throws Exception {
+  GreyMember(int id, Path home, Disk disk) throws Exception {
     super(home.resolve("start.log"));
     this.home = Files.createDirectory(home);
+    this.id = id;
     this.host = "10.0." + id + ".2";
-    shell(SETUP, Integer.toString(id), home.toString());
+    shell(SETUP, Integer.toString(id), home.toString(), disk == Disk.SEPARATE_LOG ? "log" : "data");
     output = new BlockablePipe(home);
     Path config = home.resolve("zoo.cfg");
     List<String> command = new ArrayList<>(List.of("nsenter", "--net=/run/netns/m" + id));
     command.addAll(Jvm.shortLived("-Xmx256m", "-Djdk.net.hosts.file=/dev/null", SUPER_USER, "-cp"));
     command.addAll(
-        hasSlowSyncs
+        disk == Disk.SLOW_SYNCS
             ? List.of(
                 System.getProperty("java.class.path"),
                 SlowSyncServer.class.getName(),
@@ -98,6 +111,35 @@ final class GreyMember extends ChildProcess {
     return ((HttpURLConnection)
             URI.create("http://" + host + ":8080" + path).toURL().openConnection())
         .getResponseCode();
+  }
+
+  /** Returns the HTTP status of a linearizable read at etcd's port. */
+  int readKey() throws IOException {
+    HttpURLConnection call =
+        (HttpURLConnection)
+            URI.create("http://" + host + ":2379/v3/kv/range").toURL().openConnection();
+    call.setDoOutput(true);
+    call.getOutputStream().write("{\"key\":\"aw==\"}".getBytes(StandardCharsets.US_ASCII));
+    return call.getResponseCode();
+  }
+
+  /** Returns this member's port of its connection to another member's port; 0 without one. */
+  int localPortTo(GreyMember other, int port) throws IOException {
+    Process list =
+        new ProcessBuilder(
+                "ss",
+                "-N",
+                "m" + id,
+                "-Htn",
+                "state",
+                "established",
+                "dst",
+                other.host + ":" + port)
+            .start();
+    Matcher local =
+        Pattern.compile(Pattern.quote(host) + "]?:(\\d+)")
+            .matcher(new String(list.getInputStream().readAllBytes(), StandardCharsets.US_ASCII));
+    return local.find() ? Integer.parseInt(local.group(1)) : 0;
   }
 
   /** Freezes the volume until the result is closed, or this JVM ends. */

@@ -1,8 +1,10 @@
 package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.admin.EnsembleReport;
+import conclave.admin.FourLetterWord;
 import conclave.admin.MemberChanges;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
@@ -47,7 +49,9 @@ final class GreyScenario {
     LEADER_QUORUM_PORT_CUT,
     LEADER_STOPPED_AND_CANDIDATES_PORT_CUT,
     HAND_OVER_TO_HUNG_DISK,
+    HAND_OVER_TO_DATA_DIR_THAT_HANGS,
     HAND_OVER_TO_CUT_PORT,
+    LEADER_KILLED_BESIDE_DEAD_ELECTION_LINK,
     LEADER_SYNC_HANGS,
     LEADER_KILLED_WITH_SLOW_SYNCS,
     PIPELINED_SYNCS
@@ -82,10 +86,14 @@ final class GreyScenario {
         ip link set lo up
         echo 1 >/proc/sys/net/ipv4/ip_forward
         """);
-    boolean hasSlowSyncs =
-        fault == Fault.LEADER_SYNC_HANGS || fault == Fault.LEADER_KILLED_WITH_SLOW_SYNCS;
+    GreyMember.Disk disk =
+        switch (fault) {
+          case LEADER_SYNC_HANGS, LEADER_KILLED_WITH_SLOW_SYNCS -> GreyMember.Disk.SLOW_SYNCS;
+          case HAND_OVER_TO_DATA_DIR_THAT_HANGS -> GreyMember.Disk.SEPARATE_LOG;
+          default -> GreyMember.Disk.ONE_VOLUME;
+        };
     for (int id = 1; id <= 3; id++) {
-      members.add(new GreyMember(id, home.resolve("member" + id), hasSlowSyncs));
+      members.add(new GreyMember(id, home.resolve("member" + id), disk));
     }
     for (GreyMember member : members) {
       Await.until("a member serves", WAIT_MS, () -> member.status().problem() == null);
@@ -121,8 +129,10 @@ final class GreyScenario {
     takeGapMs(each -> each.sets);
     takeGapMs(each -> each.puts);
     inject();
-    if (fault == Fault.FOLLOWER_CUT_FROM_LEADER) {
+    if (fault == Fault.FOLLOWER_CUT_FROM_LEADER || fault == Fault.LEADER_CUT_OFF) {
       Await.until("status shows it", () -> report().table().contains("it is cut off"));
+      assertThat(FourLetterWord.ask(faulty.host, GreyMember.CLIENT_PORT, null, "srvr", WAIT_MS))
+          .contains("not currently serving");
       assertThat(report().votersUp()).isEqualTo(2);
     }
     // The fault's duration is an input of the scenario.
@@ -165,7 +175,15 @@ final class GreyScenario {
       case FOLLOWER_CUT_FROM_LEADER -> cutFrom(List.of(leader));
       case LEADER_QUORUM_PORT_CUT -> cutQuorumPort(faulty);
       case LEADER_STOPPED_AND_CANDIDATES_PORT_CUT -> stopLeaderBesideUnreachableCandidate();
-      case HAND_OVER_TO_CUT_PORT -> handOverToCutPort();
+      case HAND_OVER_TO_CUT_PORT -> {
+        cutQuorumPort(faulty);
+        handOverInVain("is unreachable. Check the network");
+      }
+      case HAND_OVER_TO_DATA_DIR_THAT_HANGS -> {
+        repairs.add(faulty.freezeVolume());
+        handOverInVain("Check its disks");
+      }
+      case LEADER_KILLED_BESIDE_DEAD_ELECTION_LINK -> killLeaderBesideDeadElectionLink();
       case HAND_OVER_TO_HUNG_DISK -> handOverToHungDisk();
       case LEADER_SYNC_HANGS -> repairs.add(faulty.delaySyncs(Integer.MAX_VALUE));
       case LEADER_KILLED_WITH_SLOW_SYNCS -> {
@@ -217,8 +235,21 @@ final class GreyScenario {
     clients.values().forEach(each -> each.isWriting = isWriting);
   }
 
-  private void handOverToCutPort() throws Exception {
-    cutQuorumPort(faulty);
+  /** As if a firewall had forgotten the idle connection between the two followers. */
+  private void killLeaderBesideDeadElectionLink() throws Exception {
+    GreyMember acceptor = healthy.get(0);
+    GreyMember opener = healthy.get(1);
+    int port = opener.localPortTo(acceptor, GreyMember.ELECTION_PORT);
+    repairs.add(opener.dropTo(acceptor, "ipproto tcp sport " + port));
+    repairs.add(acceptor.dropTo(opener, "ipproto tcp dport " + port));
+    Await.until(
+        "the connection is replaced",
+        30_000,
+        () -> !List.of(0, port).contains(opener.localPortTo(acceptor, GreyMember.ELECTION_PORT)));
+    leader.kill();
+  }
+
+  private void handOverInVain(String reason) throws Exception {
     long epoch = leader.status().epoch();
     ClientOptions options =
         ClientOptions.defaults()
@@ -227,13 +258,13 @@ final class GreyScenario {
         List.of(new InetSocketAddress(leader.host, GreyMember.CLIENT_PORT));
     try (ConclaveClient client = ConclaveClient.connect(leader.address(), options).join()) {
       MemberChanges changes = new MemberChanges(client, servers, options, step -> {});
-      assertThat(changes.lead(clients.get(faulty).memberId(), Duration.ofMillis(WAIT_MS)))
+      assertThat(changes.lead(faulty.id, Duration.ofMillis(WAIT_MS)))
           .get()
           .asString()
-          .contains("is still the leader");
+          .contains("The leader is still");
     }
     assertThat(leader.status().epoch()).isEqualTo(epoch);
-    assertThat(leader.output.log()).contains("its quorum port is unreachable");
+    assertThat(leader.output.log()).contains(reason);
   }
 
   /** A request at the wrong port makes the replica's thread, or an event loop, log a warning. */
@@ -258,15 +289,14 @@ final class GreyScenario {
 
   private void handOverToHungDisk() throws Exception {
     setWriting(false);
-    long successor = clients.get(faulty).memberId();
     repairs.add(faulty.freezeVolume());
     long zxid = leader.status().zxid();
     CompletableFuture<?> move =
-        clients.get(leader).etcd.getMaintenanceClient().moveLeader(successor);
+        clients.get(leader).etcd.getMaintenanceClient().moveLeader(faulty.id);
     // The request must arrive before a write shows that the disk hangs.
     Await.until("the successor's check", () -> leader.status().zxid() > zxid);
     setWriting(true);
-    repairs.add(() -> assertThat(move).isCompletedExceptionally());
+    repairs.add(() -> assertThatThrownBy(move::join).hasMessageContaining("Check its disks"));
   }
 
   private void pipelineSyncs() throws IOException {
@@ -299,6 +329,13 @@ final class GreyScenario {
       assertThat(faulty.output.log()).contains("The disk hangs");
       assertThat(report().verdict().text())
           .contains(faulty.address() + ": its disk hangs", "no voter may fail");
+    }
+    if (fault.name().endsWith("VOLUME_FROZEN")) {
+      long beganNanos = System.nanoTime();
+      assertThat(faulty.readKey()).isEqualTo(503);
+      assertThat(Duration.ofNanos(System.nanoTime() - beganNanos))
+          .as("a call doesn't wait for a leader that this member can't follow")
+          .isLessThan(Duration.ofSeconds(2));
     }
   }
 }

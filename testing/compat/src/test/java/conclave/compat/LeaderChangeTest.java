@@ -60,7 +60,7 @@ final class LeaderChangeTest extends EnsembleTests {
   @CsvSource({
     "CCC, false, 1, guest:guest, No permission",
     "CCC, false, 9, super:secret, is no voter",
-    "ACC, false, 2, super:secret, its log has the reason",
+    "ACC, false, 2, super:secret, log has the reason",
     "CCA, false, 1, super:secret, runs ZooKeeper",
     "CCA, true, 1, super:secret, runs ZooKeeper"
   })

@@ -8,6 +8,7 @@ import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
 import conclave.replica.KeyCall;
+import conclave.replica.RoleView;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -403,6 +404,23 @@ class SingleFaultTest {
     assertThat(read.answer()).isNotDone();
     script.pass(500);
     assertThat(read.answer()).isCompletedExceptionally();
+  }
+
+  @Test
+  void leaderStaysOverdueAtAMemberThatIsCutOffUntilItFollowsAgain() {
+    start(1, calm(3, 0));
+    SimulatedHost host = script.simulation.member(follower()).host();
+    inject(Failure.IS_CUT_OFF, follower(), FAULT_MS);
+    script.pass(11_000);
+    assertThat(host.replica().role().role()).isEqualTo(RoleView.Kind.LOOKING);
+    assertThat(host.replica().isLeaderOverdue(host.member.monotonicMs())).isTrue();
+    script.pass(10_000);
+    assertThat(host.replica().isLeaderOverdue(host.member.monotonicMs())).isFalse();
+    script.now(new Fault.Crash(script.leader(), Fault.CrashKind.KILL, 0, FAULT_MS));
+    for (int ms = 0; ms < 200; ms++) {
+      script.pass(1);
+      assertThat(host.replica().isLeaderOverdue(host.member.monotonicMs())).isFalse();
+    }
   }
 
   @Sweep({1, 2})

@@ -97,8 +97,7 @@ final class Diagnosis {
   }
 
   private void checkLeaderTimeout() {
-    MemberStatus leader = report.leader();
-    if (leader != null && report.voters() > 1 && leader.monitored("leader_timeout_ms") == 0) {
+    if (report.servers().stream().anyMatch(each -> each.identity().awaitsSyncLimit())) {
       add(
           Level.OK,
           Kind.QUORUM,

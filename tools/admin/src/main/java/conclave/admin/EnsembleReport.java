@@ -45,7 +45,7 @@ public record EnsembleReport(
 
   /** Opens a short session with the leader, or else with a follower. Blocks. */
   public static EnsembleProbe probe(List<MemberStatus> all, ClientOptions options, int timeoutMs) {
-    MemberStatus member = toProbe(withoutOutdatedRoles(all));
+    MemberStatus member = toProbe(all);
     return member == null
         ? EnsembleProbe.NOTHING
         : EnsembleProbe.ask(member.address(), options, timeoutMs);
@@ -54,10 +54,6 @@ public record EnsembleReport(
   /** Returns a report from four-letter words alone. */
   public static EnsembleReport of(List<MemberStatus> servers) {
     return of(servers, EnsembleProbe.NOTHING);
-  }
-
-  private static List<MemberStatus> withoutOutdatedRoles(List<MemberStatus> servers) {
-    return servers.stream().map(MemberStatus::withoutOutdatedRole).toList();
   }
 
   /** Returns the server to probe: the leader of the latest epoch, else any follower, else null. */
@@ -82,8 +78,7 @@ public record EnsembleReport(
   }
 
   /** Returns a report from four-letter words and a {@link #probe}. */
-  public static EnsembleReport of(List<MemberStatus> answers, EnsembleProbe probe) {
-    List<MemberStatus> servers = withoutOutdatedRoles(answers);
+  public static EnsembleReport of(List<MemberStatus> servers, EnsembleProbe probe) {
     MemberStatus leader = leader(servers);
     if (leader == null && servers.size() == 1 && servers.get(0).role().equals("standalone")) {
       return new EnsembleReport(servers, servers.get(0), 1, 1, probe);

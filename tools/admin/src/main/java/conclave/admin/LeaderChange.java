@@ -36,7 +36,7 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
       }
       if (isDecided && leader.isPresent() && leader.equals(leader(before))) {
         return Optional.of(
-            "Server %d is still the leader; its log has the reason. Check the disk and the quorum port of server %d"
+            "The leader is still server %d, whose log has the reason. Check the disks and the quorum port of server %d"
                 .formatted(leader.get(), id));
       }
       if (System.nanoTime() - beganNanos > limit.toNanos()) {
@@ -71,7 +71,7 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     }
     if (answer.error() == HandOverRequest.IMPOSSIBLE) {
       return Optional.of(
-          "The leader can't hand over to server %d; its log has the reason. That server must follow it, and all voters need Conclave 0.3.0 or later"
+          "The leader can't hand over to server %d; the leader's log has the reason. The successor must follow it, and all voters need Conclave 0.3.0 or later"
               .formatted(id));
     }
     if (answer.error() == ErrorCode.RECONFIG_DISABLED

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param position null if the server has a quorum, or is of another version
  * @param hungDisk for how long its disk has hung, as a clause; null if it works
  * @param cutOff why it answers no clients despite its role; null if it does
+ * @param awaitsSyncLimit whether a silent leader is replaced only after syncLimit
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
@@ -21,7 +22,8 @@ public record MemberIdentity(
     List<String> warnings,
     @Nullable DataPosition position,
     @Nullable String hungDisk,
-    @Nullable String cutOff) {
+    @Nullable String cutOff,
+    boolean awaitsSyncLimit) {
   static final MemberIdentity UNKNOWN = parse("");
 
   static MemberIdentity parse(String answer) {
@@ -35,7 +37,8 @@ public record MemberIdentity(
         values(answer, "Warning: "),
         DataPosition.parse(answer),
         value(answer, "Disk hangs: "),
-        value(answer, "Cut off: "));
+        value(answer, "Cut off: "),
+        "syncLimit".equals(value(answer, "Leader timeout: ")));
   }
 
   private static @Nullable String value(String answer, String key) {

@@ -153,13 +153,10 @@ public record MemberStatus(
 
   /** Returns this status with other metrics and another identity. */
   public MemberStatus with(Map<String, String> pairs, MemberIdentity found) {
-    return new MemberStatus(
-        address, problem, role, zxid, clients, outstanding, version, pairs, found);
-  }
-
-  /** A member that is cut off serves no clients, but reports its last role until syncLimit. */
-  MemberStatus withoutOutdatedRole() {
-    return identity.cutOff() == null ? this : unknown(address, CUT_OFF).with(monitored, identity);
+    return found.cutOff() == null
+        ? new MemberStatus(
+            address, problem, role, zxid, clients, outstanding, version, pairs, found)
+        : new MemberStatus(address, CUT_OFF, "", 0, 0, 0, "", pairs, found);
   }
 
   /** Whether the server has reported that it accepts no writes. */

@@ -15,6 +15,15 @@ final class NextStep {
         || servers.stream().anyMatch(NextStep::needsOtherAdvice)) {
       return null;
     }
+    List<String> hung =
+        servers.stream()
+            .filter(each -> each.identity().hungDisk() != null)
+            .map(MemberStatus::address)
+            .toList();
+    if (!hung.isEmpty()) {
+      return "Repair the disk of %s, and start any stopped servers. They then elect a leader."
+          .formatted(String.join(", ", hung));
+    }
     List<MemberStatus> known =
         servers.stream().filter(each -> each.identity().position() != null).toList();
     long incomplete = known.stream().filter(each -> position(each).isIncomplete()).count();

@@ -95,12 +95,20 @@ class DiagnosisTest {
   }
 
   @Test
+  void hungDiskNeedsARepairAndNoRecovery() {
+    MemberStatus hung =
+        MemberStatus.parse("a:1", "not currently serving")
+            .with(Map.of(), MemberIdentity.parse("Disk hangs: long"));
+    assertThat(NextStep.of(List.of(hung, MemberStatus.unknown("b:1", "unreachable"))))
+        .startsWith("Repair the disk of a:1")
+        .doesNotContain("recover");
+  }
+
+  @Test
   void syncLimitForASilentLeaderIsNoted() {
-    Verdict verdict =
-        of(
-            server("leader", 1, "leader_timeout_ms=0"),
-            server("follower", 1),
-            server("follower", 1));
+    MemberStatus upgraded =
+        server("follower", 1).with(Map.of(), MemberIdentity.parse("Leader timeout: syncLimit"));
+    Verdict verdict = of(server("leader", 1), server("follower", 1), upgraded);
     assertThat(verdict.level()).isEqualTo(Level.OK);
     assertThat(verdict.text()).contains("syncLimit", "two holders");
   }

@@ -1,7 +1,9 @@
 package conclave.replica.identity;
 
 import conclave.consensus.LearnerMasterPort.Answer;
+import conclave.consensus.LearnerView;
 import conclave.consensus.Proposal;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaState;
 import conclave.replica.identity.Admittance.Decision;
@@ -9,6 +11,7 @@ import conclave.state.CommitMark;
 import conclave.state.Lineage;
 import conclave.state.Lineage.Relation;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a learner's history fits that of a leader, or of a follower that hosts observers.
@@ -58,6 +61,23 @@ public record LearnerCheck(
       conflicts.end(sid);
     }
     return new Admittance(decision, committed, last, own).toAnswer();
+  }
+
+  /**
+   * Returns a warning if a synchronised learner may have lost a standalone server's data, or null.
+   * Other versions neither refuse an empty leader, nor say whether they have more than sessions.
+   */
+  public static @Nullable String replacedData(LearnerView learner, Lineage lineage) {
+    boolean wasStandalone = learner.joinedZxid() > 0 && Zxid.epoch(learner.joinedZxid()) == 0;
+    boolean isOtherVersion = (learner.features() & QuorumFeatures.ANNOUNCEMENTS) == 0;
+    if (!wasStandalone || !isOtherVersion || !lineage.beganEmpty()) {
+      return null;
+    }
+    return """
+    Server %s had the history of a standalone server, up to zxid %s. This ensemble began empty, \
+    and has replaced it. If you need that data, copy the server's files before they are purged.\
+    """
+        .formatted(learner.sid(), Zxid.hex(learner.joinedZxid()));
   }
 
   /** Such a candidate steps down at the learner's ACKEPOCH, and the learner is elected. */

@@ -75,6 +75,8 @@ public final class KeyCalls {
   /** Whether this member is in a term, but has long had no contact with a quorum. */
   private boolean isCutOff;
 
+  private volatile long leaderDueMs = Long.MAX_VALUE;
+
   /** A change in flight. */
   public static final class Pending {
     private final KeyCall.Execute call;
@@ -252,6 +254,7 @@ public final class KeyCalls {
       isEstablished = false;
       isResumeDue = false;
       termEndedMs = replica.nowMs();
+      leaderDueMs = termEndedMs + (isCutOff ? 0 : LEADER_TIMEOUT_MS);
       questions.values().forEach(call -> awaitLeader(call, termEndedMs));
       questions.clear();
     }
@@ -262,6 +265,7 @@ public final class KeyCalls {
   public void termBegan(long newEpoch) {
     isEstablished = true;
     isResumeDue = true;
+    leaderDueMs = Long.MAX_VALUE;
     report();
     if (newEpoch > epoch) {
       List<Waiting> later = List.copyOf(waiting);
@@ -289,6 +293,11 @@ public final class KeyCalls {
       }
     }
     return count > 0;
+  }
+
+  /** From when this member has missed its leader for longer than an election takes; any thread. */
+  public long leaderDueMs() {
+    return leaderDueMs;
   }
 
   /** While this member is cut off, all calls fail, so that their clients try another one. */

@@ -14,8 +14,16 @@ import conclave.protocol.QuorumPacketType;
  * @param timeoutMs for how long the sender may be silent; 0 if syncLimit applies, also to the
  *     permission
  * @param isIsolated whether the leader hears no quorum
+ * @param isSuccessor whether the learner is to lead next, and must first prove that it can write
+ *     its epochs. They may be on another disk than its log
  */
-record Heartbeat(long sentMs, long echoMs, long permittedMs, int timeoutMs, boolean isIsolated) {
+record Heartbeat(
+    long sentMs,
+    long echoMs,
+    long permittedMs,
+    int timeoutMs,
+    boolean isIsolated,
+    boolean isSuccessor) {
   /** The longest permission. A new leader relies on it, so it is the same in all versions. */
   static final long MAX_PERMISSION_MS = 2_000;
 
@@ -29,12 +37,14 @@ record Heartbeat(long sentMs, long echoMs, long permittedMs, int timeoutMs, bool
     out.writeLong(permittedMs);
     out.writeInt(timeoutMs);
     out.writeBool(isIsolated);
+    out.writeBool(isSuccessor);
     return new QuorumPacket(QuorumPacketType.HEARTBEAT, 0, out.toByteArray());
   }
 
   static Heartbeat read(QuorumPacket packet) {
     JuteReader in = new JuteReader(packet.requiredData());
-    return new Heartbeat(in.readLong(), in.readLong(), in.readLong(), in.readInt(), in.readBool());
+    return new Heartbeat(
+        in.readLong(), in.readLong(), in.readLong(), in.readInt(), in.readBool(), in.readBool());
   }
 
   /**

@@ -27,7 +27,8 @@ public final class LeaderWatch {
   /** The voters that have said, since this member misses the leader, that they have none. */
   private final Set<Long> withoutLeader = new HashSet<>();
 
-  private Heartbeat latest = new Heartbeat(Heartbeat.LONG_AGO, Heartbeat.LONG_AGO, 0, 0, false);
+  private Heartbeat latest =
+      new Heartbeat(Heartbeat.LONG_AGO, Heartbeat.LONG_AGO, 0, 0, false, false);
   private Reported reported = new Reported(Heartbeat.LONG_AGO, 0, 0);
   private long permittedUntilMs = NEVER;
   private boolean isHosted;
@@ -88,6 +89,9 @@ public final class LeaderWatch {
         Math.max(permittedUntilMs, Math.min(latest.echoMs(), replica.nowMs()) + permittedMs);
     isolatedSinceMs = latest.isIsolated() ? Math.min(isolatedSinceMs, replica.nowMs()) : NEVER;
     reply();
+    if (latest.isSuccessor()) {
+      replica.epochs.rewrite();
+    }
   }
 
   /** This member answers a PING. */

@@ -170,7 +170,18 @@ public final class Permissions implements ActivityReports {
     return Math.min(untilMs, learner.stampReceivedMs + Heartbeat.MAX_PERMISSION_MS);
   }
 
+  /** That voter acknowledges later proposals only after it has written its epoch again. */
+  public void checkSuccessor(long sid) {
+    connected.values().stream()
+        .filter(learner -> learner.view.sid() == sid)
+        .forEach(learner -> send(learner, true));
+  }
+
   private void send(Learner learner) {
+    send(learner, false);
+  }
+
+  private void send(Learner learner, boolean isSuccessor) {
     if (learner.hasHeartbeats) {
       learner.permittedUntilMs = Math.max(learner.permittedUntilMs, endFor(learner));
       // The learner has sent its stamp before it arrived here, so its permission ends no later.
@@ -179,7 +190,8 @@ public final class Permissions implements ActivityReports {
       long permittedMs = endFor(learner) - learner.stampReceivedMs - driftMs;
       port.send(
           learner.view.link(),
-          new Heartbeat(replica.nowMs(), learner.stampMs, permittedMs, timeoutMs, isIsolated)
+          new Heartbeat(
+                  replica.nowMs(), learner.stampMs, permittedMs, timeoutMs, isIsolated, isSuccessor)
               .toPacket());
     }
   }

@@ -3,12 +3,14 @@ package conclave.replica.role;
 import conclave.consensus.LearnerView;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A leader's figures for monitoring. The replica's thread writes them; any thread reads them. */
 public final class LeaderFigures {
   private final long sinceMs;
   private volatile boolean established;
   private volatile List<LearnerView> learners = List.of();
+  private volatile @Nullable String warning;
   private volatile int silentVoters;
   private volatile int pendingSyncs;
   private volatile int lastProposalBytes = -1;
@@ -79,6 +81,15 @@ public final class LeaderFigures {
 
   public int maxProposalBytes() {
     return maxProposalBytes;
+  }
+
+  /** The latest warning of this term about a learner's data, or null. */
+  public @Nullable String warning() {
+    return warning;
+  }
+
+  void warning(String text) {
+    warning = text;
   }
 
   void established() {

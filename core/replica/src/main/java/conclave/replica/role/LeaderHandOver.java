@@ -6,6 +6,7 @@ import conclave.consensus.Leading;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HandOverRequest;
 import conclave.replica.liveness.LeaderPlacement;
+import conclave.replica.liveness.Permissions;
 import conclave.state.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,14 @@ final class LeaderHandOver {
   private final ReplicaContext context;
   private final Election election;
   private final Leading leading;
+  private final Permissions permissions;
   private final LeaderPlacement placement;
 
   /** Precedes a hand-over to a chosen voter. Clients don't wait meanwhile. */
   private @Nullable SuccessorProbe probe;
+
+  /** Why the latest probe has failed. */
+  private @Nullable String failure;
 
   /** A successor proves its disk by a transaction after this one. */
   private long probeAfterZxid = -1;
@@ -40,7 +45,13 @@ final class LeaderHandOver {
 
   private long successor = Role.NO_SUCCESSOR;
 
-  LeaderHandOver(Role role, Election election, Leading leading, LeaderPlacement placement) {
+  LeaderHandOver(
+      Role role,
+      Election election,
+      Leading leading,
+      Permissions permissions,
+      LeaderPlacement placement) {
+    this.permissions = permissions;
     this.placement = placement;
     this.role = role;
     this.context = role.context;
@@ -60,6 +71,10 @@ final class LeaderHandOver {
     return successor;
   }
 
+  @Nullable String failure() {
+    return failure;
+  }
+
   /** See {@link Replica#handOver}. */
   @Nullable String to(long wanted) {
     if (handOver != null || probe != null) {
@@ -68,6 +83,8 @@ final class LeaderHandOver {
     HandOver planned = leading.handOver(wanted);
     String obstacle = obstacle(planned);
     if (obstacle == null && context.hasHeartbeats()) {
+      failure = null;
+      permissions.checkSuccessor(wanted);
       probe = new SuccessorProbe(context, planned, wanted);
       probeAfterZxid = context.history.lastZxid();
     } else if (obstacle == null) {
@@ -187,10 +204,10 @@ final class LeaderHandOver {
   }
 
   void tick() {
-    String failure = probe == null ? null : probe.failure();
-    if (failure != null) {
+    if (probe != null && context.nowMs() >= probe.deadlineMs()) {
+      failure = probe.failure();
       endProbe();
-      context.host.warn(failure);
+      context.host.warn("Not handing over: " + failure + ".");
     } else if (context.nowMs() >= deadlineMs) {
       role.end("the hand-over has taken more than " + TIMEOUT_MS + " ms");
     } else if (handOver == null && role.isEstablished() && context.hasHeartbeats()) {

@@ -3,6 +3,7 @@ package conclave.replica.role;
 import conclave.consensus.Election;
 import conclave.consensus.LeaderPort;
 import conclave.consensus.Leading;
+import conclave.consensus.LearnerView;
 import conclave.consensus.Membership;
 import conclave.consensus.Oracle;
 import conclave.consensus.Proposal;
@@ -118,6 +119,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
             this,
             election,
             leading,
+            permissions,
             new LeaderPlacement(context, leading, permissions, context.leaderTimeout));
     this.decisions = new LeaderDecisions(context, leading, handOver);
     this.liveness = new LeaderLiveness(context, election, leading);
@@ -538,14 +540,13 @@ final class LeaderRole extends ServingRole implements LeaderPort {
 
   @Override
   public Answer admit(long sid, byte[] introduction) {
-    Lineage lineage = proposedLineage.exists() ? proposedLineage : context.state().lineage();
     Introduction learner = Introduction.read(introduction);
     Answer answer =
         new LearnerCheck(
                 context,
                 context.commitRecord,
                 context.conflicts,
-                lineage,
+                lineage(),
                 context.history.lastZxid(),
                 isEstablished(),
                 isEstablished())
@@ -554,6 +555,10 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       context.announcements.adoptIfLater(learner.announced());
     }
     return answer;
+  }
+
+  private Lineage lineage() {
+    return proposedLineage.exists() ? proposedLineage : context.state().lineage();
   }
 
   @Override
@@ -644,6 +649,13 @@ final class LeaderRole extends ServingRole implements LeaderPort {
     announce();
     figures.learners(leading.learners());
     context.logMember(sid, " is synchronised and follows.");
+    for (LearnerView learner : leading.learners()) {
+      String warning = LearnerCheck.replacedData(learner, lineage());
+      if (learner.link() == link && warning != null) {
+        context.host.warn(warning);
+        figures.warning(warning);
+      }
+    }
   }
 
   @Override

@@ -451,6 +451,11 @@ public final class Replica implements PeerListener {
         : "this server is not the leader";
   }
 
+  /** Why this leader has given up its latest {@link #handOver}, or null. */
+  public @Nullable String handOverFailure() {
+    return role instanceof LeaderRole leader ? leader.handOver().failure() : null;
+  }
+
   // --- the log
 
   /** The log is durable up to that transaction. */
@@ -703,6 +708,11 @@ public final class Replica implements PeerListener {
   /** Whether this member is in a term, but has long had no contact with a quorum; any thread. */
   public boolean isCutOff(long nowMs) {
     return nowMs >= context.cutOff.fromMs();
+  }
+
+  /** Whether this member has lost its leader longer ago than an election takes; any thread. */
+  public boolean isLeaderOverdue(long nowMs) {
+    return nowMs >= context.keyCalls.leaderDueMs();
   }
 
   /** For how long the leader may be silent; 0 if syncLimit applies. Any thread. */

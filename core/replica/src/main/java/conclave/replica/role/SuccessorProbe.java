@@ -1,7 +1,6 @@
 package conclave.replica.role;
 
 import conclave.consensus.HandOver;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a voter can lead before the leader stops ordering for it: its disk must sync a new
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * healthy.
  */
 final class SuccessorProbe {
-  static final long TIMEOUT_MS = 2_000;
+  private static final long TIMEOUT_MS = 2_000;
 
   private final ReplicaContext context;
   private final HandOver planned;
@@ -51,17 +50,13 @@ final class SuccessorProbe {
     return isReached && planned.hasCandidateBeyond(afterZxid);
   }
 
-  /** Returns why the voter can't lead, or null while it has time. */
-  @Nullable String failure() {
-    if (context.nowMs() < deadlineMs()) {
-      return null;
-    }
-    return "Not handing over to server %d: %s."
-        .formatted(
-            successor,
-            isReached
-                ? "it has synced no transaction within " + TIMEOUT_MS + " ms. Check its disk"
-                : "its quorum port is unreachable. Check the network and the firewall");
+  /** Says why the voter can't lead, once {@link #deadlineMs} has passed. */
+  String failure() {
+    return isReached
+        ? "server %d has synced no transaction within %d ms. Check its disks"
+            .formatted(successor, TIMEOUT_MS)
+        : "the quorum port of server %d is unreachable. Check the network and the firewall"
+            .formatted(successor);
   }
 
   void close() {

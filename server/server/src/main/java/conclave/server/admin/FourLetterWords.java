@@ -227,6 +227,11 @@ public final class FourLetterWords {
     if (view.isCutOff()) {
       out.append("Cut off: no quorum confirms its heartbeats, so it answers no clients\n");
     }
+    ServerView.MemberView member = view.member();
+    boolean hasPeers = member != null && member.voters() > 1;
+    if (hasPeers && view.isServing() && !view.isReadOnly() && view.leaderTimeoutMs() == 0) {
+      out.append("Leader timeout: syncLimit\n");
+    }
     view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
     return out.toString();
   }

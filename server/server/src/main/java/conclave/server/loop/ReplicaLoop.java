@@ -308,6 +308,11 @@ public final class ReplicaLoop {
     return replica.isCutOff(clock.monotonicMs());
   }
 
+  /** See {@link Replica#isLeaderOverdue}. */
+  public boolean isLeaderOverdue() {
+    return replica.isLeaderOverdue(clock.monotonicMs());
+  }
+
   /** See {@link Replica#leaderTimeoutMs}. */
   public int leaderTimeoutMs() {
     return replica.leaderTimeoutMs();
@@ -316,6 +321,11 @@ public final class ReplicaLoop {
   /** For how long the oldest write of the log or of the replica has waited for the disk, or 0. */
   public long unsyncedAgeMs() {
     return Math.max(log.unsyncedAgeMs(), diskWait.currentMs());
+  }
+
+  /** See {@link SnapshotKeeper#diskWaitMs}. */
+  public long snapshotDiskWaitMs() {
+    return snapshots.diskWaitMs();
   }
 
   /** Whether the replica's thread waits for a disk, or has done so less than that long ago. */

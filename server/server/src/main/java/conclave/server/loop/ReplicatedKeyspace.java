@@ -8,6 +8,9 @@ import conclave.keyspace.Request;
 import conclave.keyspace.Requester;
 import conclave.keyspace.UnavailableException;
 import conclave.replica.KeyCall;
+import conclave.replica.Serving;
+import conclave.replica.keys.KeyCalls;
+import conclave.replica.role.Replica;
 import conclave.server.config.HeapShares;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +26,9 @@ public final class ReplicatedKeyspace implements KeyspaceService {
   private static final long ELECTION_MS = 3000;
 
   private static final long RETRY_MS = 50;
+
+  /** Joining a term takes three syncs. If each takes that long, no call can wait for it. */
+  private static final long SLOW_DISK_MS = KeyCalls.LEADER_TIMEOUT_MS / 3;
 
   private final ReplicaLoop replica;
   private final SharedTree tree;
@@ -94,7 +100,7 @@ public final class ReplicatedKeyspace implements KeyspaceService {
         target -> {
           String refusal = target.handOver(member);
           if (refusal == null) {
-            awaitLeader(member, ELECTION_MS, done);
+            awaitLeader(target, member, ELECTION_MS, done);
           } else {
             done.complete(Optional.of(refusal));
           }
@@ -102,19 +108,35 @@ public final class ReplicatedKeyspace implements KeyspaceService {
     return done;
   }
 
-  private void awaitLeader(long member, long leftMs, CompletableFuture<Optional<String>> done) {
+  private void awaitLeader(
+      Replica target, long member, long leftMs, CompletableFuture<Optional<String>> done) {
+    String failure = target.handOverFailure();
     if (status().leader() == member) {
       done.complete(Optional.empty());
+    } else if (failure != null) {
+      done.complete(Optional.of(failure));
     } else if (leftMs <= 0) {
       done.completeExceptionally(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
     } else {
-      replica.runAfter(RETRY_MS, () -> awaitLeader(member, leftMs - RETRY_MS, done));
+      replica.runAfter(RETRY_MS, () -> awaitLeader(target, member, leftMs - RETRY_MS, done));
     }
   }
 
+  @Override
+  public boolean isLeaderOverdue() {
+    return isStalled() || replica.isLeaderOverdue();
+  }
+
+  /** Whether clients should try another member. Decided here, since the replica may be blocked. */
+  private boolean isStalled() {
+    return replica.isCutOff()
+        || replica.role().serving() != Serving.ALL
+            && replica.unsyncedAgeMs() >= SLOW_DISK_MS
+            && status().leader() == 0;
+  }
+
   private <T> CompletionStage<T> call(Function<CompletableFuture<T>, KeyCall> call) {
-    if (replica.isCutOff()) {
-      // The replica may be blocked.
+    if (isStalled()) {
       return CompletableFuture.failedFuture(
           new UnavailableException(UnavailableException.Reason.NO_LEADER));
     }

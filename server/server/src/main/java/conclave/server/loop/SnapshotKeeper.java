@@ -70,13 +70,8 @@ public final class SnapshotKeeper {
   /** Counts calls of {@link #abandon}: a snapshot that began before the last one is cancelled. */
   private volatile int history;
 
-  private final ExecutorService worker =
-      Executors.newSingleThreadExecutor(
-          task -> {
-            Thread thread = new Thread(task, "conclave-snapshot");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final DiskWait diskWait;
+  private final ExecutorService worker = Executors.newSingleThreadExecutor(this::newThread);
 
   /**
    * @param retained how many snapshots a purge keeps; 0 if purging is off
@@ -88,6 +83,24 @@ public final class SnapshotKeeper {
     this.retained = retained;
     this.recorder = metrics.newRecorder();
     this.clock = clock;
+    this.diskWait = new DiskWait(clock);
+  }
+
+  private Thread newThread(Runnable task) {
+    Thread thread =
+        new Thread(
+            () -> {
+              diskWait.watchThisThread();
+              task.run();
+            },
+            "conclave-snapshot");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /** For how long one operation of a snapshot or a purge has waited for the disk; any thread. */
+  long diskWaitMs() {
+    return diskWait.currentMs();
   }
 
   /**

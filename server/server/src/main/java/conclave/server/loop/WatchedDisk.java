@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reports the operations of the replica and the log thread to their {@link DiskWait}. */
+/** Reports the operations of each watched thread to its {@link DiskWait}. */
 public final class WatchedDisk extends ForwardingDisk {
   private final Disk disk;
 

@@ -44,6 +44,7 @@ record PeerTransport(
     LongSupplier nanoClock,
     IntUnaryOperator random,
     Consumer<Consumer<PeerListener>> reports) {
+  private static final int PROBE_INTERVAL_S = 1;
 
   private static final WriteBufferWaterMark WATER_MARK =
       new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
@@ -117,12 +118,16 @@ record PeerTransport(
 
   /**
    * Lets the operating system close the connection if the other end acknowledges nothing for that
-   * long, where that is supported.
+   * long, where that is supported. It also probes an idle connection, which a firewall could
+   * otherwise forget without notice until the next election needs it.
    */
   static void closeWhenUnresponsive(Channel channel, int ms) {
     if (Epoll.isAvailable()) {
       try {
         channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, ms);
+        channel.config().setOption(EpollChannelOption.TCP_KEEPIDLE, PROBE_INTERVAL_S);
+        channel.config().setOption(EpollChannelOption.TCP_KEEPINTVL, PROBE_INTERVAL_S);
+        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
       } catch (ChannelException closed) {
         // The channel's handler is about to be notified.
       }

@@ -347,7 +347,9 @@ final class QuorumPort {
   void close(long id, String why) {
     PeerLink link = links.get(id);
     if (link != null) {
-      if (link.isOurs() || link.isAnswered() || isNewRefusal(link.sid(), why)) {
+      if (link.isOurs()
+          ? link.channel() != null
+          : link.isAnswered() || isNewRefusal(link.sid(), why)) {
         logClosing(link, why);
       }
       link.close();

@@ -37,9 +37,12 @@ final class MemberFinder {
    * @param id null if the server doesn't say it, and its address doesn't show it
    */
   record Answer(@Nullable Long id, MemberStatus status) {
-    /** Whether the server leads, follows or observes, or serves the data standalone. */
+    /**
+     * Whether the server leads, follows or observes, or serves the data standalone. A server that
+     * is cut off may only be blocked, and doesn't report its last zxid.
+     */
     boolean hasQuorum() {
-      return !status.refusesWrites();
+      return !status.refusesWrites() || status.identity().cutOff() != null;
     }
   }
 
