@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,8 @@ final class ClientDisconnectTest extends OneServer {
 
   private void isDone(List<Request> requests) throws IOException {
     Wire observer = session();
+    // ZooKeeper drops queued requests in the rare case that it notices the close first.
+    int mayDrop = target.isApache() ? 3 : 0;
     for (int i = 0; i < TRIES; i++) {
       observer.ok(Requests.setData(root, new byte[0], -1));
       Wire leaving = session();
@@ -46,10 +49,16 @@ final class ClientDisconnectTest extends OneServer {
       }
       leaving.sendBytes(all.bytes());
       leaving.close();
-      Awaitility.await()
-          .atMost(Duration.ofSeconds(8))
-          .until(() -> observer.call(Requests.exists(ephemeral, false)).err() == -101);
-      assertThat(observer.ok(Requests.getData(root, false)).read().string()).isEqualTo("last");
+      try {
+        Awaitility.await()
+            .atMost(Duration.ofSeconds(8))
+            .until(() -> observer.call(Requests.exists(ephemeral, false)).err() == -101);
+        assertThat(observer.ok(Requests.getData(root, false)).read().string()).isEqualTo("last");
+      } catch (ConditionTimeoutException | AssertionError dropped) {
+        if (mayDrop-- == 0) {
+          throw dropped;
+        }
+      }
     }
   }
 
