@@ -100,7 +100,7 @@ public final class Election {
   /** Whether this server proposes itself only if no other one can lead. */
   private boolean isLastResort;
 
-  /** Whether this server was elected in vain since there last was a leader. */
+  /** Whether this server was elected and couldn't lead; reset when a leader is established. */
   private boolean hasFailedToLead;
 
   private boolean isStandingBack;

@@ -104,7 +104,7 @@ final class Diagnosis {
           null,
           """
           a member is older than 0.4.0, has never connected, or has leaderTimeoutMs=0. So a silent \
-          leader is replaced after syncLimit, and a lock with a short session can have two holders\
+          leader is replaced after syncLimit, and a lock can have two holders for that long\
           """);
     }
   }

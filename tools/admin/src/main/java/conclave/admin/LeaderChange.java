@@ -15,7 +15,7 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
   private static final long PAUSE_MS = 100;
 
   /** A leader checks its successor for up to 2 s, and then hands over within 500 ms. */
-  private static final Duration DECIDED_WITHIN = Duration.ofSeconds(3);
+  private static final Duration MAX_HAND_OVER = Duration.ofSeconds(3);
 
   /** Returns the reason if the server hasn't become the leader. */
   Optional<String> run(Duration limit) throws InterruptedException {
@@ -29,12 +29,12 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     Optional<String> refusal = request();
     long beganNanos = System.nanoTime();
     while (refusal.isEmpty()) {
-      boolean isDecided = System.nanoTime() - beganNanos > DECIDED_WITHIN.toNanos();
+      boolean hasHandOverEnded = System.nanoTime() - beganNanos > MAX_HAND_OVER.toNanos();
       Optional<Long> leader = currentLeader();
       if (leader.equals(Optional.of(id))) {
         break;
       }
-      if (isDecided && leader.isPresent() && leader.equals(leader(before))) {
+      if (hasHandOverEnded && leader.isPresent() && leader.equals(leader(before))) {
         return Optional.of(
             "The leader is still server %d, whose log has the reason. Check the disks and the quorum port of server %d"
                 .formatted(leader.get(), id));
@@ -89,7 +89,7 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     }
   }
 
-  /** Servers aren't asked at one instant, so two may have led. Then the wanted one counts. */
+  /** Prefers the successor if two servers claim to lead, since they answer at different times. */
   private Optional<Long> leader(Roster roster) {
     return roster.roles().keySet().stream()
         .filter(server -> "leader".equals(roster.roles().get(server)))

@@ -170,7 +170,7 @@ public final class Permissions implements ActivityReports {
     return Math.min(untilMs, learner.stampReceivedMs + Heartbeat.MAX_PERMISSION_MS);
   }
 
-  /** That voter acknowledges later proposals only after it has written its epoch again. */
+  /** Makes that voter rewrite its epoch before it acknowledges later proposals. */
   public void checkSuccessor(long sid) {
     connected.values().stream()
         .filter(learner -> learner.view.sid() == sid)

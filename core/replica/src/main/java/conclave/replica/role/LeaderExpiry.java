@@ -12,8 +12,8 @@ import java.util.function.BiConsumer;
 /** Ends sessions and leases for a leader, and only for times that its quorum has confirmed. */
 final class LeaderExpiry {
   /**
-   * Renewals of leases are answered after the commits before them, and a client sends the next
-   * renewal only then. So no more of a wait for a commit counts for leases.
+   * Leases are suspended once a commit takes this long. A renewal is answered after the commits
+   * before it, and its client sends no other renewal meanwhile.
    */
   private static final long MAX_COMMIT_WAIT_MS = 500;
 

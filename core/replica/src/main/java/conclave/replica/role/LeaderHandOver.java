@@ -133,7 +133,7 @@ final class LeaderHandOver {
   }
 
   void beginIfProven() {
-    if (probe != null && probe.hasSucceeded()) {
+    if (probe != null && probe.hasSucceeded(probeAfterZxid)) {
       begin(probe.planned());
     }
   }

@@ -3,9 +3,8 @@ package conclave.replica.role;
 import conclave.consensus.HandOver;
 
 /**
- * Checks that a voter can lead before the leader stops ordering for it: its disk must sync a new
- * transaction, and its quorum port must accept a connection. A follower needs neither to look
- * healthy.
+ * Checks that a voter can lead before a hand-over begins: its disk must sync a new transaction, and
+ * its quorum port must accept a connection. Heartbeats prove neither.
  */
 final class SuccessorProbe {
   private static final long TIMEOUT_MS = 2_000;
@@ -13,18 +12,16 @@ final class SuccessorProbe {
   private final ReplicaContext context;
   private final HandOver planned;
   private final long successor;
-  private final long afterZxid;
   private final long deadlineMs;
   private final long link;
   private boolean isReached;
   private boolean isRefused;
 
-  /** Starts to connect. The caller orders a transaction after the present last one. */
+  /** Starts to connect to the successor. */
   SuccessorProbe(ReplicaContext context, HandOver planned, long successor) {
     this.context = context;
     this.planned = planned;
     this.successor = successor;
-    this.afterZxid = context.history.lastZxid();
     this.deadlineMs = context.nowMs() + TIMEOUT_MS;
     this.link = context.nextLink();
     context.peers().connect(link, successor);
@@ -46,11 +43,12 @@ final class SuccessorProbe {
     isRefused |= failed == link && !isReached;
   }
 
-  boolean hasSucceeded() {
+  /** Whether the successor was reached, and has synced a transaction after that zxid. */
+  boolean hasSucceeded(long afterZxid) {
     return isReached && planned.hasCandidateBeyond(afterZxid);
   }
 
-  /** Says why the voter can't lead, once {@link #deadlineMs} has passed. */
+  /** Returns why the voter can't lead, once {@link #deadlineMs} has passed. */
   String failure() {
     return isReached
         ? "server %d has synced no transaction within %d ms. Check its disks"

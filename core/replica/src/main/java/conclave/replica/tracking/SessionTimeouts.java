@@ -113,8 +113,8 @@ public final class SessionTimeouts {
   }
 
   /**
-   * Records activity at that time for the sessions of a learner, and to those that have moved after
-   * the last transaction that it has applied.
+   * Records activity at that time for the sessions of a learner, and for those that have moved
+   * after the last transaction that it has applied.
    */
   public void touchAll(long link, long appliedZxid, long atMs) {
     for (Entry entry : entries.byId.values()) {

@@ -27,7 +27,7 @@ public final class ReplicatedKeyspace implements KeyspaceService {
 
   private static final long RETRY_MS = 50;
 
-  /** Joining a term takes three syncs. If each takes that long, no call can wait for it. */
+  /** Joining a term takes three syncs. With syncs this slow, every waiting call times out. */
   private static final long SLOW_DISK_MS = KeyCalls.LEADER_TIMEOUT_MS / 3;
 
   private final ReplicaLoop replica;
@@ -127,7 +127,7 @@ public final class ReplicatedKeyspace implements KeyspaceService {
     return isStalled() || replica.isLeaderOverdue();
   }
 
-  /** Whether clients should try another member. Decided here, since the replica may be blocked. */
+  /** Whether clients should try another member. Works while the replica is blocked. */
   private boolean isStalled() {
     return replica.isCutOff()
         || replica.role().serving() != Serving.ALL
