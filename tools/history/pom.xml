@@ -15,6 +15,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-storage</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
   </dependencies>

@@ -66,10 +66,19 @@ class ArchitectureTest {
                   "replica",
                   "storage")),
           Map.entry(
-              "history", List.of("protocol", "state", "keyspace", "storage", "client", "recipes")),
+              "history",
+              List.of("protocol", "state", "keyspace", "storage", "client", "recipes", "admin")),
           Map.entry(
               "backup",
-              List.of("protocol", "state", "keyspace", "storage", "history", "http", "server")),
+              List.of(
+                  "protocol",
+                  "state",
+                  "keyspace",
+                  "storage",
+                  "history",
+                  "admin",
+                  "http",
+                  "server")),
           Map.entry(
               "console",
               List.of(
@@ -83,7 +92,7 @@ class ArchitectureTest {
                   "history")),
           Map.entry("harness", List.of("protocol")),
           Map.entry("client", List.of("protocol")),
-          Map.entry("admin", List.of("protocol", "consensus", "client", "recipes")),
+          Map.entry("admin", List.of("protocol", "keyspace", "consensus", "client", "recipes")),
           Map.entry("recipes", List.of("protocol", "client")),
           Map.entry("failover", List.of("protocol", "client", "recipes", "http")));
 
