@@ -20,7 +20,7 @@ public enum Compression {
     return method;
   }
 
-  String suffix() {
+  public String suffix() {
     return method.isEmpty() ? "" : "." + method;
   }
 

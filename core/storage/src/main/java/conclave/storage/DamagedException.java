@@ -14,14 +14,14 @@ public final class DamagedException extends StorageException {
   private final long offset;
   private final long missingAfter;
 
-  DamagedException(Path path, long offset, String what) {
+  public DamagedException(Path path, long offset, String what) {
     super(path + " at offset " + offset + ": " + what);
     this.path = path;
     this.offset = offset;
     this.missingAfter = -1;
   }
 
-  DamagedException(Path path, String what) {
+  public DamagedException(Path path, String what) {
     super(path + ": " + what);
     this.path = path;
     this.offset = -1;
@@ -47,12 +47,13 @@ public final class DamagedException extends StorageException {
    *
    * @param after the last transaction before the gap
    */
-  static DamagedException missing(Path path, long offset, long after, String what) {
+  public static DamagedException missing(Path path, long offset, long after, String what) {
     return new DamagedException(path, offset, after, what);
   }
 
-  /** The log ends at {@code lastZxid}, before the {@link SyncedMark}. */
-  static DamagedException endsBeforeMark(StorageOptions options, long lastZxid, long markZxid) {
+  /** The log ends at {@code lastZxid}, before the {@link conclave.storage.marks.SyncedMark}. */
+  public static DamagedException endsBeforeMark(
+      StorageOptions options, long lastZxid, long markZxid) {
     return missing(
         options.logDirectory(),
         -1,
@@ -69,12 +70,12 @@ public final class DamagedException extends StorageException {
   }
 
   /** The same damage, with more sentences at the end of the message. */
-  DamagedException withAdvice(String advice) {
+  public DamagedException withAdvice(String advice) {
     return new DamagedException(this, advice);
   }
 
   /** The last transaction before a gap; &minus;1 for other damage. */
-  long missingAfter() {
+  public long missingAfter() {
     return missingAfter;
   }
 

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 public final class DataDirectoryException extends StorageException {
   private static final long serialVersionUID = 1L;
 
-  DataDirectoryException(String message) {
+  public DataDirectoryException(String message) {
     super(message);
   }
 
-  DataDirectoryException(String message, Throwable cause) {
+  public DataDirectoryException(String message, Throwable cause) {
     super(message, cause);
   }
 

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
  * Streams for the files of a {@link Disk}, with large buffers. Closing a stream leaves the file
  * open.
  */
-final class DiskStreams {
+public final class DiskStreams {
   private static final int BUFFER_BYTES = 256 << 10;
 
   /**
@@ -23,11 +23,11 @@ final class DiskStreams {
     return bytes <= FIRST_BYTES ? ByteBuffer.allocate(bytes) : ByteBuffer.allocateDirect(bytes);
   }
 
-  static InputStream input(DiskFile file) throws IOException {
+  public static InputStream input(DiskFile file) throws IOException {
     return new Input(file);
   }
 
-  static Output output(DiskFile file) {
+  public static Output output(DiskFile file) {
     return new Output(file);
   }
 
@@ -71,7 +71,7 @@ final class DiskStreams {
   }
 
   /** Syncs regularly while writing, so that the last sync is short. */
-  static final class Output extends OutputStream {
+  public static final class Output extends OutputStream {
     private static final int SYNC_BYTES = 8 << 20;
 
     private final DiskFile file;

@@ -3,81 +3,87 @@ package conclave.storage;
 import org.jspecify.annotations.Nullable;
 
 /** The names of the files in {@code version-2}. */
-final class FileNames {
-  static final String VERSION_DIRECTORY = "version-2";
-  static final String LOG_PREFIX = "log.";
-  static final String SNAPSHOT_PREFIX = "snapshot.";
-  static final String KEYS_PREFIX = "keys.";
+public final class FileNames {
+  public static final String VERSION_DIRECTORY = "version-2";
+  public static final String LOG_PREFIX = "log.";
+  public static final String SNAPSHOT_PREFIX = "snapshot.";
+  public static final String KEYS_PREFIX = "keys.";
 
   /**
    * Beside {@code version-2}: permits a start with an empty database despite {@code
    * db.autocreate=false}.
    */
-  static final String INITIALIZE = "initialize";
+  public static final String INITIALIZE = "initialize";
 
   /**
    * Conclave's own files. ZooKeeper's tools ignore them, because they start with neither of the two
    * prefixes.
    */
-  static final String LOCK = "conclave.lock";
+  public static final String LOCK = "conclave.lock";
 
-  static final String SYNCED_MARK = "conclave.synced";
-  static final String COMMITTED = "conclave.committed";
-  static final String FEATURES = "conclave.features";
+  public static final String SYNCED_MARK = "conclave.synced";
+  public static final String COMMITTED = "conclave.committed";
+  public static final String FEATURES = "conclave.features";
 
-  /** These show whether this directory is a copy of a running server's: {@link CopyDetector}. */
-  static final String INODE = "conclave.inode";
+  /**
+   * These show whether this directory is a copy of a running server's: {@link
+   * conclave.storage.marks.CopyDetector}.
+   */
+  public static final String INODE = "conclave.inode";
 
-  static final String STOPPED = "conclave.stopped";
+  public static final String STOPPED = "conclave.stopped";
 
   /** Prefix for files whose names contradict their contents. */
-  static final String MISNAMED_PREFIX = "misnamed-";
+  public static final String MISNAMED_PREFIX = "misnamed-";
 
   /**
    * {@link #MEMBER} proves that a member of an ensemble has run here; {@link #INCOMPLETE} says that
    * it has lost data.
    */
-  static final String MEMBER = "conclave.member";
+  public static final String MEMBER = "conclave.member";
 
-  static final String INCOMPLETE = "conclave.incomplete";
+  public static final String INCOMPLETE = "conclave.incomplete";
 
   /** A snapshot that is about to replace all data, its keys, and the marker that completes this. */
-  static final String INSTALLING_SNAPSHOT = "conclave.installing.snapshot";
+  public static final String INSTALLING_SNAPSHOT = "conclave.installing.snapshot";
 
-  static final String INSTALLING_KEYS = "conclave.installing.keys";
-  static final String INSTALLING = "conclave.installing";
+  public static final String INSTALLING_KEYS = "conclave.installing.keys";
+  public static final String INSTALLING = "conclave.installing";
 
-  /** The plan of a {@link MajorityRecovery}, while it is written and afterwards. */
-  static final String RECOVERING = "conclave.recovering";
+  /**
+   * The plan of a {@link conclave.storage.recovery.MajorityRecovery}, while it is written and
+   * afterwards.
+   */
+  public static final String RECOVERING = "conclave.recovering";
 
-  static final String RECOVERED = "conclave.recovered";
+  public static final String RECOVERED = "conclave.recovered";
 
-  static final String UNFINISHED_SUFFIX = ".conclave-tmp";
+  public static final String UNFINISHED_SUFFIX = ".conclave-tmp";
 
   /** A snapshot that is being uploaded; deleted at the next start. */
-  static final String INTAKE = "conclave.intake" + UNFINISHED_SUFFIX;
+  public static final String INTAKE = "conclave.intake" + UNFINISHED_SUFFIX;
 
   private FileNames() {}
 
-  static String log(long firstZxid) {
+  public static String log(long firstZxid) {
     return LOG_PREFIX + Long.toHexString(firstZxid);
   }
 
-  static String snapshot(long zxid, Compression compression) {
+  public static String snapshot(long zxid, Compression compression) {
     return SNAPSHOT_PREFIX + Long.toHexString(zxid) + compression.suffix();
   }
 
-  static String keys(long zxid) {
+  public static String keys(long zxid) {
     return KEYS_PREFIX + Long.toHexString(zxid);
   }
 
   /** The zxid in a log file's name, or &minus;1 for other names. */
-  static long zxidOfLog(String name) {
+  public static long zxidOfLog(String name) {
     return zxid(name, LOG_PREFIX);
   }
 
   /** The zxid in a key file's name, or &minus;1 for other names. */
-  static long zxidOfKeys(String name) {
+  public static long zxidOfKeys(String name) {
     return zxid(name, KEYS_PREFIX);
   }
 
@@ -87,7 +93,7 @@ final class FileNames {
   }
 
   /** The parts of a snapshot file's name, or null for other names. */
-  static @Nullable SnapshotName snapshotOf(String name) {
+  public static @Nullable SnapshotName snapshotOf(String name) {
     if (!name.startsWith(SNAPSHOT_PREFIX)) {
       return null;
     }
@@ -111,5 +117,5 @@ final class FileNames {
     }
   }
 
-  record SnapshotName(String name, long zxid, Compression compression) {}
+  public record SnapshotName(String name, long zxid, Compression compression) {}
 }

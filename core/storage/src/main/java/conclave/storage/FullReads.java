@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** Repeats reads until the requested length is complete. */
-final class FullReads {
+public final class FullReads {
   private FullReads() {}
 
   /**
@@ -12,7 +12,7 @@ final class FullReads {
    *
    * @return the number of bytes read
    */
-  static int fully(DiskFile file, byte[] into, int offset, int length, long position)
+  public static int fully(DiskFile file, byte[] into, int offset, int length, long position)
       throws IOException {
     ByteBuffer buffer = ByteBuffer.wrap(into, offset, length);
     while (buffer.hasRemaining()) {

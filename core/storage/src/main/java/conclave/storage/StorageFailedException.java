@@ -10,11 +10,11 @@ import java.nio.file.Path;
 public final class StorageFailedException extends StorageException {
   private static final long serialVersionUID = 1L;
 
-  StorageFailedException(String what, Path path, IOException cause) {
+  public StorageFailedException(String what, Path path, IOException cause) {
     super(what + " " + path + ": " + cause, cause);
   }
 
-  StorageFailedException(String message) {
+  public StorageFailedException(String message) {
     super(message);
   }
 

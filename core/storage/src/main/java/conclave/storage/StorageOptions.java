@@ -53,19 +53,19 @@ public record StorageOptions(
         true);
   }
 
-  Path snapshotDirectory() {
+  public Path snapshotDirectory() {
     return dataDir.resolve(FileNames.VERSION_DIRECTORY);
   }
 
-  Path logDirectory() {
+  public Path logDirectory() {
     return dataLogDir.resolve(FileNames.VERSION_DIRECTORY);
   }
 
-  Path logFile(long firstZxid) {
+  public Path logFile(long firstZxid) {
     return logDirectory().resolve(FileNames.log(firstZxid));
   }
 
-  Path markFile() {
+  public Path markFile() {
     return logDirectory().resolve(FileNames.SYNCED_MARK);
   }
 

@@ -25,7 +25,7 @@ public final class WholeFile {
   }
 
   /** Reads a small file. */
-  static byte[] read(Disk disk, Path path) throws IOException {
+  public static byte[] read(Disk disk, Path path) throws IOException {
     try (DiskFile file = disk.openForRead(path)) {
       byte[] bytes = new byte[Math.toIntExact(file.size())];
       int length = FullReads.fully(file, bytes, 0, bytes.length, 0);
@@ -34,7 +34,7 @@ public final class WholeFile {
   }
 
   /** Creates or replaces a file; durable when this returns. */
-  static void replace(Disk disk, Path path, byte[] content) throws IOException {
+  public static void replace(Disk disk, Path path, byte[] content) throws IOException {
     Path unfinished = path.resolveSibling(path.getFileName() + FileNames.UNFINISHED_SUFFIX);
     replace(disk, unfinished, path, content);
   }
@@ -43,7 +43,8 @@ public final class WholeFile {
    * Creates or replaces a file by way of the temporary file {@code unfinished}; durable when this
    * returns.
    */
-  static void replace(Disk disk, Path unfinished, Path path, byte[] content) throws IOException {
+  public static void replace(Disk disk, Path unfinished, Path path, byte[] content)
+      throws IOException {
     if (disk.exists(unfinished)) {
       disk.delete(unfinished);
     }

@@ -28,28 +28,28 @@ import org.apache.zookeeper.server.persistence.SnapStream;
 import org.apache.zookeeper.server.util.SerializeUtils;
 
 /** A ZooKeeper server's storage, implemented by ZooKeeper's own classes. */
-final class Apache implements AutoCloseable {
+public final class Apache implements AutoCloseable {
   private final FileTxnSnapLog files;
-  final DataTree tree = new DataTree();
+  public final DataTree tree = new DataTree();
   final ConcurrentHashMap<Long, Integer> sessions = new ConcurrentHashMap<>();
   int replayed;
 
   /** Loads the existing data, as a starting server does. */
-  Apache(Path dataDir, Path dataLogDir) throws IOException {
+  public Apache(Path dataDir, Path dataLogDir) throws IOException {
     files = new FileTxnSnapLog(dataLogDir.toFile(), dataDir.toFile());
     files.restore(tree, sessions, (header, txn, digest) -> replayed++);
   }
 
-  static void compression(Compression compression) {
+  public static void compression(Compression compression) {
     SnapStream.setStreamMode(SnapStream.StreamMode.fromString(compression.method()));
   }
 
-  void append(LoggedTxn txn) throws IOException {
+  public void append(LoggedTxn txn) throws IOException {
     TxnLogEntry entry = entry(txn);
     files.append(new Request(entry.getHeader(), entry.getTxn(), entry.getDigest()));
   }
 
-  void commit() throws IOException {
+  public void commit() throws IOException {
     files.commit();
   }
 
@@ -57,7 +57,7 @@ final class Apache implements AutoCloseable {
     files.rollLog();
   }
 
-  void apply(LoggedTxn txn) throws IOException {
+  public void apply(LoggedTxn txn) throws IOException {
     TxnLogEntry entry = entry(txn);
     try {
       files.processTransaction(entry.getHeader(), tree, sessions, entry.getTxn());
@@ -72,7 +72,7 @@ final class Apache implements AutoCloseable {
     return SerializeUtils.deserializeTxn(out.toByteArray());
   }
 
-  void snapshot() throws IOException {
+  public void snapshot() throws IOException {
     files.save(tree, sessions, true);
   }
 
@@ -98,11 +98,11 @@ final class Apache implements AutoCloseable {
     tree.lastProcessedZxid = now;
   }
 
-  Picture picture() {
+  public Picture picture() {
     return picture(tree, sessions);
   }
 
-  static Picture picture(DataTree tree, Map<Long, Integer> sessions) {
+  public static Picture picture(DataTree tree, Map<Long, Integer> sessions) {
     Map<String, Node> nodes = new TreeMap<>();
     add(tree, "", nodes);
     return new Picture(nodes, new TreeMap<>(sessions), tree.getTreeDigest());

@@ -7,6 +7,8 @@ import conclave.keyspace.Request;
 import conclave.protocol.LoggedTxn;
 import conclave.state.Caller;
 import conclave.state.StateMachine;
+import conclave.storage.recovery.Storage;
+import conclave.storage.replay.Recovered;
 import conclave.storage.simulated.SimulatedDisk;
 import java.io.IOException;
 import java.util.HashMap;
@@ -16,7 +18,7 @@ import java.util.Random;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Writes transactions of all kinds to a disk, about half of them changes of keys. */
-final class KeyHistory {
+public final class KeyHistory {
   /** The first change of keys comes after a snapshot without them. */
   private static final long FIRST = 8;
 
@@ -25,15 +27,15 @@ final class KeyHistory {
   private final int valueBytes;
 
   /** The digests of tree and keys after each transaction. */
-  final Map<Long, List<Long>> digests = new HashMap<>();
+  public final Map<Long, List<Long>> digests = new HashMap<>();
 
-  KeyHistory(long seed, int valueBytes) {
+  public KeyHistory(long seed, int valueBytes) {
     this.workload = new Workload(seed);
     this.random = new Random(seed);
     this.valueBytes = valueBytes;
   }
 
-  static List<Long> digests(StateMachine state) {
+  public static List<Long> digests(StateMachine state) {
     return List.of(
         state.digest(),
         state.keys().keyspace().digest(),
@@ -41,13 +43,13 @@ final class KeyHistory {
         state.keys().keyspace().compactRevision());
   }
 
-  void check(Recovered recovered) {
+  public void check(Recovered recovered) {
     assertThat(digests(recovered.state()))
         .as("zxid=%s warnings=%s", recovered.lastZxid(), recovered.warnings())
         .isEqualTo(digests.get(recovered.lastZxid()));
   }
 
-  LoggedTxn next(StateMachine state, long zxid) {
+  public LoggedTxn next(StateMachine state, long zxid) {
     if (zxid < FIRST || random.nextBoolean()) {
       return workload.next(state, zxid);
     }
@@ -67,12 +69,12 @@ final class KeyHistory {
    * Writes transactions up to {@code last}, with a new log file every 6 transactions and a snapshot
    * every 12.
    */
-  StateMachine write(Storage storage, StateMachine state, long last) throws IOException {
+  public StateMachine write(Storage storage, StateMachine state, long last) throws IOException {
     digests.put(state.lastAppliedZxid(), digests(state));
     return write(storage, state, state.lastAppliedZxid() + 1, last);
   }
 
-  StateMachine write(Storage storage, StateMachine state, long first, long last)
+  public StateMachine write(Storage storage, StateMachine state, long first, long last)
       throws IOException {
     for (long zxid = first; zxid <= last; zxid++) {
       TestStorage.write(storage, state, next(state, zxid));
@@ -88,7 +90,8 @@ final class KeyHistory {
   }
 
   /** Starts with an empty disk and writes transactions up to {@code last}. */
-  StateMachine write(SimulatedDisk disk, StorageOptions options, long last) throws IOException {
+  public StateMachine write(SimulatedDisk disk, StorageOptions options, long last)
+      throws IOException {
     try (Storage storage = Storage.open(options, disk)) {
       return write(storage, TestStorage.recover(storage).state(), last);
     }

@@ -4,6 +4,8 @@ import conclave.protocol.LoggedTxn;
 import conclave.state.EventSink;
 import conclave.state.Notices;
 import conclave.state.StateMachine;
+import conclave.storage.recovery.Storage;
+import conclave.storage.replay.Recovered;
 import conclave.storage.simulated.Faults;
 import conclave.storage.simulated.SimulatedDisk;
 import java.io.IOException;
@@ -13,11 +15,11 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Shared set-up for tests of the storage. */
-final class TestStorage {
+public final class TestStorage {
   private TestStorage() {}
 
   /** Snapshots are in {@code /data}. Log files grow by 2 KiB, so that copying them is fast. */
-  static StorageOptions options(String dataLogDir) {
+  public static StorageOptions options(String dataLogDir) {
     return new StorageOptions(
         Path.of("/data"),
         Path.of(dataLogDir),
@@ -33,12 +35,12 @@ final class TestStorage {
   }
 
   /** Starts a standalone server. */
-  static Recovered recover(Storage storage) {
+  public static Recovered recover(Storage storage) {
     return storage.recover(Workload.CONFIG, Notices.NONE);
   }
 
   /** Syncs a transaction to the log and then applies it. */
-  static void write(Storage storage, StateMachine state, LoggedTxn txn) {
+  public static void write(Storage storage, StateMachine state, LoggedTxn txn) {
     storage.log().append(txn);
     storage.log().sync();
     state.apply(txn, EventSink.NONE);
@@ -49,13 +51,13 @@ final class TestStorage {
    *
    * @param digests of the tree after each transaction
    */
-  record History(Map<Path, byte[]> files, StateMachine state, Map<Long, Long> digests) {
+  public record History(Map<Path, byte[]> files, StateMachine state, Map<Long, Long> digests) {
 
     /**
      * Writes transactions 1 to {@code last} of all kinds, with a new log file every 15 transactions
      * and snapshots at 0, 30, 60 and so on.
      */
-    static History of(int last, StorageOptions options) throws IOException {
+    public static History of(int last, StorageOptions options) throws IOException {
       Map<Long, Long> digests = new HashMap<>();
       SimulatedDisk disk = new SimulatedDisk(Faults.NONE);
       try (Storage storage = Storage.open(options, disk)) {

@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /** Creates transactions of all kinds, and compares states. */
-final class Workload {
-  static final StateConfig CONFIG = StateConfig.DEFAULT.withExtendedTypes(true);
+public final class Workload {
+  public static final StateConfig CONFIG = StateConfig.DEFAULT.withExtendedTypes(true);
 
   private static final long FIRST_SESSION = 0x100000;
   private static final int SESSIONS = 4;
@@ -27,12 +27,12 @@ final class Workload {
 
   private final Random random;
 
-  Workload(long seed) {
+  public Workload(long seed) {
     this.random = new Random(seed);
   }
 
   /** Prepares the next transaction without applying it. Some are refused requests. */
-  LoggedTxn next(StateMachine state, long zxid) {
+  public LoggedTxn next(StateMachine state, long zxid) {
     long session = FIRST_SESSION + random.nextInt(SESSIONS);
     Caller caller = new Caller(session, (int) zxid, List.of(Id.ANYONE));
     Request request =
@@ -74,7 +74,7 @@ final class Workload {
   }
 
   /** Creates a persistent znode; never refused. */
-  static LoggedTxn create(StateMachine state, long zxid, int size) {
+  public static LoggedTxn create(StateMachine state, long zxid, int size) {
     byte[] data = new byte[size];
     Arrays.fill(data, (byte) 'x');
     return state.prepare(
@@ -85,11 +85,11 @@ final class Workload {
   }
 
   /** A znode as snapshots contain it. */
-  record Node(String data, List<Acl> acl, StoredStat stat) {}
+  public record Node(String data, List<Acl> acl, StoredStat stat) {}
 
   /** Everything that recovery must restore. */
-  record Picture(Map<String, Node> nodes, Map<Long, Integer> sessions, long digest) {
-    static Picture of(StateMachine state) {
+  public record Picture(Map<String, Node> nodes, Map<Long, Integer> sessions, long digest) {
+    public static Picture of(StateMachine state) {
       SnapshotImage image = state.beginSnapshot();
       Map<String, Node> nodes = new TreeMap<>();
       while (image.next(

@@ -3,7 +3,7 @@ package conclave.server;
 import conclave.server.config.ServerConfig;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
-import conclave.storage.Snapshots;
+import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,7 +2,7 @@ package conclave.server;
 
 import conclave.server.config.ServerConfig;
 import conclave.storage.RealDisk;
-import conclave.storage.Storage;
+import conclave.storage.recovery.Storage;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -11,7 +11,7 @@ import conclave.replica.ReplicaConfig;
 import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.LogOptions;
-import conclave.storage.Member;
+import conclave.storage.recovery.Member;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

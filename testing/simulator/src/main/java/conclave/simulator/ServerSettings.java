@@ -43,7 +43,8 @@ final class ServerSettings {
   /**
    * @param found what the storage has recovered
    */
-  static ReplicaConfig replica(Member member, Options options, conclave.storage.Member found) {
+  static ReplicaConfig replica(
+      Member member, Options options, conclave.storage.recovery.Member found) {
     return new ReplicaConfig(
         (int) member.sid(),
         options.tickTimeMs,
@@ -70,7 +71,7 @@ final class ServerSettings {
             options.sessions == Sessions.UPGRADED,
             options.commitLogCount,
             1 << 20,
-            found.standing() != conclave.storage.Member.Standing.WHOLE,
+            found.standing() != conclave.storage.recovery.Member.Standing.WHOLE,
             found.promiseLost(),
             options.observerMasters,
             ElectionSettings.DEFAULT,

@@ -28,10 +28,10 @@ import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import conclave.state.WatchTable;
 import conclave.storage.DamagedException;
-import conclave.storage.EpochFiles;
-import conclave.storage.Recovered;
-import conclave.storage.SnapshotCadence;
-import conclave.storage.Storage;
+import conclave.storage.marks.EpochFiles;
+import conclave.storage.recovery.Storage;
+import conclave.storage.replay.Recovered;
+import conclave.storage.replay.SnapshotCadence;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -130,10 +130,10 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   void start() {
     Storage opened = Storage.open(ServerSettings.STORAGE, member.disk());
     storage = opened;
-    conclave.storage.Member found = opened.recoverMember(stateConfig(), Notices.NONE);
+    conclave.storage.recovery.Member found = opened.recoverMember(stateConfig(), Notices.NONE);
     Recovered recovered = found.recovered();
     EpochFiles.Epochs epochs = found.epochs();
-    boolean complete = found.standing() == conclave.storage.Member.Standing.WHOLE;
+    boolean complete = found.standing() == conclave.storage.recovery.Member.Standing.WHOLE;
     log(
         () ->
             "finds %s accepted=%d current=%d%s %s"

@@ -2,8 +2,8 @@ package conclave.simulator;
 
 import conclave.replica.Host;
 import conclave.state.CommitMark;
-import conclave.storage.SnapshotCadence;
-import conclave.storage.TxnLog;
+import conclave.storage.log.TxnLog;
+import conclave.storage.replay.SnapshotCadence;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 

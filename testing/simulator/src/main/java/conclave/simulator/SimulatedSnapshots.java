@@ -1,7 +1,7 @@
 package conclave.simulator;
 
 import conclave.state.SnapshotImage;
-import conclave.storage.Snapshots;
+import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.ReentrantLock;

@@ -2,7 +2,7 @@ package conclave.simulator;
 
 import conclave.consensus.DiskLog;
 import conclave.consensus.Proposal;
-import conclave.storage.LogHistory;
+import conclave.storage.log.LogHistory;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -13,7 +13,7 @@ import conclave.state.Caller;
 import conclave.state.EventSink;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
-import conclave.storage.SnapshotStreamWriter;
+import conclave.storage.snapshot.SnapshotStreamWriter;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;

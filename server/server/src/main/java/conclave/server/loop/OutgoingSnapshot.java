@@ -1,7 +1,7 @@
 package conclave.server.loop;
 
 import conclave.protocol.JuteWriter;
-import conclave.storage.SnapshotStreamWriter;
+import conclave.storage.snapshot.SnapshotStreamWriter;
 import java.util.concurrent.locks.Lock;
 
 /** A snapshot that is being sent. Reads the tree in pieces, under its shared lock. */

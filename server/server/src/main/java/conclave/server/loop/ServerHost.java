@@ -17,7 +17,7 @@ import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import conclave.state.WatchEvent;
 import conclave.storage.DamagedException;
-import conclave.storage.Storage;
+import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

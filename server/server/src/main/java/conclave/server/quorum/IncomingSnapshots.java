@@ -1,6 +1,6 @@
 package conclave.server.quorum;
 
-import conclave.storage.ReceivedSnapshot;
+import conclave.storage.snapshot.ReceivedSnapshot;
 import java.io.IOException;
 
 /** Creates the files for snapshots from a leader. */

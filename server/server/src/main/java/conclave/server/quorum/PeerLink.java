@@ -8,7 +8,7 @@ import conclave.protocol.QuorumPacketType;
 import conclave.server.auth.QuorumTls;
 import conclave.server.loop.OutgoingSnapshot;
 import conclave.server.transport.SocketErrors;
-import conclave.storage.ReceivedSnapshot;
+import conclave.storage.snapshot.ReceivedSnapshot;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

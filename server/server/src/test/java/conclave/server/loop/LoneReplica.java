@@ -5,9 +5,9 @@ import conclave.replica.ReplicaConfig;
 import conclave.server.admin.ServerMetrics;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
-import conclave.storage.EpochFiles;
-import conclave.storage.SnapshotCadence;
-import conclave.storage.Storage;
+import conclave.storage.marks.EpochFiles;
+import conclave.storage.recovery.Storage;
+import conclave.storage.replay.SnapshotCadence;
 import org.jspecify.annotations.Nullable;
 
 /** What a test needs of a replica's thread that has no ensemble and takes no snapshots. */

@@ -6,7 +6,7 @@ import conclave.replica.PeerListener;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.loop.OutgoingSnapshot;
 import conclave.server.loop.ReplicaLoop;
-import conclave.storage.SnapshotStreamWriter;
+import conclave.storage.snapshot.SnapshotStreamWriter;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
 import java.util.List;

@@ -12,7 +12,7 @@ import conclave.protocol.Zxid;
 import conclave.state.CommitMark;
 import conclave.state.Lineage;
 import conclave.state.Restore;
-import conclave.storage.SnapshotStreamDecoder;
+import conclave.storage.snapshot.SnapshotStreamDecoder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

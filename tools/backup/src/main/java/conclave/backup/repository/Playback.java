@@ -9,7 +9,7 @@ import conclave.protocol.Zxid;
 import conclave.state.EventSink;
 import conclave.state.Notices;
 import conclave.state.StateMachine;
-import conclave.storage.SnapshotStreamDecoder;
+import conclave.storage.snapshot.SnapshotStreamDecoder;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Objects;

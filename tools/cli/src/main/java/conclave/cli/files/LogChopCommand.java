@@ -2,9 +2,9 @@ package conclave.cli.files;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.storage.LogCopy;
-import conclave.storage.LogFile;
-import conclave.storage.LogItem;
+import conclave.storage.log.LogCopy;
+import conclave.storage.log.LogFile;
+import conclave.storage.log.LogItem;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package conclave.cli.files;
 
-import conclave.storage.LogFile;
+import conclave.storage.log.LogFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -3,7 +3,7 @@ package conclave.cli.files;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Sizes;
-import conclave.storage.Snapshots;
+import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

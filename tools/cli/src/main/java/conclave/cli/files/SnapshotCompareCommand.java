@@ -3,7 +3,7 @@ package conclave.cli.files;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.recipes.json.Json;
-import conclave.storage.SnapshotFile;
+import conclave.storage.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -6,7 +6,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.recipes.json.Json;
 import conclave.state.StoredStat;
-import conclave.storage.SnapshotFile;
+import conclave.storage.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package conclave.cli.files;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.state.StoredStat;
-import conclave.storage.SnapshotFile;
+import conclave.storage.snapshot.SnapshotFile;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

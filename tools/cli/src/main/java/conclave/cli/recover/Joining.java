@@ -4,7 +4,7 @@ import conclave.admin.DataPosition;
 import conclave.admin.MemberStatus;
 import conclave.cli.common.CommandFailure;
 import conclave.protocol.Zxid;
-import conclave.storage.Storage;
+import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

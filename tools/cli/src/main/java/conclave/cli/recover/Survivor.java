@@ -13,7 +13,7 @@ import conclave.state.NewEnsemble;
 import conclave.state.StateMachine;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
-import conclave.storage.SurvivingData;
+import conclave.storage.recovery.SurvivingData;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;

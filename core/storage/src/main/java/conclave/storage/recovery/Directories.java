@@ -1,0 +1,84 @@
+package conclave.storage.recovery;
+
+import conclave.storage.DataDirectoryException;
+import conclave.storage.Disk;
+import conclave.storage.FileNames;
+import conclave.storage.StorageOptions;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Creates and checks the data directories. */
+final class Directories {
+  private Directories() {}
+
+  /**
+   * Ensures that a directory exists and survives a power cut. Also syncs its parents, which an
+   * earlier start may have created without syncing them.
+   */
+  static void prepare(Disk disk, Path directory, boolean create) throws IOException {
+    if (!disk.exists(directory)) {
+      if (!create) {
+        throw new DataDirectoryException(
+            "the data directory "
+                + directory
+                + " is missing, and datadir.autocreate=false prevents creating it");
+      }
+      disk.createDirectories(directory);
+    }
+    Path parent = directory.toAbsolutePath().getParent();
+    while (parent != null) {
+      try {
+        disk.forceDirectory(parent);
+      } catch (AccessDeniedException notOurs) {
+        // This user can't open the directory, so this user's server hasn't created it.
+        return;
+      }
+      parent = parent.getParent();
+    }
+  }
+
+  /** Refuses to begin empty beside etcd's data, which its clients would take for deleted. */
+  static void checkNotOfEtcd(Disk disk, StorageOptions options) throws IOException {
+    Path own = options.snapshotDirectory();
+    if (disk.exists(own) && !disk.list(own).isEmpty()) {
+      return;
+    }
+    for (Path member : List.of(options.dataDir().resolve("member"), options.dataDir())) {
+      Path database = member.resolve("snap/db");
+      if (disk.exists(database)
+          || member.endsWith("member") && disk.exists(member.resolve("wal"))) {
+        throw new DataDirectoryException(
+            "dataDir=%s has the data of etcd, which a server doesn't read. Stop etcd and import its keys with `conclave restore %s --config zoo.cfg` (docs/etcd/moving.md), or choose another dataDir"
+                .formatted(options.dataDir(), database));
+      }
+    }
+  }
+
+  /** Refuses swapped data directories (ZOOKEEPER-2967). */
+  static void checkNotSwapped(Disk disk, Path snapshotDirectory, Path logDirectory)
+      throws IOException {
+    for (String name : disk.list(logDirectory)) {
+      if (name.startsWith(FileNames.SNAPSHOT_PREFIX)) {
+        throw swapped(logDirectory, "transaction log", name);
+      }
+    }
+    for (String name : disk.list(snapshotDirectory)) {
+      if (name.startsWith(FileNames.LOG_PREFIX)) {
+        throw swapped(snapshotDirectory, "snapshot", name);
+      }
+    }
+  }
+
+  private static DataDirectoryException swapped(Path directory, String role, String name) {
+    return new DataDirectoryException(
+        "the "
+            + role
+            + " directory "
+            + directory
+            + " holds "
+            + name
+            + ": check that dataDir and dataLogDir aren't swapped");
+  }
+}

@@ -1,0 +1,137 @@
+package conclave.storage.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import conclave.state.Notices;
+import conclave.state.StateMachine;
+import conclave.storage.DamagedException;
+import conclave.storage.FileNames;
+import conclave.storage.StorageOptions;
+import conclave.storage.TestStorage;
+import conclave.storage.Workload;
+import conclave.storage.Workload.Picture;
+import conclave.storage.recovery.Storage;
+import conclave.storage.simulated.Faults;
+import conclave.storage.simulated.SimulatedDisk;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Recovery chooses among several files with other names when a log file is missing. */
+class LogNamesTest {
+  private static final StorageOptions OPTIONS = TestStorage.options("/logs");
+  private static final Path LOGS = Path.of("/logs/version-2");
+
+  private final SimulatedDisk disk = new SimulatedDisk(Faults.NONE);
+
+  private record History(Map<Path, byte[]> files, Picture picture) {}
+
+  /** Three epochs of ten transactions. A log file ends after each of the given zxids. */
+  private static History history(Long... lastZxids) {
+    return history(List.of(1L, 2L, 3L), lastZxids);
+  }
+
+  private static History history(List<Long> epochs, Long... lastZxids) {
+    SimulatedDisk written = new SimulatedDisk(Faults.NONE);
+    Storage storage = Storage.open(OPTIONS, written);
+    StateMachine state = storage.recover(Workload.CONFIG, Notices.NONE).state();
+    Workload workload = new Workload(3);
+    for (long epoch : epochs) {
+      for (long counter = 1; counter <= 10; counter++) {
+        TestStorage.write(storage, state, workload.next(state, epoch << 32 | counter));
+        if (Set.of(lastZxids).contains(state.lastAppliedZxid())) {
+          storage.log().roll();
+        }
+      }
+    }
+    return new History(new TreeMap<>(written.files()), Picture.of(state));
+  }
+
+  /** A member has saved a log file, and a leader has sent its transactions again since then. */
+  private static History withOutdatedCopy() {
+    History history = history(0x100000003L, 0x100000006L);
+    byte[] copy = history(0x10000000aL, 0x20000000aL).files().get(LOGS.resolve("log.200000001"));
+    history.files().put(LOGS.resolve("log.200000001.bak"), copy);
+    return history;
+  }
+
+  private static void misname(History history, String name) {
+    history.files().put(LOGS.resolve(name + "~"), history.files().remove(LOGS.resolve(name)));
+  }
+
+  /** ZooKeeper's log files don't name the transaction before them. */
+  private static void useZooKeepersHeaders(History history) {
+    history
+        .files()
+        .forEach(
+            (path, bytes) -> {
+              if (path.getFileName().toString().startsWith(FileNames.LOG_PREFIX)) {
+                ByteBuffer.wrap(bytes).putLong(LogFormat.ZXID_BEFORE_AT, 0);
+              }
+            });
+  }
+
+  private Picture recover(History history) {
+    history.files().forEach(disk::put);
+    return Picture.of(Storage.open(OPTIONS, disk).recover(Workload.CONFIG, Notices.NONE).state());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nextFileIsPreferredToAnOutdatedCopyOfALaterEpoch(boolean byZooKeeper) {
+    History history = withOutdatedCopy();
+    misname(history, "log.100000004");
+    if (byZooKeeper) {
+      useZooKeepersHeaders(history);
+    }
+    assertThat(recover(history)).isEqualTo(history.picture());
+    assertThat(disk.files()).containsKey(LOGS.resolve("log.200000001.bak"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void misnamedFilesOfSeveralEpochsAreAllReplayed(boolean byZooKeeper) {
+    History history = history(0x10000000aL, 0x20000000aL);
+    misname(history, "log.200000001");
+    misname(history, "log.300000001");
+    if (byZooKeeper) {
+      useZooKeepersHeaders(history);
+    }
+    assertThat(recover(history)).isEqualTo(history.picture());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0x10000000a, log.200000001", "0x200000002, log.200000003"})
+  void digestRevealsAMisnamedFileOfZooKeeperBeforeANewEpoch(long zxidBefore, String name) {
+    History history = history(zxidBefore, 0x20000000aL);
+    misname(history, name);
+    useZooKeepersHeaders(history);
+    assertThat(recover(history)).isEqualTo(history.picture());
+  }
+
+  @Test
+  void copyOfTruncatedTransactionsBetweenTwoEpochsIsIgnored() {
+    History history = history(List.of(1L, 3L), 0x10000000aL);
+    byte[] copy = history(0x10000000aL, 0x20000000aL).files().get(LOGS.resolve("log.200000001"));
+    history.files().put(LOGS.resolve("log.200000001.bak"), copy);
+    useZooKeepersHeaders(history);
+    assertThat(recover(history)).isEqualTo(history.picture());
+    assertThat(disk.files()).containsKey(LOGS.resolve("log.200000001.bak"));
+  }
+
+  @Test
+  void copyThatCannotCloseTheGapKeepsItsName() {
+    History history = withOutdatedCopy();
+    history.files().remove(LOGS.resolve("log.100000004"));
+    assertThatThrownBy(() -> recover(history)).isInstanceOf(DamagedException.class);
+    assertThat(disk.files()).containsKey(LOGS.resolve("log.200000001.bak"));
+  }
+}

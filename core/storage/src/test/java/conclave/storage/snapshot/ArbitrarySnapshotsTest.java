@@ -1,0 +1,82 @@
+package conclave.storage.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.protocol.JuteWriter;
+import conclave.protocol.MalformedRecordException;
+import conclave.state.Notices;
+import conclave.state.Restore;
+import conclave.state.StateMachine;
+import conclave.storage.Compression;
+import conclave.storage.DiskFile;
+import conclave.storage.StorageOptions;
+import conclave.storage.Workload;
+import conclave.storage.simulated.Faults;
+import conclave.storage.simulated.SimulatedDisk;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.locks.ReentrantLock;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.IntRange;
+import net.jqwik.api.constraints.Size;
+
+/** Snapshots with arbitrary content are either read or refused, without large allocations. */
+class ArbitrarySnapshotsTest {
+  private static StorageOptions options() {
+    return StorageOptions.in(Path.of("/data"));
+  }
+
+  @Property(tries = 400)
+  void arbitraryBytesAsASnapshotAreRefused(
+      @ForAll @Size(max = 300) byte[] bytes, @ForAll Compression compression, @ForAll boolean magic)
+      throws IOException {
+    read(magic ? afterHeader(bytes) : bytes, compression);
+  }
+
+  /** Valid snapshots with a few changed bytes. */
+  @Property(tries = 400)
+  void changedSnapshotsAreReadOrRefused(
+      @ForAll Compression compression, @ForAll long seed, @ForAll @IntRange(min = 1, max = 6) int n)
+      throws IOException {
+    StateMachine state = new StateMachine(Workload.CONFIG);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    SnapshotWriter.write(
+        state.beginSnapshot(), new ReentrantLock(), options().withCompression(compression), out);
+    byte[] bytes = out.toByteArray();
+    Random random = new Random(seed);
+    for (int i = 0; i < n; i++) {
+      int at = random.nextInt(bytes.length);
+      for (int j = at; j < Math.min(bytes.length, at + 1 + random.nextInt(4)); j++) {
+        bytes[j] = random.nextBoolean() ? (byte) random.nextInt(256) : 0x7f;
+      }
+    }
+    read(bytes, compression);
+  }
+
+  private static void read(byte[] bytes, Compression compression) throws IOException {
+    Path path = Path.of("/snapshot");
+    SimulatedDisk disk = SimulatedDisk.of(Map.of(path, bytes), Faults.NONE);
+    try (DiskFile file = disk.openForRead(path)) {
+      Restore restore = StateMachine.restore(Workload.CONFIG, Notices.NONE);
+      SnapshotReader.read(file, compression, new RestoreTarget(restore));
+      restore.finish(1);
+    } catch (MalformedRecordException e) {
+      assertThat(e.getMessage()).isNotEmpty();
+    } catch (IOException e) {
+      // The decompression reports damage with an IOException.
+      assertThat(compression).isNotEqualTo(Compression.NONE);
+    }
+  }
+
+  private static byte[] afterHeader(byte[] bytes) {
+    JuteWriter out = new JuteWriter();
+    out.writeInt(SnapshotFormat.MAGIC);
+    out.writeInt(SnapshotFormat.VERSION);
+    out.writeRaw(bytes, 0, bytes.length);
+    return out.toByteArray();
+  }
+}
