@@ -20,6 +20,7 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-state</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-client</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

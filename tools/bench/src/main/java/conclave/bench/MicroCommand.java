@@ -1,5 +1,6 @@
 package conclave.bench;
 
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.format.ResultFormatType;
@@ -29,8 +30,12 @@ final class MicroCommand implements Callable<Integer> {
   @Option(names = "--forks", description = "JVMs per benchmark (default: ${DEFAULT-VALUE})")
   private int forks = 1;
 
-  @Option(names = "--seconds", description = "length of a round (default: ${DEFAULT-VALUE})")
-  private int seconds = 1;
+  @Option(
+      names = "--seconds",
+      paramLabel = "DURATION",
+      converter = SecondsOption.class,
+      description = "length of a round (default: 1s)")
+  private Duration round = Duration.ofSeconds(1);
 
   @Option(names = "--rounds", description = "measured rounds (default: ${DEFAULT-VALUE})")
   private int rounds = 5;
@@ -45,9 +50,9 @@ final class MicroCommand implements Callable<Integer> {
             .include(pattern)
             .forks(forks)
             .warmupIterations(rounds)
-            .warmupTime(TimeValue.seconds(seconds))
+            .warmupTime(TimeValue.milliseconds(round.toMillis()))
             .measurementIterations(rounds)
-            .measurementTime(TimeValue.seconds(seconds))
+            .measurementTime(TimeValue.milliseconds(round.toMillis()))
             .addProfiler(GCProfiler.class)
             .shouldFailOnError(true);
     if (!json.isEmpty()) {

@@ -69,15 +69,17 @@ final class PeerOptions {
 
   @Option(
       names = "--warm-up",
-      paramLabel = "SECONDS",
-      description = "warm-up of one server; some scenarios take a multiple (default: 8)")
-  private @Nullable Integer warmUpSeconds;
+      paramLabel = "DURATION",
+      converter = SecondsOption.class,
+      description = "warm-up of one server; some scenarios take a multiple (default: 8s)")
+  private @Nullable Duration warmUp;
 
   @Option(
       names = "--measure",
-      paramLabel = "SECONDS",
-      description = "duration of a measurement (default: 10)")
-  private @Nullable Integer measuredSeconds;
+      paramLabel = "DURATION",
+      converter = SecondsOption.class,
+      description = "duration of a measurement (default: 10s)")
+  private @Nullable Duration measured;
 
   @Option(
       names = "--failovers",
@@ -87,13 +89,13 @@ final class PeerOptions {
 
   /** Returns the defaults with the lengths that the options give. */
   Settings adjust(Settings defaults) {
-    if (Stream.of(warmUpSeconds, measuredSeconds, failovers)
-        .anyMatch(given -> given != null && given < 1)) {
-      throw wrong("--warm-up, --measure and --failovers must be at least 1");
+    if (Stream.of(warmUp, measured).anyMatch(given -> given != null && given.toSeconds() < 1)
+        || (failovers != null && failovers < 1)) {
+      throw wrong("--warm-up and --measure must be at least 1s, --failovers at least 1");
     }
     return defaults.withLengths(
-        warmUpSeconds == null ? defaults.warmUp() : Duration.ofSeconds(warmUpSeconds),
-        measuredSeconds == null ? defaults.measured() : Duration.ofSeconds(measuredSeconds),
+        warmUp == null ? defaults.warmUp() : warmUp,
+        measured == null ? defaults.measured() : measured,
         failovers == null ? defaults.failovers() : failovers);
   }
 

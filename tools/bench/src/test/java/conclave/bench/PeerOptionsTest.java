@@ -26,6 +26,8 @@ final class PeerOptionsTest {
         CommandLine.populateCommand(new PeerOptions(), "--measure=4", "--failovers=3").adjust(full);
     assertThat(shorter.warmUp()).isEqualTo(full.warmUp());
     assertThat(shorter.measured()).hasSeconds(4);
+    assertThat(CommandLine.populateCommand(new PeerOptions(), "--warm-up=2m").adjust(full).warmUp())
+        .hasMinutes(2);
     assertThat(shorter.failovers()).isEqualTo(3);
     assertThatThrownBy(
             () -> CommandLine.populateCommand(new PeerOptions(), "--warm-up=0").adjust(full))

@@ -1,6 +1,7 @@
 package conclave.cli;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Progress;
 import conclave.cli.common.Tty;
@@ -12,6 +13,7 @@ import conclave.simulator.Simulation;
 import conclave.simulator.Verdict;
 import conclave.simulator.Violation;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -75,9 +77,10 @@ final class SimulateCommand implements Callable<Integer> {
 
   @Option(
       names = "--minutes",
-      paramLabel = "M",
-      description = "Simulated minutes with faults in each simulation. Default: 2.")
-  int minutes = 2;
+      paramLabel = "DURATION",
+      converter = DurationOption.Minutes.class,
+      description = "Simulated time with faults in each simulation. Default: 2 (minutes).")
+  Duration length = Duration.ofMinutes(2);
 
   @Option(
       names = "--threads",
@@ -131,9 +134,10 @@ final class SimulateCommand implements Callable<Integer> {
 
   @Option(
       names = "--report-every",
-      paramLabel = "S",
-      description = "Without a terminal, print the progress every S seconds. Default: 30.")
-  int reportEverySeconds = 30;
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
+      description = "Without a terminal, print the progress this often. Default: 30 (seconds).")
+  Duration reportEvery = Duration.ofSeconds(30);
 
   @Option(names = "--no-progress", description = "Don't print the progress.")
   boolean noProgress;
@@ -153,9 +157,10 @@ final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
     boolean counts = seeds == null || seeds >= 1;
-    if (!counts || minutes < 1 || threads < 1 || reportEverySeconds < 1) {
+    if (!counts || length.toSeconds() < 1 || threads < 1 || reportEvery.toSeconds() < 1) {
       throw new CommandFailure(
-          ExitCode.USAGE, "--seeds, --minutes, --threads and --report-every must be at least 1.");
+          ExitCode.USAGE,
+          "--seeds and --threads must be at least 1, --minutes and --report-every at least 1s.");
     }
     if (steps != null && steps < 1) {
       throw new CommandFailure(ExitCode.USAGE, "--steps must be at least 1.");
@@ -191,7 +196,7 @@ final class SimulateCommand implements Callable<Integer> {
   }
 
   private Options options(long s) {
-    Options drawn = plain ? Options.plain(s, minutes * 60_000L) : Options.of(s, minutes * 60_000L);
+    Options drawn = plain ? Options.plain(s, length.toMillis()) : Options.of(s, length.toMillis());
     drawn = overload ? drawn.withOverload() : drawn;
     drawn = mixUps ? drawn.withMixUps() : drawn;
     drawn = handOvers ? drawn.withHandOvers() : drawn;
@@ -244,7 +249,7 @@ final class SimulateCommand implements Callable<Integer> {
   /** Prints a progress line, if there is no terminal for a progress bar. */
   private void report(int count) {
     long now = System.nanoTime();
-    boolean isDue = now - reportedNanos >= TimeUnit.SECONDS.toNanos(reportEverySeconds);
+    boolean isDue = now - reportedNanos >= TimeUnit.MILLISECONDS.toNanos(reportEvery.toMillis());
     if (isDue && !noProgress && !trace && !Tty.isInteractive()) {
       reportedNanos = now;
       out.printf("%,d of %,d seeds: %s, %d failed.%n", done, count, pace(), failed.size());
@@ -292,7 +297,9 @@ final class SimulateCommand implements Callable<Integer> {
     return "bin/conclave simulate --seed "
         + from
         + " --minutes "
-        + minutes
+        + (length.toMillis() % 60_000 == 0
+            ? String.valueOf(length.toMinutes())
+            : length.toMillis() + "ms")
         + (plain ? " --plain" : "")
         + (overload ? " --overload" : "")
         + (mixUps ? " --mix-ups" : "")

@@ -156,6 +156,14 @@ class BackupCommandTest {
   }
 
   @Test
+  void backupsCanBeKeptForWeeks() throws Exception {
+    put("k", "v");
+    backUp();
+    assertThat(run(0, "backup", "prune", repository, "--keep", "2w")).contains("Deleted 0");
+    assertThat(run(2, "backup", "prune", repository, "--keep", "3M")).contains("months");
+  }
+
+  @Test
   void mistakesAreExplained() {
     assertThat(run(1, "backup", "list", repository)).contains("There is no repository");
     assertThat(run(1, "backup", "create", server.connectString(), repository))

@@ -21,6 +21,7 @@ import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * {@code history} and {@code get --at} on files with a separate log directory. Transaction N has
@@ -178,5 +181,35 @@ class HistoryCommandTest {
     assertThat(Main.execute("history", "/a", "--from", data + "/none")).isEqualTo(3);
     assertThat(captured.err()).contains("with --log-dir", "with --from", "does not exist");
     assertThat(data.resolve("none")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Thu Jan 01 00:07:30 UTC 1970, v7",
+    "1970-01-01 01:07:30.123456789 +0100 CET m=+0.000012, v7",
+    "1970-01-01 00:07:30 utc, v7",
+    "1970-01-01 02:07:30 CEST, v7",
+    "1969-12-31 4:07pm PST, v7",
+    "now, v9",
+    "10 mins ago, v9",
+    "1 week ago, v9",
+    "5, v5"
+  })
+  void momentsAreTakenAsPeopleTypeThem(String moment, String value) {
+    assertThat(run(0, "get", "/a", "--at", moment)).isEqualTo(value + "\n");
+  }
+
+  @Test
+  void anAmbiguousMomentIsRefusedWithTheChoices() {
+    run(2, "get", "/a", "--at", "1405");
+    assertThat(captured.err()).contains("0x57d", "14:05");
+  }
+
+  @Test
+  void aTimeWithoutAZoneIsLocalAndTheZoneIsNamed() {
+    run(0, "get", "/a", "--at", "1970-01-03 12:00");
+    assertThat(captured.err()).contains("has no time zone; using " + ZoneId.systemDefault());
+    run(0, "get", "/a", "--at", "1970-01-03 12:00 UTC");
+    assertThat(captured.err()).doesNotContain("time zone");
   }
 }

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.admin.text.Moment;
 import conclave.client.ConclaveClient;
 import conclave.console.history.BoundedArchive;
 import conclave.console.web.Fields;
 import conclave.harness.Await;
 import conclave.harness.FrameRelay;
 import conclave.harness.LogLines;
-import conclave.history.Moment;
 import conclave.protocol.OpCode;
 import java.io.IOException;
 import java.net.InetSocketAddress;

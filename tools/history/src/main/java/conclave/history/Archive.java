@@ -1,5 +1,6 @@
 package conclave.history;
 
+import conclave.admin.text.Moment;
 import conclave.protocol.LoggedTxn;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;

@@ -1,5 +1,6 @@
 package conclave.history;
 
+import conclave.admin.text.Moment;
 import conclave.history.HistoryException.Kind;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;

@@ -1,5 +1,6 @@
 package conclave.history;
 
+import conclave.admin.text.Moment;
 import conclave.client.ConclaveClient;
 import conclave.history.HistoryException.Kind;
 import conclave.history.Subtree.Znode;

@@ -1,6 +1,7 @@
 package conclave.admin.text;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -14,15 +15,15 @@ public final class Durations {
   private Durations() {}
 
   /**
-   * Returns the duration.
+   * Returns the duration, rounded to milliseconds. Only a bare number can be negative.
    *
    * @param bareUnit the unit of a number without one; null if a unit is required
-   * @throws IllegalArgumentException with a message for the user
+   * @throws InvalidTextException if the text is no duration
    */
   public static Duration parse(String typed, @Nullable Duration bareUnit) {
     String text = typed.strip().toLowerCase(Locale.ROOT);
     try {
-      if (bareUnit != null && text.matches("[+-]?(\\d+\\.?\\d*|\\.\\d+)")) {
+      if (bareUnit != null && text.matches("[+-]?(\\d+\\.?\\d*|\\.\\d+)(e[+-]?\\d\\d?)?")) {
         return times(text, bareUnit);
       }
       Duration sum = Duration.ZERO;
@@ -30,22 +31,31 @@ public final class Durations {
       do {
         Duration unit = part.lookingAt() ? unit(part.group(2)) : null;
         if (unit == null) {
-          throw new IllegalArgumentException(
+          throw new InvalidTextException(
               "\"" + typed + "\" is not a duration, such as 500ms, 5s, 10m, 2h, 7d or 2w");
         }
         sum = sum.plus(times(part.group(1), unit));
       } while (part.region(part.end(), text.length()).regionStart() < text.length());
       return sum;
     } catch (ArithmeticException e) {
-      throw new IllegalArgumentException("\"" + typed + "\" is too long a duration", e);
+      throw new InvalidTextException("\"" + typed + "\" is too long a duration", e);
     }
+  }
+
+  /** Returns how long data is kept. Refuses {@code 3m}, which backup tools read as three months. */
+  public static Duration parseRetention(String typed) {
+    if (typed.strip().matches("[\\d.]+\\s*[mM]")) {
+      throw new InvalidTextException(
+          "\"" + typed + "\" could mean months or minutes. Use days, such as 90d, or min");
+    }
+    return parse(typed, null);
   }
 
   private static Duration times(String number, Duration unit) {
     return Duration.ofMillis(
         new BigDecimal(number)
             .multiply(BigDecimal.valueOf(unit.toMillis()))
-            .toBigInteger()
+            .setScale(0, RoundingMode.HALF_UP)
             .longValueExact());
   }
 

@@ -1,6 +1,6 @@
 package conclave.backup.repository;
 
-import conclave.history.Moment;
+import conclave.admin.text.Moment;
 import conclave.protocol.Zxid;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package conclave.backup.repository;
 
+import conclave.admin.text.Moment;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.protocol.LoggedTxn;
 import conclave.state.StateMachine;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package conclave.backup.restore;
 
+import conclave.admin.text.Moment;
 import conclave.backup.repository.Branch;
 import conclave.backup.repository.Head;
 import conclave.backup.repository.RepositoryArchive;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Txn;

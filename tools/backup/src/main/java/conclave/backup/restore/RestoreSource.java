@@ -1,8 +1,8 @@
 package conclave.backup.restore;
 
+import conclave.admin.text.Moment;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.keyspace.Keyspace;
 import conclave.state.StateMachine;
 import java.util.List;

@@ -1,10 +1,10 @@
 package conclave.backup.restore;
 
+import conclave.admin.text.Moment;
 import conclave.backup.repository.Failures;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
-import conclave.history.Moment;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Zxid;
 import conclave.state.NewEnsemble;

@@ -3,6 +3,7 @@ package conclave.backup.capture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.admin.text.Moment;
 import conclave.backup.FakeSource;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Branch;
@@ -17,7 +18,6 @@ import conclave.backup.repository.Verification;
 import conclave.backup.store.DirectoryStore;
 import conclave.backup.store.ObjectStore;
 import conclave.harness.Await;
-import conclave.history.Moment;
 import conclave.state.Lineage;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;

@@ -3,6 +3,7 @@ package conclave.backup.capture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.admin.text.Moment;
 import conclave.backup.FakeSource;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.BranchChoice;
@@ -11,7 +12,6 @@ import conclave.backup.repository.Index;
 import conclave.backup.repository.Repository;
 import conclave.backup.repository.RepositoryArchive;
 import conclave.backup.store.DirectoryStore;
-import conclave.history.Moment;
 import conclave.protocol.Activation;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.QuorumPacket;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.admin.text.Moment;
 import conclave.backup.FakeSource;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.store.DirectoryStore;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.state.Lineage;
 import conclave.state.StateMachine;
 import java.io.ByteArrayInputStream;

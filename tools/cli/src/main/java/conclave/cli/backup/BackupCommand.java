@@ -1,12 +1,12 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Durations;
+import conclave.admin.text.InvalidTextException;
 import conclave.backup.repository.Failures;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
-import conclave.history.Moment;
 import java.io.IOException;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -65,28 +65,19 @@ public final class BackupCommand implements Callable<Integer> {
         });
   }
 
-  /** Parses {@code --keep}. Other backup tools read {@code 3m} as three months. */
+  /** Parses {@code --keep}. */
   static Duration retention(String text) throws CommandFailure {
-    if (text.matches(" *\\d+ *m *")) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "--keep " + text + " could mean months or minutes. Use days, such as 90d, or min.");
+    try {
+      return positive("--keep", Durations.parseRetention(text));
+    } catch (InvalidTextException e) {
+      throw new CommandFailure(ExitCode.USAGE, "--keep " + e.text() + ".", e);
     }
-    return duration("--keep", text);
   }
 
-  static Duration duration(String option, String text) throws CommandFailure {
-    try {
-      Duration duration = Moment.duration(text);
-      if (duration.isZero()) {
-        throw new DateTimeException("zero");
-      }
-      return duration;
-    } catch (DateTimeException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          option + " needs a positive duration such as 30s, 12h or 7d, not \"" + text + "\".",
-          e);
+  static Duration positive(String option, Duration duration) throws CommandFailure {
+    if (duration.isZero()) {
+      throw new CommandFailure(ExitCode.USAGE, option + " must be positive.");
     }
+    return duration;
   }
 }

@@ -1,5 +1,7 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Moment;
+import conclave.admin.text.Sizes;
 import conclave.backup.capture.SingleCopy;
 import conclave.backup.capture.Source;
 import conclave.backup.repository.BackupFile;
@@ -7,8 +9,6 @@ import conclave.backup.repository.Label;
 import conclave.backup.repository.Repository;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.Sizes;
-import conclave.history.Moment;
 import conclave.protocol.Zxid;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -6,10 +6,13 @@ import conclave.backup.capture.MetricsPort;
 import conclave.backup.capture.Source;
 import conclave.backup.repository.Repository;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.SizeOption;
 import conclave.server.Signals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -39,14 +42,17 @@ final class BackupFollowCommand implements Callable<Integer> {
   @Option(
       names = "--interval",
       paramLabel = "DURATION",
+      converter = DurationOption.class,
       description = "Time between uploads. Default: 1s, for S3 5s.")
-  @Nullable String interval;
+  @Nullable Duration interval;
 
   @Option(
       names = "--spool-limit",
-      paramLabel = "MIB",
-      description = "Pause while more than this waits for its upload. Default: 1024.")
-  int spoolMiB = 1024;
+      paramLabel = "SIZE",
+      converter = SizeOption.MiB.class,
+      description =
+          "Pause while more than this waits for its upload. A bare number is MiB. Default: 1GiB.")
+  long spoolBytes = 1L << 30;
 
   @Option(
       names = "--metrics",
@@ -77,17 +83,17 @@ final class BackupFollowCommand implements Callable<Integer> {
   }
 
   private FollowOptions options() throws CommandFailure {
-    if (spoolMiB < 1) {
+    if (spoolBytes < 1) {
       throw new CommandFailure(ExitCode.USAGE, "--spool-limit must be positive.");
     }
-    String pause =
+    Duration pause =
         Objects.requireNonNullElse(
-            interval, RepositoryOptions.isS3(capture.location) ? "5s" : "1s");
+            interval, Duration.ofSeconds(RepositoryOptions.isS3(capture.location) ? 5 : 1));
     return new FollowOptions(
-        BackupCommand.duration("--interval", pause),
+        BackupCommand.positive("--interval", pause),
         keep == null ? null : BackupCommand.retention(keep),
         capture.spool,
-        (long) spoolMiB << 20,
+        spoolBytes,
         capture.acceptsForeign);
   }
 

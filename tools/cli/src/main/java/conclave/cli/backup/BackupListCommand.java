@@ -1,11 +1,11 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Sizes;
 import conclave.backup.repository.Branch;
 import conclave.backup.repository.Index;
 import conclave.backup.repository.Period;
 import conclave.backup.repository.Repository;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.Sizes;
 import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;
 import conclave.state.Lineage;

@@ -1,12 +1,12 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Moment;
+import conclave.admin.text.Sizes;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Pruning;
 import conclave.backup.repository.Repository;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.Sizes;
-import conclave.history.Moment;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,12 +1,12 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Moment;
 import conclave.backup.restore.RestoreSource;
 import conclave.backup.restore.RestoreToken;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.history.GatewayClient;
 import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
-import conclave.history.Moment;
 import conclave.keyspace.ImportStep;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.UnavailableException;

@@ -1,12 +1,12 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Moment;
 import conclave.backup.restore.RestoreSource;
 import conclave.cli.common.DataText;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.etcd.snapshot.InvalidSnapshotException;
 import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
-import conclave.history.Moment;
 import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package conclave.cli.backup;
 
+import conclave.admin.text.Moment;
 import conclave.backup.repository.Failures;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.restore.RestoreSource;
@@ -11,10 +12,10 @@ import conclave.cli.common.CredentialOptions;
 import conclave.cli.common.EtcdClients;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
+import conclave.cli.common.MomentOption;
 import conclave.cli.common.VisibleText;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.protocol.Zxid;
 import conclave.server.ServerFiles;
 import conclave.server.ShellWords;
@@ -133,7 +134,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (given != null) {
       repository.branch = given.branch();
     }
-    Moment moment = given == null ? Moment.parse(to) : new Moment.AtZxid(given.zxid());
+    Moment moment = given == null ? MomentOption.past(to) : new Moment.AtZxid(given.zxid());
     ServerConfig config = ConfigFiles.load(configFile);
     EmptyDirectories target = new EmptyDirectories(new RealDisk(), ServerFiles.options(config));
     try {

@@ -1,6 +1,7 @@
 package conclave.cli.common;
 
 import conclave.admin.text.Durations;
+import conclave.admin.text.InvalidTextException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -33,12 +34,19 @@ public class DurationOption implements ITypeConverter<Duration> {
     }
   }
 
+  /** A bare number means minutes. */
+  public static final class Minutes extends DurationOption {
+    public Minutes() {
+      super(Duration.ofMinutes(1));
+    }
+  }
+
   @Override
   public Duration convert(String text) {
     try {
       return Durations.parse(text, bareUnit);
-    } catch (IllegalArgumentException e) {
-      throw new TypeConversionException(e.getMessage());
+    } catch (InvalidTextException e) {
+      throw new TypeConversionException(e.text());
     }
   }
 }

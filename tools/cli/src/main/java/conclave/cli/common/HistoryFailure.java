@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.admin.text.Sizes;
 import conclave.history.HistoryException;
 
 /** Converts failures of history, backup and restore to those of a command. */

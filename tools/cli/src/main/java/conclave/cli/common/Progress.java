@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.admin.text.Sizes;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

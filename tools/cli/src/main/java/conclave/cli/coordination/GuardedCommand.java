@@ -1,6 +1,7 @@
 package conclave.cli.coordination;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
 import conclave.cli.coordination.Contenders.Contender;
@@ -41,10 +42,11 @@ abstract class GuardedCommand implements Callable<Integer> {
 
   @Option(
       names = {"-w", "--wait", "--timeout"},
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
       order = 10,
-      description = "Give up after this time in seconds, such as 0.5. Default: never.")
-  double waitSeconds = -1;
+      description = "Give up after this time, such as 0.5 (seconds) or 2m. Default: never.")
+  @Nullable Duration waitLimit;
 
   @Option(
       names = {"-E", "--conflict-exit-code"},
@@ -72,7 +74,7 @@ abstract class GuardedCommand implements Callable<Integer> {
 
   /** The time limit for waiting; null for none. */
   @Nullable Duration patience() {
-    return waitSeconds < 0 ? null : Duration.ofMillis(Math.round(waitSeconds * 1_000));
+    return waitLimit == null || waitLimit.isNegative() ? null : waitLimit;
   }
 
   @Override

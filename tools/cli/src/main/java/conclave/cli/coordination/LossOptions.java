@@ -1,8 +1,10 @@
 package conclave.cli.coordination;
 
+import conclave.cli.common.DurationOption;
 import conclave.recipes.Held;
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options for the case that the lock or the leadership is lost while the command runs. */
@@ -23,10 +25,13 @@ final class LossOptions {
 
   @Option(
       names = "--grace",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
       order = 21,
-      description = "Time between SIGTERM and SIGKILL. Default: a quarter of the session timeout.")
-  double graceSeconds = -1;
+      description =
+          "Time between SIGTERM and SIGKILL. A bare number is seconds. "
+              + "Default: a quarter of the session timeout.")
+  @Nullable Duration grace;
 
   /**
    * SIGKILL is sent a twentieth of the session timeout before the session can expire, because
@@ -34,7 +39,7 @@ final class LossOptions {
    */
   Watchdog watchdog(Held held, Child child, long sessionTimeoutMs, Consumer<String> say) {
     Duration margin = Duration.ofMillis(Math.max(50, sessionTimeoutMs / 20));
-    long graceMs = graceSeconds < 0 ? sessionTimeoutMs / 4 : Math.round(graceSeconds * 1_000);
+    long graceMs = grace == null || grace.isNegative() ? sessionTimeoutMs / 4 : grace.toMillis();
     return new Watchdog(held, child, onLoss, Duration.ofMillis(graceMs), margin, say);
   }
 }

@@ -1,5 +1,6 @@
 package conclave.cli.files;
 
+import conclave.admin.text.Moment;
 import conclave.cli.common.AclText;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DataText;
@@ -52,14 +53,14 @@ final class LogDumpCommand extends FileCommand {
 
   @Option(
       names = "--since",
-      paramLabel = "TIME",
-      description = "Skip transactions before this time, such as 2026-11-22T07:30:00Z.")
+      paramLabel = "MOMENT",
+      description = "Skip transactions before " + Moment.FORMS + ". Default zone: UTC.")
   @Nullable String since;
 
   @Option(
       names = "--until",
-      paramLabel = "TIME",
-      description = "Skip transactions from this time on.")
+      paramLabel = "MOMENT",
+      description = "Skip transactions from this moment on.")
   @Nullable String until;
 
   @Option(

@@ -1,7 +1,7 @@
 package conclave.cli.files;
 
+import conclave.admin.text.Sizes;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.Sizes;
 import conclave.protocol.MalformedRecordException;
 import conclave.storage.log.LogFile;
 import conclave.storage.log.LogItem;

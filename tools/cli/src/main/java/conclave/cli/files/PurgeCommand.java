@@ -1,8 +1,8 @@
 package conclave.cli.files;
 
+import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.Sizes;
 import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;

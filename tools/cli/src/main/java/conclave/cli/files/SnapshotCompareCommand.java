@@ -2,6 +2,7 @@ package conclave.cli.files;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.SizeOption;
 import conclave.recipes.json.Json;
 import conclave.storage.snapshot.SnapshotFile;
 import java.io.IOException;
@@ -48,8 +49,9 @@ final class SnapshotCompareCommand extends FileCommand {
 
   @Option(
       names = {"-b", "--bytes"},
-      paramLabel = "BYTES",
-      description = "Only report changes of more than this number of bytes.")
+      paramLabel = "SIZE",
+      converter = SizeOption.class,
+      description = "Only report changes of more than this size, such as 500 (bytes) or 4KiB.")
   @Nullable Long bytes;
 
   @Option(

@@ -7,11 +7,8 @@ import conclave.cli.common.ExitCode;
 import conclave.protocol.EphemeralOwner;
 import conclave.protocol.Txn;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -41,27 +38,6 @@ final class Texts {
       throw new CommandFailure(
           ExitCode.USAGE,
           option + " must be a hexadecimal number such as 0x100000001, not \"" + text + "\".",
-          e);
-    }
-  }
-
-  /** Parses a date, or a date with a time. Without a time zone, it is in UTC. */
-  static long epochMs(String option, String text) throws CommandFailure {
-    try {
-      if (text.indexOf('T') < 0) {
-        return LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant().toEpochMilli();
-      }
-      boolean zoned = text.matches(".*(Z|[+-]\\d\\d:?\\d\\d)$");
-      return zoned
-          ? DateTimeFormatter.ISO_OFFSET_DATE_TIME.parse(text, Instant::from).toEpochMilli()
-          : LocalDateTime.parse(text).toInstant(ZoneOffset.UTC).toEpochMilli();
-    } catch (DateTimeParseException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          option
-              + " must be a time such as 2026-11-22T07:30:00Z (UTC without a zone), not \""
-              + text
-              + "\".",
           e);
     }
   }

@@ -1,7 +1,9 @@
 package conclave.cli.files;
 
+import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.MomentOption;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Txn;
@@ -10,15 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Selects transactions.
  *
- * @param untilMs exclusive, whereas {@code toZxid} is inclusive
+ * @param since selects the transactions after this moment; null for no limit
+ * @param until selects the other transactions; null for no limit
  * @param session null for all sessions
  * @param path a znode whose subtree is selected; null for all znodes
  */
 record TxnFilter(
     long fromZxid,
     long toZxid,
-    long sinceMs,
-    long untilMs,
+    @Nullable Moment since,
+    @Nullable Moment until,
     @Nullable Long session,
     @Nullable String path) {
 
@@ -37,20 +40,27 @@ record TxnFilter(
     return new TxnFilter(
         from == null ? 0 : Texts.number("--from", from),
         to == null ? Long.MAX_VALUE : Texts.number("--to", to),
-        since == null ? Long.MIN_VALUE : Texts.epochMs("--since", since),
-        until == null ? Long.MAX_VALUE : Texts.epochMs("--until", until),
+        since == null ? null : MomentOption.boundInUtc("--since", since),
+        until == null ? null : MomentOption.boundInUtc("--until", until),
         session == null ? null : Texts.number("--session", session),
         path);
   }
 
   boolean accepts(LoggedTxn txn) {
-    long timeMs = txn.header().timeMs();
     return txn.zxid() >= fromZxid
         && txn.zxid() <= toZxid
-        && timeMs >= sinceMs
-        && timeMs < untilMs
+        && (since == null || follows(txn, since))
+        && (until == null || !follows(txn, until))
         && (session == null || session == txn.header().clientId())
         && (path == null || touches(txn.txn(), path));
+  }
+
+  /** A transaction of the very millisecond follows a time. */
+  private static boolean follows(LoggedTxn txn, Moment moment) {
+    if (moment instanceof Moment.AtTime at) {
+      return txn.header().timeMs() >= at.time().toInstant().toEpochMilli();
+    }
+    return moment instanceof Moment.AtZxid at && txn.zxid() > at.zxid();
   }
 
   private static boolean touches(Txn txn, String path) {

@@ -1,5 +1,6 @@
 package conclave.cli.history;
 
+import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
@@ -7,7 +8,6 @@ import conclave.cli.common.StandardOutput;
 import conclave.cli.common.VisibleText;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.history.Subtree;
 import conclave.keyspace.KeyRange;
 import conclave.protocol.Paths;

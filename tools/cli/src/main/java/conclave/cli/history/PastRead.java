@@ -1,11 +1,11 @@
 package conclave.cli.history;
 
+import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
 import conclave.client.Node;
 import conclave.history.KeyUndo;
-import conclave.history.Moment;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
 import conclave.protocol.Stat;

@@ -1,15 +1,16 @@
 package conclave.cli.history;
 
+import conclave.admin.text.Moment;
 import conclave.cli.backup.ArchiveOptions;
 import conclave.cli.backup.RepositoryOptions;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
+import conclave.cli.common.MomentOption;
 import conclave.cli.common.PathText;
 import conclave.history.Archive;
 import conclave.history.DataDirectory;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.state.StateMachine;
@@ -55,7 +56,7 @@ public final class SourceOptions {
 
   /** Returns the state at a moment, and reports on standard error how the moment was understood. */
   StateMachine stateAt(String typed) throws CommandFailure, HistoryException {
-    Moment moment = Moment.parse(typed);
+    Moment moment = MomentOption.past(typed);
     StateMachine state = open().stateAt(moment);
     System.err.println(
         "State"

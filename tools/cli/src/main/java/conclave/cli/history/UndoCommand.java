@@ -1,5 +1,6 @@
 package conclave.cli.history;
 
+import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DataText;
 import conclave.cli.common.EtcdClients;
@@ -13,7 +14,6 @@ import conclave.client.ConclaveException;
 import conclave.history.GatewayClient;
 import conclave.history.HistoryException;
 import conclave.history.KeyUndo;
-import conclave.history.Moment;
 import conclave.history.Subtree;
 import conclave.history.UndoPlan;
 import conclave.history.UndoPlan.Action;

@@ -2,6 +2,7 @@ package conclave.cli.shell;
 
 import conclave.cli.common.AclText;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.PathText;
 import conclave.cli.common.StatText;
 import conclave.client.Created;
@@ -10,6 +11,7 @@ import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
 import conclave.recipes.json.Json;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -62,9 +64,11 @@ final class CreateCommand implements ShellCommand {
 
   @Option(
       names = "-t",
-      paramLabel = "MS",
-      description = "TTL: deleted after this time in milliseconds without changes or children.")
-  @Nullable Long ttlMs;
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
+      description =
+          "TTL: deleted after this time without changes or children. A bare number is milliseconds.")
+  @Nullable Duration timeToLive;
 
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
@@ -84,9 +88,9 @@ final class CreateCommand implements ShellCommand {
     Created created =
         shell.ask(
             client ->
-                ttlMs == null
+                timeToLive == null
                     ? client.create(path, bytes, mode, permissions)
-                    : client.createWithTtl(path, bytes, mode, permissions, ttlMs));
+                    : client.createWithTtl(path, bytes, mode, permissions, timeToLive.toMillis()));
     if (shell.json()) {
       shell.printJson(
           Json.object("created", created.path(), "stat", StatText.object(created.stat())));
@@ -100,7 +104,7 @@ final class CreateCommand implements ShellCommand {
   }
 
   private CreateMode mode(Shell shell) throws CommandFailure {
-    boolean ttl = ttlMs != null;
+    boolean ttl = timeToLive != null;
     if (container && (ephemeral || sequential)) {
       throw shell.wrong(
           "-c cannot be combined with -s or -e. Containers cannot be ephemeral or sequential");

@@ -1,10 +1,10 @@
 package conclave.cli.shell;
 
+import conclave.admin.text.Quota;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
-import conclave.console.format.Quota;
 import conclave.protocol.Paths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

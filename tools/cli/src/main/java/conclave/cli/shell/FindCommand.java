@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
+import conclave.cli.common.SizeOption;
 import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.protocol.Paths;
@@ -30,8 +31,9 @@ final class FindCommand implements ShellCommand {
 
   @Option(
       names = "-larger",
-      paramLabel = "BYTES",
-      description = "Data larger than this number of bytes.")
+      paramLabel = "SIZE",
+      converter = SizeOption.class,
+      description = "Data larger than this size, such as 500 (bytes) or 4KiB.")
   long larger = -1;
 
   @Option(

@@ -2,12 +2,12 @@ package conclave.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.text.Quota;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
 import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
-import conclave.console.format.Quota;
 import conclave.recipes.json.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

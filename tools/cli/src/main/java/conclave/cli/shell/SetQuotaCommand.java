@@ -2,15 +2,16 @@ package conclave.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.text.Quota;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.PathText;
+import conclave.cli.common.SizeOption;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
-import conclave.console.format.Quota;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,9 @@ final class SetQuotaCommand implements ShellCommand {
 
   @Option(
       names = "-b",
-      paramLabel = "N",
-      description = "Soft limit on bytes: log a warning above it.")
+      paramLabel = "SIZE",
+      converter = SizeOption.class,
+      description = "Soft limit on bytes, such as 500 or 10MiB: log a warning above it.")
   @Nullable Long bytes;
 
   @Option(
@@ -42,8 +44,9 @@ final class SetQuotaCommand implements ShellCommand {
 
   @Option(
       names = "-B",
-      paramLabel = "N",
-      description = "Hard limit on bytes: refuse writes above it.")
+      paramLabel = "SIZE",
+      converter = SizeOption.class,
+      description = "Hard limit on bytes, such as 500 or 10MiB: refuse writes above it.")
   @Nullable Long hardBytes;
 
   @Parameters(paramLabel = "PATH", converter = PathText.class, description = "The znode.")

@@ -1,8 +1,8 @@
 package conclave.cli.shell;
 
+import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
-import conclave.cli.common.Sizes;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.recipes.json.Json;

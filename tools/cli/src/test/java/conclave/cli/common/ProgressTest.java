@@ -50,7 +50,5 @@ class ProgressTest {
   void progressBeyondTheEstimateIsShownAsComplete() {
     assertThat(Progress.bar(12, 10)).isEqualTo("[" + "#".repeat(30) + "]");
     assertThat(Progress.bar(0, 0)).isEqualTo("[" + ".".repeat(30) + "]");
-    assertThat(Sizes.text(1023)).isEqualTo("1023 B");
-    assertThat(Sizes.text(1536)).isEqualTo("1.5 KiB");
   }
 }

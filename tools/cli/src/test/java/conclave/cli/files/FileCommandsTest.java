@@ -151,8 +151,25 @@ class FileCommandsTest {
     assertThat(log(0, "dump", "--session", "1", data)).isEmpty();
     log(ExitCode.USAGE, "dump", "--from", "new", data);
     assertThat(errors()).contains("--from must be a hexadecimal number");
-    log(ExitCode.USAGE, "dump", "--since", "yesterday", data);
-    assertThat(errors()).contains("2026-11-22T07:30:00Z");
+    log(ExitCode.USAGE, "dump", "--since", "soon", data);
+    assertThat(errors()).contains("--since", "not a moment");
+  }
+
+  @Test
+  void aTimeWithoutAZoneIsInUtcAndTheZoneIsNamed() {
+    assertThat(log(0, "dump", "--since", "2023-11-14T22:13:31", data).lines()).hasSize(2);
+    assertThat(errors()).contains("has no time zone; using UTC");
+  }
+
+  @Test
+  void transactionsAreSelectedByEveryFormOfMoment() {
+    assertThat(log(0, "dump", "--since", "2023-11-14 2:13:31pm PST", data).lines()).hasSize(2);
+    assertThat(log(0, "dump", "--since", "1 week ago", data)).isEmpty();
+    assertThat(log(0, "dump", "--since", "before 0x3", "--until", "4", data))
+        .isEqualTo(log(0, "dump", "--from", "3", "--to", "4", data));
+    assertThat(log(0, "dump", "--until", "2999-01-01", data))
+        .isEqualTo(log(0, "dump", "--until", "now", data))
+        .isEqualTo(log(0, "dump", data));
   }
 
   @Test

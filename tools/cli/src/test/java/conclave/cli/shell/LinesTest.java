@@ -1,11 +1,9 @@
 package conclave.cli.shell;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.cli.common.CommandFailure;
-import conclave.console.format.Quota;
 import conclave.server.config.Guess;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -103,19 +101,5 @@ class LinesTest {
         .isEqualTo("100000003 0.0.0.0:2181,zk2:2182,0.0.0.0:2183");
     assertThat(EnsembleText.members("# x\nserver.1=a:1:2;3\n\nserver.2=b:1:2;3\ntickTime=2000\n"))
         .isEqualTo("server.1=a:1:2;3,server.2=b:1:2;3");
-  }
-
-  @Test
-  void quotasAreReadInEveryFormThatServersWrite() {
-    Quota old = Quota.parse("count=5,bytes=-1".getBytes(UTF_8));
-    assertThat(old).isEqualTo(new Quota(5, -1, -1, -1));
-    Quota full = new Quota(5, 6, 7, 8);
-    assertThat(Quota.parse(full.toBytes())).isEqualTo(full);
-    assertThat(Quota.parse(null)).isEqualTo(Quota.NONE);
-    assertThat(old.with(new Quota(-1, 9, -1, -1))).isEqualTo(new Quota(5, 9, -1, -1));
-    Quota clients = Quota.parse("operationsPerSecond=7,bytes=1".getBytes(UTF_8)).with(full);
-    assertThat(new String(clients.toBytes(), UTF_8)).endsWith(";operationsPerSecond=7");
-    assertThat(Quota.pathOf(Quota.place("/a/b"))).isEqualTo("/a/b");
-    assertThat(Quota.limitsOf("/")).isEqualTo("/zookeeper/quota/zookeeper_limits");
   }
 }

@@ -100,6 +100,7 @@ class ShellTest {
     assertThat(run("delete -v 0 /a/n-0000000000")).isEmpty();
     assertThat(run("create -c /box")).containsExactly("Created /box");
     assertThat(run("create -t 60000 /brief x")).containsExactly("Created /brief");
+    assertThat(run("create -t 1m /minute x")).containsExactly("Created /minute");
     assertThat(run("create /null")).containsExactly("Created /null");
     assertThat(run("get /null")).containsExactly("null");
   }
@@ -185,7 +186,7 @@ class ShellTest {
     run("connect " + SERVER.connectString());
     String path = chroot + "/quota";
     run("create " + path);
-    assertThat(run("setquota -n 5 -B 1000 " + path)).isEmpty();
+    assertThat(run("setquota -n 5 -B 1kB " + path)).isEmpty();
     run("create " + path + "/x abc");
     assertThat(run("listquota " + path))
         .containsExactly(
@@ -326,6 +327,7 @@ class ShellTest {
     assertThat(run("find / -name *.conf")).containsExactly("/app/a.conf");
     assertThat(run("find /app -type e")).containsExactly("/app/lock");
     assertThat(run("find /app -data port")).containsExactly("/app/a.conf");
+    assertThat(run("find / -larger 1k")).isEmpty();
     assertThat(run("find / -larger 5")).containsExactly("/app/a.conf");
     assertThat(failing(ExitCode.USAGE, "find / -type z")).contains("must be p or e");
   }

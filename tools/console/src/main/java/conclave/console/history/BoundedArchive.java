@@ -2,11 +2,11 @@ package conclave.console.history;
 
 import static java.util.Objects.requireNonNullElse;
 
+import conclave.admin.text.Moment;
 import conclave.console.web.Kind;
 import conclave.history.Archive;
 import conclave.history.DataDirectory;
 import conclave.history.HistoryException;
-import conclave.history.Moment;
 import conclave.protocol.LoggedTxn;
 import conclave.state.EventSink;
 import conclave.state.StateMachine;

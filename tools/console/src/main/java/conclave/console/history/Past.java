@@ -1,5 +1,6 @@
 package conclave.console.history;
 
+import conclave.admin.text.InvalidTextException;
 import conclave.console.access.Administrators;
 import conclave.console.access.GuardedClient;
 import conclave.console.keys.Gateway;
@@ -36,6 +37,8 @@ public record Past(
           }
           try {
             return handler.serve(call, archive, client);
+          } catch (InvalidTextException e) {
+            throw Kind.BAD_REQUEST.because(e.text());
           } catch (HistoryException e) {
             throw switch (e.kind()) {
               case INVALID -> Kind.BAD_REQUEST.because(e.text());

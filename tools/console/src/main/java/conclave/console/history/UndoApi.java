@@ -2,6 +2,7 @@ package conclave.console.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.text.Moment;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
 import conclave.console.keys.KeyText;
@@ -16,7 +17,6 @@ import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
 import conclave.history.KeyUndo;
-import conclave.history.Moment;
 import conclave.history.Subtree;
 import conclave.history.UndoPlan;
 import conclave.history.UndoWriter;

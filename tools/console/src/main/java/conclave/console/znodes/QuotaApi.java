@@ -3,13 +3,13 @@ package conclave.console.znodes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.text.Quota;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.GuardedWriter;
 import conclave.console.access.Visitors;
 import conclave.console.access.Write;
-import conclave.console.format.Quota;
 import conclave.console.web.Call;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;

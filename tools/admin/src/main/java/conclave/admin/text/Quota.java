@@ -1,4 +1,4 @@
-package conclave.console.format;
+package conclave.admin.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
