@@ -1,6 +1,6 @@
 package conclave.packaging;
 
-import conclave.admin.FourLetterWord;
+import conclave.admin.target.FourLetterWord;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;

@@ -1,5 +1,6 @@
 package conclave.failover;
 
+import conclave.client.ClientOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param parent the parent znode of the lock and the breadcrumb
  * @param self the node of this controller
  * @param secret authenticates requests between controllers; empty for no authentication
+ * @param client TLS, SASL and further credentials for the ensemble; the timeouts are ignored
  */
 public record FailoverConfig(
     Path file,
@@ -26,11 +28,54 @@ public record FailoverConfig(
     Map<Transition, Call> hooks,
     List<FencingMethod> fencing,
     Election election,
-    String secret) {
+    String secret,
+    ClientOptions client) {
   public FailoverConfig {
     nodes = List.copyOf(nodes);
     hooks = Map.copyOf(hooks);
     fencing = List.copyOf(fencing);
+  }
+
+  /** For an ensemble that needs neither TLS nor SASL. */
+  public FailoverConfig(
+      Path file,
+      String ensemble,
+      String parent,
+      Session session,
+      NodeConfig self,
+      List<NodeConfig> nodes,
+      Health health,
+      Map<Transition, Call> hooks,
+      List<FencingMethod> fencing,
+      Election election,
+      String secret) {
+    this(
+        file,
+        ensemble,
+        parent,
+        session,
+        self,
+        nodes,
+        health,
+        hooks,
+        fencing,
+        election,
+        secret,
+        ClientOptions.defaults());
+  }
+
+  /** Returns a copy that connects with the TLS, SASL and credentials of these options. */
+  public FailoverConfig withClient(ClientOptions options) {
+    return new FailoverConfig(
+        file, ensemble, parent, session, self, nodes, health, hooks, fencing, election, secret,
+        options);
+  }
+
+  /** Returns a copy that connects to other servers. */
+  public FailoverConfig withEnsemble(String servers) {
+    return new FailoverConfig(
+        file, servers, parent, session, self, nodes, health, hooks, fencing, election, secret,
+        client);
   }
 
   /**
@@ -87,7 +132,8 @@ public record FailoverConfig(
 
   FailoverConfig withElection(Election other) {
     return new FailoverConfig(
-        file, ensemble, parent, session, self, nodes, health, hooks, fencing, other, secret);
+        file, ensemble, parent, session, self, nodes, health, hooks, fencing, other, secret,
+        client);
   }
 
   MachineOptions machineOptions(Roster roster) {

@@ -51,7 +51,10 @@ final class ZnodeAccess {
 
   ClientOptions options() {
     ClientOptions options =
-        ClientOptions.defaults()
+        config
+            .client()
+            .withAcceptReadOnly(false)
+            .withRenewSession(true)
             .withSessionTimeoutMs(config.session().timeoutMs())
             .withRequestTimeoutMs(config.session().timeoutMs())
             .withConnectTimeoutMs(Math.max(500, config.session().timeoutMs() / 3))

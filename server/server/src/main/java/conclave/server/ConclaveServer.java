@@ -257,6 +257,7 @@ public final class ConclaveServer implements AutoCloseable {
         new AdminProbes(status.health(), status),
         new AdminSnapshot(config.adminServer(), permission, replica, parts),
         new AdminRestore(config, permission, replica, parts));
+    status.boundAdmin(http.adminPort());
     http.openMetrics(config, loops, status);
   }
 

@@ -6,6 +6,7 @@ import conclave.keyspace.Request;
 import conclave.protocol.HostPort;
 import conclave.protocol.Zxid;
 import conclave.replica.RoleView;
+import conclave.server.admin.ServerView;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
@@ -116,6 +117,10 @@ final class EtcdMembers {
   private String urlOf(ServerConfig.EnsembleServer server) {
     String advertised = tree.keyspace().clientUrl(id(server.id()));
     return advertised == null ? url(server.addresses().get(0).host()) : advertised;
+  }
+
+  ServerView.EtcdAddress ownAddress() {
+    return new ServerView.EtcdAddress(ownUrl(), clusterId());
   }
 
   private String ownUrl() {

@@ -8,6 +8,7 @@ import conclave.keyspace.KeyspaceService;
 import conclave.protocol.HostPort;
 import conclave.replica.admission.MemoryBudget;
 import conclave.server.admin.RefusalLog;
+import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.HandshakeFailure;
 import conclave.server.config.HeapShares;
@@ -50,6 +51,7 @@ final class EtcdPort implements AutoCloseable {
   private final EventLoopGroup eventLoops;
 
   private final EtcdServer server;
+  private final EtcdMembers members;
 
   /**
    * Opens the port.
@@ -65,7 +67,7 @@ final class EtcdPort implements AutoCloseable {
       SharedTree tree,
       ServerStatus status)
       throws BindException {
-    EtcdMembers members = new EtcdMembers(config.ports().etcd(), listener, replica, tree, status);
+    members = new EtcdMembers(config.ports().etcd(), listener, replica, tree, status);
     KeyspaceService keyspace =
         new ReplicatedKeyspace(replica, tree, status.health(), members::all, members::status);
 
@@ -176,6 +178,10 @@ final class EtcdPort implements AutoCloseable {
 
   long watcherCount() {
     return server.watcherCount();
+  }
+
+  ServerView.EtcdAddress address() {
+    return members.ownAddress();
   }
 
   int port() {

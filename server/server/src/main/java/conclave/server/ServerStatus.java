@@ -1,6 +1,7 @@
 package conclave.server;
 
 import conclave.keyspace.Keyspace;
+import conclave.protocol.HostPort;
 import conclave.protocol.KeeperFlag;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Paths;
@@ -77,6 +78,7 @@ final class ServerStatus implements ServerView {
   private final long startedNanos;
   private volatile @Nullable EtcdPort etcd;
   private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
+  private volatile @Nullable String adminUrl;
   private volatile int clientPort = -1;
   private volatile int secureClientPort = -1;
 
@@ -128,6 +130,24 @@ final class ServerStatus implements ServerView {
 
   void boundSecureClient(int port) {
     secureClientPort = port;
+  }
+
+  /** Takes the AdminServer's port, or -1 if it has none. */
+  void boundAdmin(int port) {
+    ServerConfig.AdminServer admin = config.adminServer();
+    String scheme = admin.forceHttps() ? "https://" : "http://";
+    adminUrl = port < 0 ? null : scheme + new HostPort(admin.address(), port) + admin.commandUrl();
+  }
+
+  @Override
+  public @Nullable String adminUrl() {
+    return adminUrl;
+  }
+
+  @Override
+  public @Nullable EtcdAddress etcdAddress() {
+    EtcdPort port = etcd;
+    return port == null ? null : port.address();
   }
 
   void boundEtcd(EtcdPort port) {

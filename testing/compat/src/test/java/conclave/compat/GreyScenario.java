@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.FourLetterWord;
 import conclave.admin.MemberChanges;
+import conclave.admin.target.FourLetterWord;
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.harness.Await;
@@ -13,7 +14,6 @@ import conclave.harness.RawClient;
 import conclave.protocol.Request.SetData;
 import conclave.protocol.Request.Sync;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -254,10 +254,9 @@ final class GreyScenario {
     ClientOptions options =
         ClientOptions.defaults()
             .withCredentials("digest", "super:secret".getBytes(StandardCharsets.US_ASCII));
-    List<InetSocketAddress> servers =
-        List.of(new InetSocketAddress(leader.host, GreyMember.CLIENT_PORT));
     try (ConclaveClient client = ConclaveClient.connect(leader.address(), options).join()) {
-      MemberChanges changes = new MemberChanges(client, servers, options, step -> {});
+      MemberChanges changes =
+          new MemberChanges(client, Target.of(leader.address(), options), step -> {});
       assertThat(changes.lead(faulty.id, Duration.ofMillis(WAIT_MS)))
           .get()
           .asString()

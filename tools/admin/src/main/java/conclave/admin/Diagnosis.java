@@ -77,7 +77,7 @@ final class Diagnosis {
   }
 
   private void checkQuorum() {
-    if (!report.hasQuorum()) {
+    if (!report.hasQuorum() || report.leader() == null) {
       boolean mayHaveOne =
           report.votersUp() > 0
               || report.servers().stream()

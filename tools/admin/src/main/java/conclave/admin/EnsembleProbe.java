@@ -1,5 +1,6 @@
 package conclave.admin;
 
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
@@ -35,15 +36,16 @@ public record EnsembleProbe(
   /** Opens a session with exactly this server, reads the configuration and closes the session. */
   static EnsembleProbe ask(String address, ClientOptions options, int timeoutMs) {
     CompletableFuture<ConclaveClient> connecting =
-        ConclaveClient.connect(
-            address,
-            options
-                .withSessionTimeoutMs(Math.max(1_000, timeoutMs))
-                .withConnectTimeoutMs(timeoutMs)
-                .withRequestTimeoutMs(timeoutMs)
-                .withFirstConnectWithinMs(0)
-                .withAcceptReadOnly(false)
-                .withRenewSession(false));
+        Target.of(
+                address,
+                options
+                    .withSessionTimeoutMs(Math.max(1_000, timeoutMs))
+                    .withConnectTimeoutMs(timeoutMs)
+                    .withRequestTimeoutMs(timeoutMs)
+                    .withFirstConnectWithinMs(0)
+                    .withAcceptReadOnly(false)
+                    .withRenewSession(false))
+            .connect();
     try {
       ConclaveClient client = connecting.get(2L * timeoutMs, TimeUnit.MILLISECONDS);
       return read(client, timeoutMs);

@@ -1,9 +1,10 @@
 package conclave.admin;
 
+import conclave.admin.target.Queries;
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of an ensemble, derived from the status of its servers.
  *
+ * @param servers the listed ones, followed by the other members that were found
+ * @param listed the number of listed servers
  * @param leader the leader of the latest epoch, or a standalone server; null without a leader
  * @param voters number of voters in the configuration, or of the listed ones if it is unknown
  * @param votersUp the leader and its known followers
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record EnsembleReport(
     List<MemberStatus> servers,
+    int listed,
     @Nullable MemberStatus leader,
     long voters,
     long votersUp,
@@ -29,18 +33,21 @@ public record EnsembleReport(
       List.of("SERVER", "ROLE", "ZXID", "EPOCH", "CLIENTS", "OUTSTANDING", "LAG", "VERSION");
 
   /**
-   * Queries the servers, and opens a short session with the leader. Blocks.
+   * Queries the listed servers, opens a short session with one of them, and queries the other
+   * members of its ensemble. Blocks.
    *
-   * @param options TLS and credentials
    * @param timeoutMs for each answer
    */
-  public static EnsembleReport ask(
-      List<InetSocketAddress> servers, ClientOptions options, int timeoutMs) {
-    List<MemberStatus> all =
+  public static EnsembleReport ask(Target target, int timeoutMs) {
+    ClientOptions options = target.options();
+    List<MemberStatus> listed =
         Queries.askAll(
-            servers,
-            at -> MemberStatus.ask(at.getHostString(), at.getPort(), options.tls(), timeoutMs));
-    return of(all, probe(all, options, timeoutMs));
+            target.listed(),
+            at -> MemberStatus.ask(at.host(), at.port(), options.tls(), timeoutMs));
+    EnsembleProbe probe = probe(listed, options, timeoutMs);
+    List<MemberStatus> all = new ArrayList<>(listed);
+    Roster.unlisted(target, probe, timeoutMs).values().forEach(found -> all.add(found.status()));
+    return of(all, listed.size(), probe);
   }
 
   /** Opens a short session with the leader, or else with a follower. Blocks. */
@@ -79,14 +86,18 @@ public record EnsembleReport(
 
   /** Returns a report from four-letter words and a {@link #probe}. */
   public static EnsembleReport of(List<MemberStatus> servers, EnsembleProbe probe) {
+    return of(servers, servers.size(), probe);
+  }
+
+  private static EnsembleReport of(List<MemberStatus> servers, int listed, EnsembleProbe probe) {
     MemberStatus leader = leader(servers);
     if (leader == null && servers.size() == 1 && servers.get(0).role().equals("standalone")) {
-      return new EnsembleReport(servers, servers.get(0), 1, 1, probe);
+      return new EnsembleReport(servers, listed, servers.get(0), 1, 1, probe);
     }
     long voters = servers.stream().filter(server -> !server.isObserver()).count();
     long up = servers.stream().filter(server -> server.role().equals("follower")).count();
     if (leader == null) {
-      return new EnsembleReport(servers, null, Math.max(voters, probe.voters()), up, probe);
+      return new EnsembleReport(servers, listed, null, Math.max(voters, probe.voters()), up, probe);
     }
     // The configuration and the leader include servers that were not listed.
     long size = probe.voters() > 0 ? probe.voters() : leader.monitored("quorum_size");
@@ -95,7 +106,7 @@ public record EnsembleReport(
     long silent = Math.max(0, leader.monitored("silent_voters"));
     long all = size > 0 ? size : voters;
     long following = synced >= 0 ? Math.max(0, synced - withoutVote - silent) : up;
-    return new EnsembleReport(servers, leader, all, Math.min(all, 1 + following), probe);
+    return new EnsembleReport(servers, listed, leader, all, Math.min(all, 1 + following), probe);
   }
 
   /** Judges the ensemble at the present time. */
@@ -117,9 +128,11 @@ public record EnsembleReport(
     return Math.max(0, Math.min(votersUp, voters - stalled) - (voters / 2 + 1));
   }
 
-  /** Whether there is a leader with a quorum, or a standalone server. */
+  /** Whether there is a leader with a quorum, or a standalone server. The leader may be unknown. */
   public boolean hasQuorum() {
-    return leader != null && (probe.commits() || isMajority());
+    return leader == null
+        ? probe.commits() && probe.config() != null
+        : probe.commits() || isMajority();
   }
 
   private boolean isMajority() {
@@ -130,7 +143,7 @@ public record EnsembleReport(
   public String table() {
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS);
-    for (MemberStatus server : servers) {
+    for (MemberStatus server : servers.subList(0, listed)) {
       rows.add(row(server));
     }
     int[] widths = new int[COLUMNS.size()];
@@ -302,7 +315,9 @@ public record EnsembleReport(
                 "voters_up",
                 votersUp,
                 "servers",
-                servers.stream().map(this::json).toList(),
+                servers.stream().limit(listed).map(this::json).toList(),
+                "unlisted",
+                servers.stream().skip(listed).map(this::json).toList(),
                 "ensemble_id",
                 identities().ensembleId(),
                 "verdict",

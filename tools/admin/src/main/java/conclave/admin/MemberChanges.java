@@ -2,7 +2,7 @@ package conclave.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.client.ClientOptions;
+import conclave.admin.target.Target;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.DeadlineException;
@@ -14,7 +14,6 @@ import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Request;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -34,26 +33,33 @@ import org.jspecify.annotations.Nullable;
 public final class MemberChanges {
   private static final long PAUSE_MS = 200;
 
+  private static final int ANSWER_WITHIN_MS = 3_000;
+
   private final ConclaveClient client;
-  private final List<InetSocketAddress> servers;
-  private final ClientOptions options;
+  private final Target target;
   private final Consumer<String> progress;
+  private final boolean isDryRun;
 
   /**
    * @param client for changes, it needs permission to write {@code /zookeeper/config}
-   * @param servers the client addresses that the operator has given
-   * @param options for short sessions with each member
+   * @param target for short sessions with each member
    * @param progress receives a sentence for each step
    */
-  public MemberChanges(
-      ConclaveClient client,
-      List<InetSocketAddress> servers,
-      ClientOptions options,
-      Consumer<String> progress) {
+  public MemberChanges(ConclaveClient client, Target target, Consumer<String> progress) {
+    this(client, target, progress, false);
+  }
+
+  private MemberChanges(
+      ConclaveClient client, Target target, Consumer<String> progress, boolean isDryRun) {
     this.client = client;
-    this.servers = servers;
-    this.options = options;
+    this.target = target;
     this.progress = progress;
+    this.isDryRun = isDryRun;
+  }
+
+  /** Returns a copy that checks and reports each change of members, but doesn't make it. */
+  public MemberChanges dryRun() {
+    return new MemberChanges(client, target, progress, true);
   }
 
   /** Returns the members and their state. */
@@ -67,7 +73,7 @@ public final class MemberChanges {
     if (candidate != null) {
       all.putIfAbsent(candidate.serverId(), candidate);
     }
-    return Roster.ask(config, all.values(), servers, options);
+    return Roster.ask(config, all.values(), target, ANSWER_WITHIN_MS);
   }
 
   /** Returns the latest configuration; that of a standalone server has no members. */
@@ -101,11 +107,15 @@ public final class MemberChanges {
     if (old == null || MemberPlan.hasSameAddresses(old, server)) {
       return add(server, limit);
     }
-    if (Roster.ask(config(), List.of(old), servers, options).roles().containsKey(id)) {
+    if (Roster.ask(config(), List.of(old), target, ANSWER_WITHIN_MS).roles().containsKey(id)) {
       return Optional.of(
           "Server %d is running. Stop it first, or give the new server another id".formatted(id));
     }
     Optional<String> failure = remove(Set.of(id), limit);
+    if (isDryRun && failure.isEmpty()) {
+      progress.accept("Would add " + MemberPlan.line(server) + ".");
+      return failure;
+    }
     return failure.isPresent() ? failure : add(server, limit);
   }
 
@@ -115,6 +125,9 @@ public final class MemberChanges {
   }
 
   private Optional<String> run(MemberPlan plan, Duration limit) throws InterruptedException {
+    if (isDryRun) {
+      return preview(plan);
+    }
     MemberProcedure procedure = new MemberProcedure(plan, limit.toMillis(), nowMs());
     Set<String> reported = new HashSet<>(Set.of(""));
     while (true) {
@@ -132,6 +145,26 @@ public final class MemberChanges {
       }
       Thread.sleep(PAUSE_MS);
     }
+  }
+
+  private Optional<String> preview(MemberPlan plan) {
+    EnsembleMember joining = plan.joining();
+    Roster roster = roster(joining);
+    MemberStep step = plan.firstStep(roster.config(), roster.serving().keySet());
+    if (step instanceof MemberStep.Refuse refusal) {
+      return Optional.of(refusal.reason());
+    }
+    if (step instanceof MemberStep.Done) {
+      progress.accept("Nothing would change.");
+      return Optional.empty();
+    }
+    if (joining != null) {
+      progress.accept("Would add " + MemberPlan.line(joining) + ".");
+    }
+    roster.config().members().values().stream()
+        .filter(member -> plan.leaving().contains(member.serverId()))
+        .forEach(member -> progress.accept("Would remove " + MemberPlan.line(member) + "."));
+    return Optional.empty();
   }
 
   private MemberStep attempt(MemberProcedure procedure, @Nullable EnsembleMember candidate) {

@@ -1,5 +1,6 @@
 package conclave.admin;
 
+import conclave.admin.target.FourLetterWord;
 import conclave.client.TlsOptions;
 import conclave.protocol.Zxid;
 import java.io.EOFException;

@@ -1,15 +1,18 @@
 package conclave.admin;
 
+import conclave.admin.target.Queries;
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
-import java.net.InetSocketAddress;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,60 +21,62 @@ import java.util.stream.Collectors;
 /**
  * An ensemble's configuration, and which of its servers are up.
  *
- * @param roles by id, for each server that serves and has caught up with this configuration
+ * @param serving by id, each server that serves and has caught up with this configuration
  */
-public record Roster(MembershipText config, Map<Long, String> roles) {
-  private static final int TIMEOUT_MS = 3_000;
-  private static final Set<String> ANY_ADDRESS = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
+  /** A member at the client port where it has answered. */
+  public record Found(HostPort address, MemberStatus status) {}
 
-  /**
-   * Asks each of the servers. Blocks.
-   *
-   * @param known client addresses from the operator, for members whose line has none
-   */
+  /** Asks the listed servers, and these members at their probable addresses. Blocks. */
   static Roster ask(
-      MembershipText config,
-      Collection<EnsembleMember> servers,
-      List<InetSocketAddress> known,
-      ClientOptions options) {
-    Set<HostPort> addresses = new LinkedHashSet<>();
-    known.forEach(at -> addresses.add(new HostPort(at.getHostString(), at.getPort())));
-    servers.forEach(server -> addresses.addAll(clientAddresses(server, known, options)));
-    Map<Long, String> roles = new TreeMap<>();
-    for (Answer answer : Queries.askAll(addresses, at -> Answer.from(at, options))) {
+      MembershipText config, Collection<EnsembleMember> servers, Target target, int timeoutMs) {
+    Set<HostPort> addresses = new LinkedHashSet<>(target.listed());
+    servers.forEach(server -> addresses.addAll(target.clientPortsOf(server)));
+    SortedMap<Long, Found> serving = new TreeMap<>();
+    for (Answer answer :
+        Queries.askAll(addresses, at -> Answer.from(at, target.options(), timeoutMs))) {
       List<EnsembleMember> matching =
           servers.stream()
-              .filter(
-                  server -> answer.isFrom(server, config, clientAddresses(server, known, options)))
+              .filter(server -> answer.isFrom(server, config, target.clientPortsOf(server)))
               .toList();
       if (matching.size() == 1) {
-        roles.put(matching.get(0).serverId(), answer.status().role());
+        serving.putIfAbsent(
+            matching.get(0).serverId(), new Found(answer.address(), answer.status()));
       }
     }
-    return new Roster(config, Map.copyOf(roles));
+    return new Roster(config, Collections.unmodifiableSortedMap(serving));
   }
 
-  /** A line names only the port without TLS, or none. Then the known servers' ports are tried. */
-  private static List<HostPort> clientAddresses(
-      EnsembleMember server, List<InetSocketAddress> known, ClientOptions options) {
-    HostPort client = server.client();
-    String host =
-        client == null || ANY_ADDRESS.contains(client.host())
-            ? server.addresses().get(0).host()
-            : client.host();
-    return client != null && options.tls() == null
-        ? List.of(new HostPort(host, client.port()))
-        : known.stream().map(at -> new HostPort(host, at.getPort())).toList();
+  /**
+   * Finds the serving members that the target doesn't list, by id. Blocks, unless the target lists
+   * as many servers as there are members.
+   */
+  public static SortedMap<Long, Found> unlisted(Target target, EnsembleProbe probe, int timeoutMs) {
+    SortedMap<Long, Found> found = new TreeMap<>();
+    MembershipText config = probe.config();
+    List<HostPort> listed = target.listed();
+    if (config != null && Set.copyOf(listed).size() < config.members().size()) {
+      found.putAll(ask(config, config.members().values(), target, timeoutMs).serving());
+      found.values().removeIf(member -> listed.contains(member.address()));
+    }
+    return found;
+  }
+
+  /** Returns the roles of the serving members, by id. */
+  public Map<Long, String> roles() {
+    Map<Long, String> roles = new TreeMap<>();
+    serving.forEach((id, member) -> roles.put(id, member.status().role()));
+    return roles;
   }
 
   private record Answer(HostPort address, MemberStatus status, EnsembleProbe session) {
-    static Answer from(HostPort at, ClientOptions options) {
-      MemberStatus status = MemberStatus.ask(at.host(), at.port(), options.tls(), TIMEOUT_MS);
+    static Answer from(HostPort at, ClientOptions options, int timeoutMs) {
+      MemberStatus status = MemberStatus.ask(at.host(), at.port(), options.tls(), timeoutMs);
       return new Answer(
           at,
           status,
           status.problem() == null
-              ? EnsembleProbe.ask(status.address(), options, TIMEOUT_MS)
+              ? EnsembleProbe.ask(status.address(), options, timeoutMs)
               : EnsembleProbe.NOTHING);
     }
 

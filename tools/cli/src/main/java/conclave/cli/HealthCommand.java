@@ -1,17 +1,27 @@
 package conclave.cli;
 
+import conclave.admin.target.HttpEndpoint;
+import conclave.admin.target.Queries;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.ProbeAnswer;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
 import conclave.cli.common.VisibleText;
+import conclave.protocol.HostPort;
+import conclave.recipes.json.Json;
+import conclave.server.config.Environment;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,6 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "A server is ready if it serves clients, has caught up with the leader and hasn't diverged."
           + " The command asks the AdminServer, and prints the reasons for a failure."
+          + " With --server, it finds the AdminServer of each listed client port, and checks all."
     },
     footer = {
       "@|bold Exit status:|@",
@@ -31,7 +42,8 @@ import picocli.CommandLine.Parameters;
       "",
       "@|bold Examples:|@",
       "  conclave health",
-      "  conclave health --live zk1:8080"
+      "  conclave health --live zk1:8080",
+      "  conclave health --server zk1:2181,zk2:2181,zk3:2181"
     })
 final class HealthCommand implements Callable<Integer> {
   private static final int DEFAULT_PORT = 8080;
@@ -39,8 +51,9 @@ final class HealthCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "HOST[:PORT]",
-      description = "The AdminServer; with https:// in front for TLS. Default: 127.0.0.1:8080.")
-  String address = "127.0.0.1";
+      description =
+          "The AdminServer; with https:// in front for TLS. Default: 127.0.0.1:8080, or what the server's CONCLAVE_ADMIN_* variables and JVMFLAGS set.")
+  @Nullable String address;
 
   @Option(
       names = {"--live"},
@@ -49,9 +62,15 @@ final class HealthCommand implements Callable<Integer> {
 
   @Option(
       names = {"--timeout"},
-      paramLabel = "MS",
-      description = "Time limit to connect, and for the answer, in milliseconds. Default: 5000.")
-  int timeoutMs = 5_000;
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
+      description = "Time limit for the answer; a bare number means milliseconds. Default: 5s.")
+  Duration timeout = Duration.ofSeconds(5);
+
+  @Option(names = "--json", description = "Print one JSON object for each server.")
+  boolean json;
+
+  @Mixin TargetOptions connection = new TargetOptions();
 
   /**
    * Reads the usual arguments of a probe without picocli, which would take most of the run time.
@@ -70,54 +89,101 @@ final class HealthCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    if (timeoutMs <= 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--timeout must be positive.");
+    int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
+    if (connection.typedServers() == null) {
+      HttpEndpoint server = endpoint(address == null ? localAddress() : address);
+      return print(server.url().getAuthority(), "", reasons(server, timeoutMs));
     }
-    String state = live ? "live" : "ready";
-    URI page = page(state);
-    List<?> reasons;
-    try {
-      reasons = reasons(page);
-    } catch (IOException e) {
-      // Not NO_CONNECTION: Docker defines only 0 and 1 for a health check.
-      reasons = List.of("no valid answer from " + page + " (" + e + ")");
+    Target target = connection.target(address);
+    List<HostPort> servers = TargetOptions.listed(target);
+    if (servers.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "List the servers; health doesn't look up srv: names.");
     }
-    if (reasons.isEmpty()) {
-      System.out.println(state);
-      return ExitCode.DONE;
+    List<List<?>> all = Queries.askAll(servers, server -> reasons(target, server, timeoutMs));
+    int code = ExitCode.DONE;
+    for (int i = 0; i < servers.size(); i++) {
+      String name = servers.get(i).toString();
+      code = Math.max(code, print(name, name + ": ", all.get(i)));
     }
-    for (Object reason : reasons) {
-      System.out.println(VisibleText.of("not " + state + ": " + reason));
-    }
-    return ExitCode.REFUSED;
+    return code;
   }
 
-  private URI page(String name) throws CommandFailure {
-    String advice = "\"" + address + "\" is no address. Use HOST:PORT or https://HOST:PORT.";
+  private String state() {
+    return live ? "live" : "ready";
+  }
+
+  private int print(String server, String prefix, List<?> reasons) {
+    if (json) {
+      System.out.println(
+          Json.line(Json.object("server", server, state(), reasons.isEmpty(), "reasons", reasons)));
+    } else if (reasons.isEmpty()) {
+      System.out.println(prefix + state());
+    } else {
+      reasons.forEach(
+          reason -> System.out.println(VisibleText.of(prefix + "not " + state() + ": " + reason)));
+    }
+    // Not NO_CONNECTION: Docker defines only 0 and 1 for a health check.
+    return reasons.isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  /** Returns the AdminServer of a server that has this process's variables and flags. */
+  private static String localAddress() {
+    Environment variables = Environment.ofThisProcess();
+    String host = Consoles.host(setting(variables, "admin.serverAddress", ""), Consoles.LOOPBACK);
+    boolean isHttps = Boolean.parseBoolean(setting(variables, "admin.forceHttps", "false"));
+    return (isHttps ? "https://" : "http://")
+        + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
+        + ":"
+        + setting(variables, "admin.serverPort", Integer.toString(DEFAULT_PORT));
+  }
+
+  private static String setting(Environment variables, String key, String byDefault) {
+    String value = variables.setting(key);
+    return value == null ? System.getProperty("zookeeper." + key, byDefault) : value;
+  }
+
+  private HttpEndpoint endpoint(String text) throws CommandFailure {
+    URI url = HttpEndpoint.parse(text.contains("://") ? text : "http://" + text);
+    if (url == null || url.getRawPath().length() > 1) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "\"" + text + "\" is no address. Use HOST:PORT or https://HOST:PORT.");
+    }
+    int port = url.getPort() < 0 ? DEFAULT_PORT : url.getPort();
+    URI root = URI.create(url.getScheme() + "://" + url.getHost() + ":" + port);
+    // The AdminServer may have another authority than the client port, named by javax.net.ssl.*.
+    boolean usesOptions =
+        root.getScheme().equals("https") && System.getProperty("javax.net.ssl.trustStore") == null;
+    return usesOptions ? connection.target().endpoint(root) : new HttpEndpoint(root, null);
+  }
+
+  private List<?> reasons(Target target, HostPort server, int timeoutMs) {
     try {
-      URI uri = new URI(address.contains("://") ? address : "http://" + address);
-      if (uri.getHost() == null
-          || uri.getPort() > 65_535
-          || uri.getRawPath().length() > 1
-          || !List.of("http", "https").contains(uri.getScheme())) {
-        throw new CommandFailure(ExitCode.USAGE, advice);
-      }
-      int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
-      return new URI(uri.getScheme(), null, uri.getHost(), port, "/" + name, null, null);
-    } catch (URISyntaxException e) {
-      throw new CommandFailure(ExitCode.USAGE, advice, e);
+      Optional<HttpEndpoint> commands = target.adminServer(server, timeoutMs);
+      return commands.isEmpty()
+          ? List.of("it names no AdminServer that can be reached from here; give that address")
+          : reasons(target.endpoint(commands.get().url().resolve("/")), timeoutMs);
+    } catch (IOException e) {
+      return List.of("no answer from its client port (" + e.getMessage() + ")");
     }
   }
 
   /** Returns why the probe fails; nothing if it succeeds. */
-  private List<?> reasons(URI page) throws IOException {
-    ProbeAnswer answer = ProbeAnswer.from(page, timeoutMs);
-    // The body counts, too, because many other programs use port 8080.
-    if (answer.fields().get("reasons") instanceof List<?> reasons
-        && reasons.isEmpty() == (answer.status() == 200)) {
-      return reasons;
+  private List<?> reasons(HttpEndpoint server, int timeoutMs) {
+    URI page = server.url().resolve("/" + state());
+    try (HttpEndpoint.Response answer = server.get("/" + state(), timeoutMs)) {
+      // The body counts, too, because many other programs use port 8080.
+      if (answer.json().get("reasons") instanceof List<?> reasons
+          && reasons.isEmpty() == (answer.status() == 200)) {
+        return reasons;
+      }
+      return List.of(
+          page
+              + " (HTTP "
+              + answer.status()
+              + ") isn't the AdminServer of Conclave 0.3.0 or later");
+    } catch (IOException e) {
+      return List.of("no valid answer from " + page + " (" + e + ")");
     }
-    return List.of(
-        page + " (HTTP " + answer.status() + ") isn't the AdminServer of Conclave 0.3.0 or later");
   }
 }

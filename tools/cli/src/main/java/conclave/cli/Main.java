@@ -39,6 +39,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -123,7 +124,7 @@ public final class Main {
    */
   private static String[] commandFirst(String... words) {
     List<String> sorted = new ArrayList<>(List.of(words));
-    for (int i = 1; i < words.length && words[0].startsWith("--"); i++) {
+    for (int i = 1; i < words.length && words[0].matches("--.*|-S"); i++) {
       if (COMMANDS.containsKey(words[i])) {
         sorted.add(0, sorted.remove(i));
         break;
@@ -176,7 +177,8 @@ public final class Main {
       return ExitCode.USAGE;
     }
     if (args[0].equals("help")) {
-      return args.length > 1 ? execute(args[1], "--help") : execute("--help");
+      return execute(
+          Stream.concat(Stream.of(args).skip(1), Stream.of("--help")).toArray(String[]::new));
     }
     return args[0].startsWith("-") ? line.execute(args) : unknownCommand(args);
   }
@@ -207,9 +209,11 @@ public final class Main {
             .anyMatch(parameter -> parameter.paramLabel().equals("DATA"));
     if (unmatched.isUnknownOption()) {
       List<String> near = unmatched.getSuggestions();
+      OptionSpec meant =
+          near.isEmpty() ? null : e.getCommandLine().getCommandSpec().findOption(near.get(0));
       return "Unknown option: "
           + unmatched.getUnmatched().get(0)
-          + (near.isEmpty() ? "." : "; did you mean " + near.get(0) + "?")
+          + (meant == null ? "." : "; did you mean " + meant.longestName() + "?")
           + (takesData ? " Put -- before data that begins with a dash." : "");
     }
     return "Too many arguments: "

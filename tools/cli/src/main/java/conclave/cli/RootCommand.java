@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
       "\"conclave COMMAND --help\" explains a command.",
       "",
       "@|bold Examples:|@",
-      "  conclave server                                  # port 2181, data in ./data",
-      "  conclave create /config/url https://example.org  # in another terminal",
+      "  conclave server                                     # on port 2181",
+      "  conclave create -p /config/url https://example.org  # in another terminal",
       "  conclave get /config/url",
       "  conclave shell zk1:2181,zk2:2181",
       "",
@@ -33,12 +33,13 @@ import picocli.CommandLine.Spec;
       "  143  A server was killed by a second signal.",
       "",
       "@|bold Environment:|@",
-      "  CONCLAVE_SERVER  Servers to connect to. Default: localhost:2181.",
-      "  JAVA_HOME        Java 17 or newer. Default: the newest that is installed.",
-      "  JVMFLAGS         JVM options, such as -Dzookeeper.* properties.",
-      "  SERVER_JVMFLAGS  The same for servers only.",
-      "  ZK_SERVER_HEAP   Heap of a server in MB. Default: a quarter of the memory.",
-      "  JMXPORT          Port for JMX; with JMXAUTH, JMXSSL and JMXHOSTNAME."
+      "  CONCLAVE_SERVER   Servers to connect to. Default: localhost:2181.",
+      "  CONCLAVE_PROFILE  A file with servers, certificates and credentials.",
+      "  JAVA_HOME         Java 17 or newer. Default: the newest that is installed.",
+      "  JVMFLAGS          JVM options, such as -Dzookeeper.* properties.",
+      "  SERVER_JVMFLAGS   The same for servers only.",
+      "  ZK_SERVER_HEAP    Heap of a server in MB. Default: a quarter of the memory.",
+      "  JMXPORT           Port for JMX; with JMXAUTH, JMXSSL and JMXHOSTNAME."
     })
 final class RootCommand implements Runnable {
   @Option(

@@ -1,22 +1,21 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
-import conclave.cli.common.ClientSasl;
-import conclave.cli.common.ClientTls;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
 import conclave.cli.common.VisibleText;
-import conclave.cli.shell.OneCommand;
-import conclave.client.ClientOptions;
-import conclave.client.ConnectString;
 import java.io.PrintStream;
-import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,23 +35,21 @@ import picocli.CommandLine.Parameters;
     footer = {
       "@|bold Exit status:|@",
       "  0  There is a leader, and it has a quorum.",
-      "  1  None of the listed servers is a leader with a quorum.",
+      "  1  No leader with a quorum was found.",
       "  2  Wrong arguments.",
       "",
       "@|bold Examples:|@",
       "  conclave status zk1:2181,zk2:2181,zk3:2181",
-      "  conclave status --watch 2 localhost:2181 localhost:2182 localhost:2183",
+      "  conclave status --watch 2s localhost:2181 localhost:2182 localhost:2183",
       "  conclave status --json zk1:2181,zk2:2181,zk3:2181 | jq .leader"
     })
 final class StatusCommand implements Callable<Integer> {
-  private static final int DEFAULT_TIMEOUT_MS = 2_000;
   private static final String CLEAR = "\u001b[H\u001b[2J";
 
   @Parameters(
       arity = "0..*",
       paramLabel = "HOST:PORT[,...]",
-      description =
-          "The servers. Default: $CONCLAVE_SERVER, else " + OneCommand.DEFAULT_SERVERS + ".")
+      description = "The servers, as for --server. The command finds the other members from them.")
   List<String> hosts = new ArrayList<>();
 
   @Option(
@@ -62,27 +59,30 @@ final class StatusCommand implements Callable<Integer> {
 
   @Option(
       names = {"--watch"},
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
       description = "Repeat at this interval until Ctrl-C.")
-  int watchSeconds;
+  Duration interval = Duration.ZERO;
 
   @Option(
       names = {"--timeout"},
-      paramLabel = "MS",
-      description = "Time limit for each server, in milliseconds. Default: 2000.")
-  int timeoutMs = DEFAULT_TIMEOUT_MS;
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
+      description = "Time limit for each server; a bare number means milliseconds. Default: 2s.")
+  Duration timeout = Duration.ofSeconds(2);
+
+  @Mixin TargetOptions connection = new TargetOptions();
 
   @Override
   public Integer call() throws CommandFailure {
-    List<InetSocketAddress> servers = servers();
-    if (timeoutMs <= 0 || watchSeconds < 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--timeout and --watch must be positive.");
-    }
-    ClientOptions options = ClientSasl.addTo(ClientTls.addTo(ClientOptions.defaults()));
+    int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
+    long intervalMs = Timeouts.ms("--watch", interval);
+    Target target = connection.target(String.join(",", hosts));
+    TargetOptions.listed(target);
     PrintStream out = StandardOutput.open(false);
     while (true) {
-      EnsembleReport report = EnsembleReport.ask(servers, options, timeoutMs);
-      if (watchSeconds > 0 && !json) {
+      EnsembleReport report = EnsembleReport.ask(target, timeoutMs);
+      if (intervalMs > 0 && !json) {
         System.out.print(CLEAR);
       }
       out.println(
@@ -90,32 +90,19 @@ final class StatusCommand implements Callable<Integer> {
               ? report.json()
               : VisibleText.of(report.table() + report.verdict().text()).stripTrailing());
       out.flush();
-      if (watchSeconds == 0 || !pause(watchSeconds)) {
+      if (intervalMs == 0 || !pause(intervalMs)) {
         return report.hasQuorum() ? ExitCode.DONE : ExitCode.REFUSED;
       }
     }
   }
 
-  private static boolean pause(int seconds) {
+  private static boolean pause(long ms) {
     try {
-      TimeUnit.SECONDS.sleep(seconds);
+      Thread.sleep(ms);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
-    }
-  }
-
-  private List<InetSocketAddress> servers() throws CommandFailure {
-    String text = String.join(",", hosts);
-    if (text.isBlank()) {
-      String set = System.getenv("CONCLAVE_SERVER");
-      text = set == null || set.isBlank() ? OneCommand.DEFAULT_SERVERS : set;
-    }
-    try {
-      return ConnectString.parse(text).servers();
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
     }
   }
 }

@@ -266,6 +266,22 @@ class StartScriptTest {
     assertThat(jmx(call(Map.of("JMXPORT", "9010"), "status", "zk1:2181"))).isEmpty();
   }
 
+  /** The server on the same machine holds these ports. */
+  @Test
+  void shortCommandsIgnoreTheMonitoringPortsInJvmflags() throws Exception {
+    String agent = "-javaagent:/opt/jmx_prometheus_javaagent.jar=7070:zk.yaml";
+    Map<String, String> shared = Map.of("JVMFLAGS", JMX + ".port=9010 " + agent + " -Da=b -Xms4g");
+    assertThat(flags(call(shared, "get", "/")))
+        .contains("-Da=b", "-Xms4g")
+        .doesNotContain(JMX + ".port=9010", agent);
+    assertThat(flags(call(shared, "health")))
+        .contains("-Da=b")
+        .doesNotContain(JMX + ".port=9010", agent, "-Xms4g");
+    assertThat(jmx(call(shared, "failover", "status", "f.yaml"))).isEmpty();
+    assertThat(flags(call(shared, "failover", "f.yaml"))).contains(JMX + ".port=9010", agent);
+    assertThat(jmx(call(Map.of("CLIENT_JVMFLAGS", JMX + ".port=9011"), "shell"))).hasSize(1);
+  }
+
   /** Uses the checkout's own layout, and a fake Maven that records its arguments. */
   @ParameterizedTest
   @ValueSource(

@@ -3,9 +3,12 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
+import conclave.recipes.json.Json;
 import conclave.testkit.TestEnsemble;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -42,6 +45,41 @@ class StatusCommandTest {
       assertThat(status(0, ensemble.connectString()))
           .contains(
               "; 2 of 3 voters are up; if one more fails, writes stop.\nVerdict: warning; no voter may fail.\n");
+    }
+  }
+
+  @Test
+  void oneFollowerLeadsToTheOtherMembers() throws Exception {
+    try (ConfiguredMembers members = new ConfiguredMembers(dir)) {
+      for (int id = 1; id <= 3; id++) {
+        members.configure(id, members.lines(1, 2, 3));
+      }
+      members.serve(1, 2, 3);
+      int leader = (int) members.server(1).role().leader();
+      String follower = members.address(leader % 3 + 1);
+
+      assertThat(status(0, follower))
+          .contains("Leader " + members.address(leader), "3 of 3 voters are up", "Verdict: ok")
+          .containsOnlyOnce(" follower ")
+          .doesNotContain(" leader ");
+      captured.reset();
+      assertThat(Main.execute("status", "--json", "--timeout", "20s", "--server", follower))
+          .isZero();
+      Map<?, ?> json = Json.parseObject(captured.out());
+      assertThat((List<?>) json.get("servers")).hasSize(1);
+      assertThat((List<?>) json.get("unlisted")).hasSize(2);
+
+      members.stop((leader + 1) % 3 + 1);
+      assertThat(status(0, follower)).contains("2 of 3 voters are up", "Verdict: warning");
+    }
+  }
+
+  /** The lines of these members have no client addresses. */
+  @Test
+  void aFollowerThatCommitsProvesAQuorumIfItsLeaderCannotBeFound() {
+    try (TestEnsemble ensemble = TestEnsemble.start(3, ONLY_SRVR)) {
+      assertThat(status(0, ensemble.connectString(ensemble.followers().get(0))))
+          .contains("List all servers", "Verdict: warning");
     }
   }
 

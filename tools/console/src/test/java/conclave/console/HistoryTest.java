@@ -2,10 +2,16 @@ package conclave.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.console.access.Backend;
+import conclave.console.history.BoundedArchive;
 import conclave.harness.Await;
+import conclave.harness.Directories;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class HistoryTest {
   @AutoClose private final Fixture fixture = new Fixture();
@@ -26,6 +32,25 @@ class HistoryTest {
     assertThat(shown.post(undo, "").json().number("written")).isEqualTo(2);
     assertThat(api.data("/app/url")).isEqualTo("db2");
     api.get("undo/app?to=whenever").refused("bad-request");
+  }
+
+  @Test
+  void theHistoryOfAStoppedServerSaysWhereItEnds(@TempDir Path copy) throws Exception {
+    String last = api.post("znodes/early", "").json().object("stat").text("mzxid");
+    assertThat(api.get("history/early").ok().text()).doesNotContain("history ends");
+    Directories.copy(fixture.server.dataDir(), copy);
+    api.create("/late", "");
+    try (Console stale =
+        new Console(
+            new ConsoleOptions(
+                ConsoleOptions.Port.onLoopback(0),
+                Backend.of(fixture.server.connectString()),
+                List::of,
+                null,
+                new BoundedArchive(copy, copy)))) {
+      assertThat(new Api(stale.url(), Map.of()).get("history/late").ok().text())
+          .contains("The history ends at zxid " + last);
+    }
   }
 
   @Test

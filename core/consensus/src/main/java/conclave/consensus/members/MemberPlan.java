@@ -42,6 +42,11 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
     this(joining, leaving, Mode.CATCH_UP);
   }
 
+  /** Returns the step with which the change would begin, if these servers are up. */
+  public MemberStep firstStep(MembershipText config, Set<Long> up) {
+    return next(config, up, false);
+  }
+
   /**
    * @param up the servers that have caught up, as far as the caller knows
    * @param isQuorumShort whether the leader has refused a step for lack of a quorum

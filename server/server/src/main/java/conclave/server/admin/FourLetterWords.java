@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -233,7 +234,18 @@ public final class FourLetterWords {
       out.append("Leader timeout: syncLimit\n");
     }
     view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
-    return out.toString();
+    return out + otherPorts(view);
+  }
+
+  /** Lets the tools find all ports of a server from its client port. */
+  private static String otherPorts(ServerView view) {
+    ServerView.EtcdAddress etcd = view.etcdAddress();
+    return "AdminServer: "
+        + Objects.requireNonNullElse(view.adminUrl(), "none")
+        + (etcd == null
+            ? "\nEtcd URL: none\n"
+            : "\nEtcd URL: %s\nEtcd cluster id: %s\n"
+                .formatted(etcd.url(), Long.toUnsignedString(etcd.clusterId())));
   }
 
   private static String environment(ServerView view) {

@@ -152,6 +152,19 @@ public interface ServerView {
 
   int secureClientPort();
 
+  /** The URL of the AdminServer's commands at its bound address; null without an AdminServer. */
+  default @Nullable String adminUrl() {
+    return null;
+  }
+
+  /** Null without a port for etcd's clients. */
+  default @Nullable EtcdAddress etcdAddress() {
+    return null;
+  }
+
+  /** Where clients of etcd reach this server, and the cluster id in its answers. */
+  record EtcdAddress(String url, long clusterId) {}
+
   /** For how long the oldest unsynced write has waited; 0 without one. */
   default long unsyncedAgeMs() {
     return 0;

@@ -1,10 +1,11 @@
 package conclave.server.auth;
 
 import conclave.server.config.ServerConfig.Store;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Lets commands connect with the kinds of stores that a server reads, including PEM files. */
 public final class CommandTls {
@@ -13,15 +14,23 @@ public final class CommandTls {
   /**
    * Returns a client's context.
    *
+   * @param trustStore without a location for the JVM's authorities
    * @param keyStore without a location if the client has no certificate
+   * @param certificates a PEM file with the key's certificates; null if the key store has them
    */
-  public static SSLContext context(Store trustStore, Store keyStore) throws TlsException {
+  public static SSLContext context(Store trustStore, Store keyStore, @Nullable Path certificates)
+      throws TlsException {
     try {
+      Path trusted = trustStore.location();
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(Stores.loadTrusted(trustStore, Objects.requireNonNull(trustStore.location())));
+      trust.init(trusted == null ? null : Stores.loadTrusted(trustStore, trusted));
+      Path key = keyStore.location();
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          keyStore.location() == null ? null : TlsContext.keys(keyStore).getKeyManagers(),
+          key == null
+              ? null
+              : TlsContext.keys(keyStore, Stores.loadKeys(keyStore, key, certificates))
+                  .getKeyManagers(),
           trust.getTrustManagers(),
           null);
       return context;

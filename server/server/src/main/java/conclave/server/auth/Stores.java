@@ -71,8 +71,14 @@ final class Stores {
 
   /** Loads private keys with their certificates from a store of any type. */
   static KeyStore loadKeys(Store store, Path location) throws TlsException {
+    return loadKeys(store, location, null);
+  }
+
+  /** Takes the certificates of a PEM key from another file, unless that is null. */
+  static KeyStore loadKeys(Store store, Path location, @Nullable Path certificates)
+      throws TlsException {
     char[] password = password(store);
-    KeyStore keys = load(store, location, text -> pemKeys(text, location, password));
+    KeyStore keys = load(store, location, text -> pemKeys(text, location, certificates, password));
     try {
       KeyPairs.check(keys, password, store.place());
       return keys;
@@ -98,7 +104,7 @@ final class Stores {
   static Instant expiry(Store store) throws TlsException {
     Path location = Objects.requireNonNull(store.location());
     char[] password = password(store);
-    KeyStore keys = load(store, location, text -> pemKeys(text, location, password));
+    KeyStore keys = load(store, location, text -> pemKeys(text, location, null, password));
     try {
       List<Instant> ends = new ArrayList<>(List.of(Instant.EPOCH));
       for (String alias : Collections.list(keys.aliases())) {
@@ -178,12 +184,15 @@ final class Stores {
     }
   }
 
-  private static KeyStore pemKeys(String text, Path location, char[] password)
+  private static KeyStore pemKeys(
+      String text, Path location, @Nullable Path certificates, char[] password)
       throws IOException, GeneralSecurityException {
     PrivateKey key = PemKeys.read(text, password);
-    Path beside = certificateBeside(location);
+    Path beside = certificates == null ? certificateBeside(location) : certificates;
     boolean isSeparate =
-        beside != null && Files.exists(beside) && !PEM_CERTIFICATE.matcher(text).find();
+        beside != null
+            && (certificates != null
+                || Files.exists(beside) && !PEM_CERTIFICATE.matcher(text).find());
     List<X509Certificate> chain =
         KeyPairs.chain(
             key,

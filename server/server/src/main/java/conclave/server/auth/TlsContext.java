@@ -121,7 +121,10 @@ final class TlsContext {
       throw new TlsException(
           "TLS requires a key store: set ssl.keyStore.location (between servers: ssl.quorum.keyStore.location)");
     }
-    KeyStore keys = Stores.loadKeys(store, location);
+    return keys(store, Stores.loadKeys(store, location));
+  }
+
+  static KeyManagerFactory keys(Store store, KeyStore keys) throws TlsException {
     try {
       KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
       factory.init(keys, Stores.password(store));

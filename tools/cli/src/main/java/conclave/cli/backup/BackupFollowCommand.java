@@ -88,7 +88,7 @@ final class BackupFollowCommand implements Callable<Integer> {
     }
     Duration pause =
         Objects.requireNonNullElse(
-            interval, Duration.ofSeconds(RepositoryOptions.isS3(capture.location) ? 5 : 1));
+            interval, Duration.ofSeconds(RepositoryOptions.isS3(capture.location()) ? 5 : 1));
     return new FollowOptions(
         BackupCommand.positive("--interval", pause),
         keep == null ? null : BackupCommand.retention(keep),

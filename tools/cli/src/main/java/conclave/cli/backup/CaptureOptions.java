@@ -2,19 +2,19 @@ package conclave.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.target.Hosts;
+import conclave.admin.target.Target;
 import conclave.backup.capture.DirectorySource;
 import conclave.backup.capture.EnsembleSource;
 import conclave.backup.capture.Source;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.CredentialOptions;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
-import conclave.cli.coordination.SessionOptions;
+import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
-import conclave.client.ConnectString;
 import conclave.history.DataDirectory;
 import conclave.protocol.HostPort;
 import conclave.protocol.MalformedRecordException;
@@ -22,7 +22,6 @@ import conclave.protocol.MembershipText;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,14 +34,21 @@ import picocli.CommandLine.Parameters;
 
 /** The arguments that {@code create} and {@code follow} share. */
 final class CaptureOptions {
+  private static final int SESSION_TIMEOUT_MS = 10_000;
+
   @Parameters(
       index = "0",
       paramLabel = "HOSTS",
-      description = "The ensemble's client ports, or the dataDir of a standalone server.")
-  String hosts = "";
+      description =
+          "The ensemble's client ports, or the dataDir of a standalone server. Not needed with --server or a profile.")
+  String first = "";
 
-  @Parameters(index = "1", paramLabel = "REPOSITORY", description = BackupCommand.REPOSITORY)
-  String location = "";
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "REPOSITORY",
+      description = BackupCommand.REPOSITORY)
+  @Nullable String second;
 
   @Option(
       names = "--config",
@@ -73,26 +79,44 @@ final class CaptureOptions {
   boolean acceptsForeign;
 
   @Mixin RepositoryOptions access = new RepositoryOptions();
-  @Mixin CredentialOptions credentials = new CredentialOptions();
+  @Mixin TargetOptions connection = new TargetOptions();
 
   Repository repository() throws CommandFailure {
-    return access.open(location);
+    return access.open(location());
+  }
+
+  String location() throws CommandFailure {
+    if (second != null) {
+      return second;
+    }
+    if (!connection.namesServers() || first.matches("[^/]*:\\d+") || isDataDir(first)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Name the hosts and the repository, as in zk1:2181 /backups/zk.");
+    }
+    return first;
+  }
+
+  private static boolean isDataDir(String text) {
+    return Files.isDirectory(Path.of(text, "version-2"));
   }
 
   Source source() throws CommandFailure {
-    if (hosts.startsWith("/")
-        || hosts.startsWith(".")
-        || Files.isDirectory(Path.of(hosts, "version-2"))) {
-      return directory(Path.of(hosts));
+    if (second != null && (first.startsWith("/") || first.startsWith(".") || isDataDir(first))) {
+      return directory(Path.of(first));
     }
+    Target target =
+        connection
+            .target(second == null ? null : first)
+            .with(options -> options.withSessionTimeoutMs(SESSION_TIMEOUT_MS));
+    String hosts = target.servers();
     try {
-      ConnectString servers = ConnectString.parse(hosts);
+      List<HostPort> listed = target.listed();
       if (hosts.matches("[^/]*/[^/].*")) {
         throw new IllegalArgumentException(
             hosts + " is no dataDir, and a backup can't be limited to a chroot");
       }
       return new EnsembleSource(
-          () -> quorumAddresses(servers), ConfigFiles.quorumSecurity(configFile));
+          () -> quorumAddresses(target, listed), ConfigFiles.quorumSecurity(configFile));
     } catch (IllegalArgumentException | TlsException | SaslSetupException e) {
       throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
     }
@@ -111,34 +135,34 @@ final class CaptureOptions {
     return new DirectorySource(files);
   }
 
-  private List<HostPort> quorumAddresses(ConnectString servers) throws IOException {
+  private List<HostPort> quorumAddresses(Target target, List<HostPort> listed) throws IOException {
     List<HostPort> addresses =
-        members().members().values().stream()
+        members(target).members().values().stream()
             .filter(member -> !member.observer())
             .flatMap(member -> member.addresses().stream())
             .flatMap(
                 address ->
-                    hostsFor(address.host(), servers)
+                    hostsFor(address.host(), listed)
                         .map(host -> new HostPort(host, address.quorumPort())))
             .distinct()
             .toList();
     if (addresses.isEmpty()) {
       throw new RefusedBackupException(
-          hosts
+          target.servers()
               + " is a standalone server, which has no quorum port. Run the command on its machine, and name its dataDir instead.");
     }
     return addresses;
   }
 
   /** In containers, each member often has the wildcard address in its own line. */
-  private static Stream<String> hostsFor(String configured, ConnectString servers) {
-    return configured.matches("[0.:]+")
-        ? servers.servers().stream().map(InetSocketAddress::getHostString)
+  private static Stream<String> hostsFor(String configured, List<HostPort> listed) {
+    return Hosts.isWildcard(configured)
+        ? listed.stream().map(HostPort::host)
         : Stream.of(configured);
   }
 
-  private MembershipText members() throws IOException {
-    try (ConclaveClient client = SessionOptions.with(credentials).connect(hosts)) {
+  private static MembershipText members(Target target) throws IOException {
+    try (ConclaveClient client = TargetOptions.connect(target)) {
       byte[] text = client.getConfig().join().orThrow().data();
       return MembershipText.parse(text == null ? "" : new String(text, UTF_8));
     } catch (CommandFailure e) {

@@ -3,6 +3,9 @@ package conclave.cli.common;
 import conclave.client.ClientOptions;
 import conclave.client.SaslOptions;
 import conclave.protocol.FileText;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.URIParameter;
 import java.util.Properties;
 import javax.security.auth.login.AppConfigurationEntry;
 import javax.security.auth.login.Configuration;
@@ -10,28 +13,62 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the SASL login from the same JAAS file as ZooKeeper's client. */
 public final class ClientSasl {
-  private static final String JAAS_FILE = "java.security.auth.login.config";
+  static final String JAAS_FILE = "java.security.auth.login.config";
 
   private ClientSasl() {}
 
-  /** Adds the SASL login to the options, if the JAAS file has a section for clients. */
+  /** TEMPORARY */
   public static ClientOptions addTo(ClientOptions options) throws CommandFailure {
-    Properties properties = System.getProperties();
-    if (properties.getProperty(JAAS_FILE) == null) {
-      return options;
-    }
+    SaslOptions sasl = read(Profile.of("", System.getProperties()));
+    return sasl == null ? options : options.withSasl(sasl);
+  }
+
+  /** Returns null without a JAAS file, or if the JVM's file has no section for clients. */
+  static @Nullable SaslOptions read(Profile settings) throws CommandFailure {
+    Path file = settings.jaas();
+    String ofJvm = settings.properties().getProperty(JAAS_FILE);
     try {
-      SaslOptions sasl = read(Configuration.getConfiguration(), properties);
-      return sasl == null ? options : options.withSasl(sasl);
-    } catch (SecurityException e) {
+      if (file != null) {
+        return read(file, settings.properties());
+      }
+      return ofJvm == null ? null : read(Configuration.getConfiguration(), settings.properties());
+    } catch (SecurityException | GeneralSecurityException e) {
+      Throwable reason =
+          e instanceof GeneralSecurityException && e.getCause() != null ? e.getCause() : e;
       throw new CommandFailure(
           ExitCode.USAGE,
-          "The JAAS file "
-              + properties.getProperty(JAAS_FILE)
-              + " can't be read: "
-              + e.getMessage(),
+          "The JAAS file %s can't be read: %s"
+              .formatted(file == null ? ofJvm : file, reason.getMessage()),
           e);
     }
+  }
+
+  private static SaslOptions read(Path file, Properties properties)
+      throws CommandFailure, GeneralSecurityException {
+    Configuration jaas =
+        Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+    SaslOptions login = read(jaas, properties);
+    if (login == null) {
+      throw new CommandFailure(ExitCode.USAGE, "The JAAS file " + file + " has no section Client.");
+    }
+    if (login instanceof SaslOptions.Kerberos kerberos) {
+      String name = kerberos.section() + "@" + file;
+      addToJvm(name, jaas.getAppConfigurationEntry(kerberos.section()));
+      return new SaslOptions.Kerberos(name, kerberos.service(), kerberos.host());
+    }
+    return login;
+  }
+
+  /** Kerberos logs in by a section of the JVM's configuration. A copy may need two such logins. */
+  private static synchronized void addToJvm(String name, AppConfigurationEntry[] section) {
+    Configuration earlier = Configuration.getConfiguration();
+    Configuration.setConfiguration(
+        new Configuration() {
+          @Override
+          public AppConfigurationEntry[] getAppConfigurationEntry(String wanted) {
+            return wanted.equals(name) ? section : earlier.getAppConfigurationEntry(wanted);
+          }
+        });
   }
 
   /** Returns the login of the section for clients, or null without that section. */

@@ -7,59 +7,82 @@ import conclave.server.auth.CommandTls;
 import conclave.server.config.Secret;
 import conclave.server.config.ServerConfig;
 import java.io.IOException;
-import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** Reads TLS settings from the same properties as ZooKeeper's client. */
+/** Reads TLS settings from options, and from the same properties as ZooKeeper's client. */
 public final class ClientTls {
-  private static final String PREFIX = "zookeeper.ssl.";
+  static final String PREFIX = "zookeeper.ssl.";
+
+  private static final String SECURE = "zookeeper.client.secure";
 
   private ClientTls() {}
 
-  /**
-   * Returns the settings in the system properties, which CLIENT_JVMFLAGS can set; null without
-   * {@code zookeeper.client.secure=true}.
-   */
+  /** TEMPORARY */
   public static @Nullable TlsOptions fromSystemProperties() throws CommandFailure {
-    return Boolean.getBoolean("zookeeper.client.secure")
-        ? read(System.getProperties(), "zookeeper.client.secure=true")
-        : null;
+    return read(Profile.of("", System.getProperties()));
   }
 
-  /** Adds the settings of {@link #fromSystemProperties} to the options. */
+  /** TEMPORARY */
   public static ClientOptions addTo(ClientOptions options) throws CommandFailure {
     TlsOptions tls = fromSystemProperties();
     return tls == null ? options : options.withTls(tls);
   }
 
-  /** Returns the settings in a properties file; null if it doesn't enable TLS. */
-  public static @Nullable TlsOptions fromFile(String file) throws CommandFailure {
-    Properties properties = new Properties();
-    try {
-      properties.load(new StringReader(FileText.decode(Files.readAllBytes(Path.of(file)))));
-    } catch (IOException | IllegalArgumentException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "The file " + file + " can't be read: " + e.getMessage() + ".", e);
-    }
-    refuseInvisible(properties, file);
-    return flag(properties, "zookeeper.client.secure", false) ? read(properties, file) : null;
+  static boolean isSetting(Object property) {
+    return property.equals(SECURE) || property.toString().startsWith(PREFIX);
   }
 
-  /** Such a character would silently disable TLS, or the verification of hosts. */
-  private static void refuseInvisible(Properties properties, String file) throws CommandFailure {
-    for (String key : properties.stringPropertyNames()) {
-      String text = key.endsWith(".password") ? key : key + properties.getProperty(key);
-      String invisible = key.contains("zookeeper.") ? FileText.invisibleIn(text) : null;
-      if (invisible != null) {
-        // The rest of the key may be a password behind a separator that is invisible.
-        String name = key.replaceFirst("(?<=\\w)[^\\w.].*", "");
-        throw new CommandFailure(
-            ExitCode.USAGE, file + ": " + name + " contains " + invisible + "; retype it.");
+  /** Returns null unless the settings name a file of TLS, or {@code zookeeper.client.secure}. */
+  static @Nullable TlsOptions read(Profile settings) throws CommandFailure {
+    Properties properties = settings.properties();
+    try {
+      if (!settings.tls().equals(Profile.TlsFiles.NONE)) {
+        return new TlsOptions(fromFiles(settings.tls(), properties), verifiesHosts(properties));
       }
+      return flag(properties, SECURE, false) ? fromStores(properties, settings.source()) : null;
+    } catch (IllegalArgumentException | IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
     }
+  }
+
+  private static SSLContext fromFiles(Profile.TlsFiles files, Properties properties)
+      throws CommandFailure, IOException {
+    Path certificate = files.certificate();
+    Path key = files.key();
+    if (key != null && (certificate == null || !isPem("--cert", certificate))) {
+      throw new CommandFailure(ExitCode.USAGE, "--cert-key needs a PEM file as --cert.");
+    }
+    return CommandTls.context(
+        store(properties, "trustStore", "--cacert", files.authorities()),
+        key == null
+            ? store(properties, "keyStore", "--cert", certificate)
+            : store(properties, "keyStore", "--cert-key", key),
+        key == null ? null : certificate);
+  }
+
+  /** Returns the store in an option's file, whatever its name is; without one, the property's. */
+  private static ServerConfig.Store store(
+      Properties properties, String store, String option, @Nullable Path file) throws IOException {
+    return file == null
+        ? store(properties, store)
+        : new ServerConfig.Store(
+            file,
+            new Secret(new String(password(properties, store))),
+            null,
+            isPem(option, file) ? ServerConfig.StoreType.PEM : ServerConfig.StoreType.PKCS12,
+            option + " " + file);
+  }
+
+  private static boolean isPem(String option, Path file) throws IOException {
+    if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
+      throw new IOException(option + " " + file + " is not a readable file");
+    }
+    return Files.readString(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
   }
 
   private static boolean flag(Properties properties, String key, boolean byDefault) {
@@ -67,7 +90,7 @@ public final class ClientTls {
     return text == null ? byDefault : Boolean.parseBoolean(text.strip());
   }
 
-  private static TlsOptions read(Properties properties, String source) throws CommandFailure {
+  private static TlsOptions fromStores(Properties properties, String source) throws CommandFailure {
     String trust = properties.getProperty(PREFIX + "trustStore.location");
     String key = properties.getProperty(PREFIX + "keyStore.location");
     if (trust == null) {
@@ -78,7 +101,8 @@ public final class ClientTls {
     try {
       if (isPem(properties, "trustStore") || isPem(properties, "keyStore")) {
         return new TlsOptions(
-            CommandTls.context(store(properties, "trustStore"), store(properties, "keyStore")),
+            CommandTls.context(
+                store(properties, "trustStore"), store(properties, "keyStore"), null),
             verifiesHosts(properties));
       }
       TlsOptions tls =

@@ -11,14 +11,14 @@ public final class CredentialOptions {
   @Option(
       names = "--auth",
       paramLabel = "SCHEME:CREDENTIALS",
-      order = 101,
+      order = 205,
       description = "Credentials, as in digest:user:password. May be repeated.")
   List<String> auth = new ArrayList<>();
 
   @Option(
       names = "--auth-file",
       paramLabel = "FILE",
-      order = 101,
+      order = 205,
       description =
           "Read credentials from a file, one per line. Use this instead of --auth to hide them from"
               + " other users, who can see the arguments of processes.")

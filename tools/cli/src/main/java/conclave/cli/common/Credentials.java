@@ -51,7 +51,7 @@ public record Credentials(String scheme, byte[] secret) {
     return all;
   }
 
-  private static Credentials parse(String text, String where) throws CommandFailure {
+  static Credentials parse(String text, String where) throws CommandFailure {
     int colon = text.indexOf(':');
     if (colon <= 0) {
       throw new CommandFailure(

@@ -2,9 +2,11 @@ package conclave.cli.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
 import conclave.client.Backoff;
 import conclave.client.Cache;
 import conclave.client.ConclaveClient;
@@ -110,13 +112,11 @@ public final class NameServiceCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE, "The name (-n) must not be empty or contain slashes.");
     }
-    if (hosts != null) {
-      session.servers = hosts;
-    }
+    Target target = hosts == null ? session.target() : session.target().at(hosts);
     out = StandardOutput.open(true);
     signals.handle();
     signals.endOfWait().thenRun(() -> over.complete(ExitCode.DONE));
-    try (ConclaveClient client = session.connect()) {
+    try (ConclaveClient client = TargetOptions.connect(target)) {
       for (Mode side : List.of(Mode.provider, Mode.consumer)) {
         client.ensurePath(directory(side)).join();
       }

@@ -1,100 +1,74 @@
 package conclave.cli.coordination;
 
-import conclave.cli.common.ClientSasl;
-import conclave.cli.common.ClientTls;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.CredentialOptions;
-import conclave.cli.common.Credentials;
-import conclave.cli.common.ExitCode;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.Explain;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Command-line options for servers, credentials and the session. */
 public final class SessionOptions {
-  private static final String DEFAULT_SERVERS = "localhost:2181";
-  private static final int CONNECT_TIMEOUT_MS = 5_000;
-
-  @Option(
-      names = {"--server", "-S"},
-      paramLabel = "HOSTS",
-      defaultValue = "${env:CONCLAVE_SERVER:-" + DEFAULT_SERVERS + "}",
-      order = 100,
-      description =
-          "Servers, as host:port,host:port/chroot. Default: $CONCLAVE_SERVER, else "
-              + "localhost:2181.")
-  String servers = DEFAULT_SERVERS;
-
-  @Mixin CredentialOptions credentials = new CredentialOptions();
+  @Mixin TargetOptions connection = new TargetOptions();
 
   @Option(
       names = "--session-timeout",
-      paramLabel = "MS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
       order = 102,
-      description = "Session timeout in milliseconds. Default: 10000.")
-  int sessionTimeoutMs = 10_000;
+      description = "Session timeout; a bare number means milliseconds. Default: 10s.")
+  Duration sessionTimeout = Duration.ofSeconds(10);
 
   @Option(
       names = "--connect-within",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
       order = 103,
       description =
           "Retry for this time if no server answers. Default: one attempt at each server.")
-  int connectWithinSeconds;
+  Duration connectWithin = Duration.ZERO;
 
-  /** The value of {@code --server}, or its default. */
-  public String servers() {
-    return servers;
-  }
-
-  /** Returns the default options with these credentials. */
-  public static SessionOptions with(CredentialOptions credentials) {
-    SessionOptions options = new SessionOptions();
-    options.credentials = credentials;
-    return options;
-  }
-
-  public CredentialOptions credentials() {
-    return credentials;
+  /** Returns the servers with the timeouts, TLS settings and credentials. */
+  public Target target() throws CommandFailure {
+    int sessionTimeoutMs = Timeouts.positiveMs("--session-timeout", sessionTimeout);
+    long withinMs = Timeouts.ms("--connect-within", connectWithin);
+    return connection
+        .target()
+        .with(
+            options ->
+                options.withSessionTimeoutMs(sessionTimeoutMs).withFirstConnectWithinMs(withinMs));
   }
 
   /** Connects to the ensemble. */
-  ConclaveClient connect() throws CommandFailure {
-    return connect(servers);
+  public ConclaveClient connect() throws CommandFailure {
+    return TargetOptions.connect(target());
   }
 
-  /** Returns the timeouts, TLS settings and credentials. */
+  /** TEMPORARY */
+  public String servers() throws CommandFailure {
+    return target().servers();
+  }
+
+  /** TEMPORARY */
   public ClientOptions clientOptions() throws CommandFailure {
-    if (sessionTimeoutMs < 1 || connectWithinSeconds < 0) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "--session-timeout and --connect-within must be positive.");
-    }
-    ClientOptions options =
-        ClientTls.addTo(
-            ClientOptions.defaults()
-                .withSessionTimeoutMs(sessionTimeoutMs)
-                .withConnectTimeoutMs(CONNECT_TIMEOUT_MS)
-                .withFirstConnectWithinMs(connectWithinSeconds * 1_000L));
-    options = ClientSasl.addTo(options);
-    for (Credentials each : credentials.read()) {
-      options = options.withCredentials(each.scheme(), each.secret());
-    }
-    return options;
+    return target().options();
   }
 
-  /** Connects to these servers instead of those of {@code --server}. */
+  /** TEMPORARY */
   public ConclaveClient connect(String hosts) throws CommandFailure {
-    try {
-      return ConclaveClient.connect(hosts, clientOptions()).join();
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
-    } catch (CompletionException e) {
-      throw explained(e);
-    }
+    return TargetOptions.connect(target().at(hosts));
+  }
+
+  /** TEMPORARY */
+  public conclave.cli.common.CredentialOptions credentials() {
+    return connection.credentials();
   }
 
   /** Converts the failure of a future to a message for the user. */

@@ -1,8 +1,10 @@
 package conclave.cli.failover;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.TargetOptions;
 import conclave.failover.FailoverConfig;
 import java.nio.file.Path;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,11 +19,13 @@ final class ConfigurationArgument {
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
-      order = 100,
+      order = 1_000,
       description = "Show this help.")
   boolean help;
 
+  @Mixin TargetOptions connection = new TargetOptions();
+
   FailoverConfig load() throws CommandFailure {
-    return FailoverCommand.loadAny(file);
+    return FailoverCommand.connectedBy(connection, FailoverCommand.loadAny(file));
   }
 }

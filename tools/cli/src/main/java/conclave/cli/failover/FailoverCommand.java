@@ -1,8 +1,10 @@
 package conclave.cli.failover;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.log.BackgroundLog;
 import conclave.failover.CommandCheck;
 import conclave.failover.ConfigException;
@@ -21,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -129,9 +132,12 @@ public final class FailoverCommand implements Callable<Integer> {
               + " --node.")
   boolean check;
 
+  @Mixin TargetOptions connection = new TargetOptions();
+
   @Option(
       names = {"-h", "--help"},
       usageHelp = true,
+      order = 1_000,
       description = "Show this help.")
   boolean help;
 
@@ -145,14 +151,14 @@ public final class FailoverCommand implements Callable<Integer> {
     PrintStream out = StandardOutput.open(true);
     try {
       if (to != null) {
-        new GracefulFailover(loadAny(file)).to(to, out::println);
+        new GracefulFailover(connectedBy(connection, loadAny(file))).to(to, out::println);
         return ExitCode.DONE;
       }
       if (check) {
         check(file, out);
         return ExitCode.DONE;
       }
-      return run(load(file, node.isEmpty() ? null : node), out);
+      return run(connectedBy(connection, load(file, node.isEmpty() ? null : node)), out);
     } catch (ControlException e) {
       throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
@@ -177,7 +183,7 @@ public final class FailoverCommand implements Callable<Integer> {
               + String.join(", ", config.nodes().stream().map(NodeConfig::name).toList())
               + ".";
     }
-    CommandCheck commands = new CommandCheck(config);
+    CommandCheck commands = new CommandCheck(connectedBy(connection, config));
     commands.missing().forEach(System.err::println);
     if (!commands.problems().isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, String.join("\n", commands.problems()));
@@ -190,6 +196,17 @@ public final class FailoverCommand implements Callable<Integer> {
       throw new IllegalStateException("spec is null");
     }
     return new ParameterException(spec.commandLine(), text);
+  }
+
+  /** Adds TLS and credentials. Only {@code --server} itself replaces the file's ensemble. */
+  static FailoverConfig connectedBy(TargetOptions connection, FailoverConfig config)
+      throws CommandFailure {
+    Target target = connection.target();
+    if (connection.typedServers() == null) {
+      return config.withClient(target.options());
+    }
+    TargetOptions.listed(target);
+    return config.withClient(target.options()).withEnsemble(target.servers());
   }
 
   static FailoverConfig load(Path file, @Nullable String node) throws CommandFailure {

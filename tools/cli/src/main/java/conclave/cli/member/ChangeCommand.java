@@ -2,7 +2,9 @@ package conclave.cli.member;
 
 import conclave.admin.MemberChanges;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.Timeouts;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
@@ -21,10 +23,14 @@ abstract class ChangeCommand implements Callable<Integer> {
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
       description =
-          "Time limit for each change, including a new server's synchronisation. Default: 300.")
-  int timeoutSeconds = 300;
+          "Time limit for each change, including a new server's synchronisation. Default: 5m.")
+  Duration timeout = Duration.ofMinutes(5);
+
+  @Option(names = "--dry-run", description = "Check and print each change, but don't make it.")
+  boolean dryRun;
 
   /** Returns the reason if the change wasn't completed. */
   interface Change {
@@ -33,13 +39,11 @@ abstract class ChangeCommand implements Callable<Integer> {
 
   /** Makes the changes in their order, up to the first that fails. */
   final int make(List<Change> changes) throws CommandFailure, InterruptedException {
-    if (timeoutSeconds <= 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--timeout must be positive.");
-    }
+    Duration limit = Duration.ofMillis(Timeouts.positiveMs("--timeout", timeout));
     return session.run(
         ensemble -> {
           for (Change change : changes) {
-            Optional<String> failure = change.make(ensemble, Duration.ofSeconds(timeoutSeconds));
+            Optional<String> failure = change.make(dryRun ? ensemble.dryRun() : ensemble, limit);
             if (failure.isPresent()) {
               throw new CommandFailure(ExitCode.REFUSED, failure.get() + ".");
             }

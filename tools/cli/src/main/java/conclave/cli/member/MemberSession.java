@@ -1,13 +1,14 @@
 package conclave.cli.member;
 
 import conclave.admin.MemberChanges;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
-import conclave.client.ConnectString;
 import conclave.client.RefusedException;
 import conclave.protocol.MalformedRecordException;
 import picocli.CommandLine.Mixin;
@@ -22,13 +23,9 @@ final class MemberSession {
   }
 
   int run(Work work) throws CommandFailure, InterruptedException {
-    try (ConclaveClient client = options.connect(options.servers())) {
-      MemberChanges ensemble =
-          new MemberChanges(
-              client,
-              ConnectString.parse(options.servers()).servers(),
-              options.clientOptions(),
-              System.out::println);
+    Target target = options.target();
+    try (ConclaveClient client = TargetOptions.connect(target)) {
+      MemberChanges ensemble = new MemberChanges(client, target, System.out::println);
       if (ensemble.config().members().isEmpty()) {
         throw new CommandFailure(
             ExitCode.REFUSED,

@@ -2,8 +2,9 @@ package conclave.cli.recover;
 
 import conclave.admin.DataPosition;
 import conclave.admin.MemberStatus;
-import conclave.admin.Queries;
-import conclave.cli.common.ClientTls;
+import conclave.admin.target.Hosts;
+import conclave.admin.target.Queries;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.recover.SurvivorList.Address;
@@ -13,9 +14,6 @@ import conclave.protocol.HostPort;
 import conclave.server.auth.CommandTls;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ServerConfig;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -46,11 +44,12 @@ final class MemberFinder {
     }
   }
 
-  MemberFinder(ServerConfig config, List<Address> given, int timeoutMs) throws CommandFailure {
+  MemberFinder(
+      ServerConfig config, List<Address> given, @Nullable TlsOptions ofClient, int timeoutMs)
+      throws CommandFailure {
     this.config = config;
     this.given = given;
     this.timeoutMs = timeoutMs;
-    TlsOptions ofClient = ClientTls.fromSystemProperties();
     this.tls = ofClient == null ? tlsOfServer(config) : ofClient;
   }
 
@@ -61,7 +60,7 @@ final class MemberFinder {
     }
     try {
       return new TlsOptions(
-          CommandTls.context(own.trustStore(), own.keyStore()), own.hostnameVerification());
+          CommandTls.context(own.trustStore(), own.keyStore(), null), own.hostnameVerification());
     } catch (TlsException e) {
       throw new CommandFailure(ExitCode.USAGE, "TLS can't be set up: " + e.getMessage() + ".", e);
     }
@@ -104,7 +103,7 @@ final class MemberFinder {
   /** Without a client address in its line, a member probably has this server's port. */
   private List<HostPort> clientAddresses(EnsembleMember member) {
     HostPort client = member.client();
-    if (client != null && !client.host().matches("[0.:]*")) {
+    if (client != null && !Hosts.isWildcard(client.host())) {
       return List.of(client);
     }
     ServerConfig.Listener plain = config.ports().client();
@@ -124,15 +123,7 @@ final class MemberFinder {
   }
 
   private boolean listens(EnsembleMember member) {
-    return member.addresses().stream().anyMatch(this::accepts);
-  }
-
-  private boolean accepts(EnsembleMember.Address address) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(address.host(), address.electionPort()), timeoutMs);
-      return true;
-    } catch (IOException unreachable) {
-      return false;
-    }
+    return member.addresses().stream()
+        .anyMatch(at -> Target.isOpen(new HostPort(at.host(), at.electionPort()), timeoutMs));
   }
 }

@@ -1,15 +1,20 @@
 package conclave.cli.recover;
 
+import conclave.admin.target.Target;
 import conclave.backup.repository.Failures;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
 import conclave.consensus.Membership;
 import conclave.history.HistoryException;
 import conclave.state.NewEnsemble;
 import conclave.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,7 +45,7 @@ public final class RecoverCommand implements Callable<Integer> {
       index = "1..*",
       paramLabel = "SURVIVOR",
       description =
-          "Another survivor: [ID=]DATADIR[,DATALOGDIR], its zoo.cfg, or [ID=]HOST:PORT. The members in ZOO_CFG are always asked.")
+          "Another survivor: [ID=]DATADIR[,DATALOGDIR], its zoo.cfg, or [ID=]HOST:PORT. The members in ZOO_CFG and those of --server are always asked.")
   List<String> survivors = new ArrayList<>();
 
   @Option(
@@ -87,9 +93,12 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Option(
       names = "--timeout",
-      paramLabel = "MS",
-      description = "Time limit for each server, in milliseconds. Default: 5000.")
-  int timeoutMs = 5_000;
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
+      description = "Time limit for each server; a bare number means milliseconds. Default: 5s.")
+  Duration timeout = Duration.ofSeconds(5);
+
+  @Mixin TargetOptions connection = new TargetOptions();
 
   @Option(names = "--dry-run", description = "Compare and print the plan, but change no data.")
   boolean dryRun;
@@ -101,9 +110,7 @@ public final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    if (timeoutMs <= 0) {
-      throw new CommandFailure(ExitCode.USAGE, "--timeout must be positive.");
-    }
+    int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
     if (keepsLost && members != null) {
       throw new CommandFailure(ExitCode.USAGE, "Use either --members or --keep-members.");
     }
@@ -111,14 +118,22 @@ public final class RecoverCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE, "--join needs --members, and takes neither --stopped nor --use.");
     }
-    return HistoryFailure.explained(this::recover);
+    return HistoryFailure.explained(() -> recover(timeoutMs));
   }
 
-  private int recover() throws CommandFailure, HistoryException {
+  private int recover(int timeoutMs) throws CommandFailure, HistoryException {
     Dialog dialog = new Dialog(dryRun, yes);
     try (LocalMember local = new LocalMember(file)) {
       SurvivorList others = SurvivorList.parse(survivors, local.options);
-      MemberFinder finder = new MemberFinder(local.config, others.addresses(), timeoutMs);
+      Target target = connection.target();
+      List<SurvivorList.Address> addresses = new ArrayList<>();
+      if (connection.typedServers() != null) {
+        TargetOptions.listed(target)
+            .forEach(at -> addresses.add(new SurvivorList.Address(null, at.host(), at.port())));
+      }
+      addresses.addAll(others.addresses());
+      MemberFinder finder =
+          new MemberFinder(local.config, addresses, target.options().tls(), timeoutMs);
       if (token != null && members != null) {
         new Joining(local, finder, dialog, JoinToken.parse(token, members)).run();
       } else {

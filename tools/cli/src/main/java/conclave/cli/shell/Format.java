@@ -6,5 +6,7 @@ enum Format {
   ZKCLI,
   /** One value per line, for commands such as {@code conclave get}. */
   PLAIN,
-  JSON
+  JSON,
+  /** Results as JSON, and messages as for {@link #PLAIN}. */
+  PLAIN_JSON
 }

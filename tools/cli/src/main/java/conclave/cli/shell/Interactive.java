@@ -1,5 +1,6 @@
 package conclave.cli.shell;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.client.ConclaveClient;
 import java.io.IOException;
@@ -25,13 +26,12 @@ final class Interactive {
 
   private Interactive() {}
 
-  static int run(
-      Commands commands, Shell.Connector connector, String servers, Format format, boolean debug)
+  static int run(Commands commands, Target target, Format format, boolean debug)
       throws IOException {
     try (Terminal terminal = TerminalBuilder.builder().system(true).nativeSignals(true).build()) {
       Style style = Style.of(true, System.getenv("NO_COLOR"), terminal.getType());
       TerminalConsole console = new TerminalConsole(terminal, style);
-      try (Shell shell = new Shell(console, connector, commands, servers, format, debug)) {
+      try (Shell shell = new Shell(console, target, commands, format, debug)) {
         LineReader reader = reader(terminal, shell);
         console.readBy(reader);
         connect(shell, console);

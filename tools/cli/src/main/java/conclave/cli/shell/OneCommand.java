@@ -1,10 +1,14 @@
 package conclave.cli.shell;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.CredentialOptions;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
 import conclave.cli.history.PastRead;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -19,36 +23,29 @@ import picocli.CommandLine.Spec;
 public final class OneCommand implements Callable<Integer> {
   public static final String DEFAULT_SERVERS = "localhost:2181";
 
-  private static final int SESSION_TIMEOUT_MS = 30_000;
   private static final String READ_ONLY = "--read-only";
 
-  @Option(
-      names = {"--server", "-server"},
-      paramLabel = "HOST:PORT[,...][/CHROOT]",
-      defaultValue = "${env:CONCLAVE_SERVER:-" + DEFAULT_SERVERS + "}",
-      order = 100,
-      description =
-          "Servers to try, in random order. Default: $CONCLAVE_SERVER, else "
-              + DEFAULT_SERVERS
-              + ".")
-  String servers = DEFAULT_SERVERS;
+  @Mixin TargetOptions connection = new TargetOptions();
 
-  @Mixin CredentialOptions credentials = new CredentialOptions();
+  @Option(names = "--json", order = 101, description = "Print the result as JSON.")
+  boolean json;
 
   @Option(
       names = {"--timeout", "-timeout"},
-      paramLabel = "MS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
       order = 102,
-      description = "Session timeout in milliseconds. Default: 30000.")
-  int sessionTimeoutMs = SESSION_TIMEOUT_MS;
+      description = "Session timeout; a bare number means milliseconds. Default: 30s.")
+  Duration sessionTimeout = Duration.ofSeconds(30);
 
   @Option(
       names = {"--wait"},
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
       order = 103,
       description =
           "Retry for this time if no server answers. Default: one attempt at each server.")
-  int waitSeconds;
+  Duration wait = Duration.ZERO;
 
   @Option(
       names = {"-r", READ_ONLY},
@@ -90,11 +87,21 @@ public final class OneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    SessionOpener sessions =
-        new SessionOpener(
-            sessionTimeoutMs, readOnly, false, waitSeconds * 1_000L, credentials.read(), null);
+    int timeoutMs = Timeouts.positiveMs("--timeout", sessionTimeout);
+    long waitMs = Timeouts.ms("--wait", wait);
+    Target target =
+        connection
+            .target()
+            .with(
+                options ->
+                    options
+                        .withSessionTimeoutMs(timeoutMs)
+                        .withFirstConnectWithinMs(waitMs)
+                        .withAcceptReadOnly(readOnly)
+                        .withRenewSession(false));
     Console console = new PipeConsole(StandardOutput.open(false), System.err);
-    try (Shell shell = new Shell(console, sessions, commands, servers, Format.PLAIN, false)) {
+    Format format = json ? Format.PLAIN_JSON : Format.PLAIN;
+    try (Shell shell = new Shell(console, target, commands, format, false)) {
       if (past.isRequested() && command instanceof GetCommand get && spec != null) {
         // A key keeps its trailing slashes.
         String typed = spec.positionalParameters().get(0).originalStringValues().get(0);

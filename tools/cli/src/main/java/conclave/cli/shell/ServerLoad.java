@@ -1,8 +1,10 @@
 package conclave.cli.shell;
 
-import conclave.admin.FourLetterWord;
+import conclave.admin.target.FourLetterWord;
+import conclave.admin.target.HttpEndpoint;
+import conclave.admin.target.Target;
+import conclave.protocol.HostPort;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +25,9 @@ record ServerLoad(
     double maxMs,
     long znodes) {
 
-  private static final int TIMEOUT_MS = 2_000;
-
   /** Queries a server with the four-letter word {@code srvr}. */
-  static ServerLoad byWord(InetSocketAddress server) throws IOException {
-    String answer =
-        FourLetterWord.ask(server.getHostString(), server.getPort(), "srvr", TIMEOUT_MS);
+  static ServerLoad byWord(Target target, HostPort server) throws IOException {
+    String answer = target.ask(server, "srvr", AdminPage.TIMEOUT_MS);
     Map<String, String> lines = FourLetterWord.lines(answer);
     String mode = lines.get("Mode");
     if (mode == null) {
@@ -53,8 +52,8 @@ record ServerLoad(
   }
 
   /** Queries {@code /commands/server_stats} of the AdminServer. */
-  static ServerLoad byHttp(String host, int port) throws IOException {
-    Map<?, ?> answer = AdminPage.get(host, port, "server_stats");
+  static ServerLoad byHttp(HttpEndpoint commands) throws IOException {
+    Map<?, ?> answer = AdminPage.get(commands, "server_stats");
     if (answer.get("server_stats") instanceof Map<?, ?> stats) {
       return of(stats, answer.get("node_count"));
     }

@@ -1,61 +1,23 @@
 package conclave.cli.shell;
 
-import conclave.cli.common.ClientSasl;
-import conclave.cli.common.ClientTls;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.Credentials;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
-import conclave.client.TlsOptions;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Opens sessions with the command-line options.
- *
- * @param renewed whether a new session replaces an expired one. False for scripts, which must not
- *     continue after their ephemeral znodes were deleted
- * @param firstConnectWithinMs how long to retry if no server answers; 0 for one attempt at each
- *     server
- * @param credentials sent in each session
- * @param clientConfiguration a properties file of ZooKeeper's client, or null
- */
-record SessionOpener(
-    int timeoutMs,
-    boolean readOnly,
-    boolean renewed,
-    long firstConnectWithinMs,
-    List<Credentials> credentials,
-    @Nullable String clientConfiguration)
-    implements Shell.Connector {
+/** Opens the shell's sessions. Ctrl-C interrupts that. */
+final class SessionOpener {
+  private SessionOpener() {}
 
-  private static final int CONNECT_TIMEOUT_MS = 5_000;
-
-  @Override
-  public ConclaveClient connect(String servers) throws CommandFailure, Console.Stopped {
-    ClientOptions options =
-        ClientSasl.addTo(
-            ClientOptions.defaults()
-                .withSessionTimeoutMs(timeoutMs)
-                .withConnectTimeoutMs(CONNECT_TIMEOUT_MS)
-                .withFirstConnectWithinMs(firstConnectWithinMs)
-                .withAcceptReadOnly(readOnly)
-                .withRenewSession(renewed));
-    TlsOptions tls =
-        clientConfiguration == null
-            ? ClientTls.fromSystemProperties()
-            : ClientTls.fromFile(clientConfiguration);
-    if (tls != null) {
-      options = options.withTls(tls);
-    }
+  static ConclaveClient connect(Target target) throws CommandFailure, Console.Stopped {
     CompletableFuture<ConclaveClient> connecting;
     try {
-      connecting = ConclaveClient.connect(servers, options);
+      connecting = target.withoutCredentials().connect();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, Shell.sentence(String.valueOf(e.getMessage())), e);
     }
@@ -68,7 +30,7 @@ record SessionOpener(
     }
     try {
       // Wait for each response, so that refused credentials are reported as such.
-      for (Credentials each : credentials) {
+      for (ClientOptions.Credentials each : target.options().credentials()) {
         get(client.addAuth(each.scheme(), each.secret()));
       }
       return client;

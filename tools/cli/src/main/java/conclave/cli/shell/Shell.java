@@ -1,5 +1,6 @@
 package conclave.cli.shell;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.EventText;
 import conclave.cli.common.ExitCode;
@@ -46,7 +47,6 @@ final class Shell implements AutoCloseable {
   private static final int GOODBYE_MS = 3_000;
 
   private final Console console;
-  private final Connector connector;
   private final Commands commands;
   private final Format format;
   private final boolean debug;
@@ -61,32 +61,15 @@ final class Shell implements AutoCloseable {
 
   private @Nullable ConclaveClient client;
   private @Nullable Registration sessionNews;
-  private volatile String servers;
+  private volatile Target target;
   private Progress bar = Progress.none();
   private boolean over;
   private int exitCode;
 
-  /** Opens sessions. */
-  interface Connector {
-    /**
-     * Opens a session with one of the servers.
-     *
-     * @throws CommandFailure if no session can be opened
-     */
-    ConclaveClient connect(String servers) throws CommandFailure, Console.Stopped;
-  }
-
-  Shell(
-      Console console,
-      Connector connector,
-      Commands commands,
-      String servers,
-      Format format,
-      boolean debug) {
+  Shell(Console console, Target target, Commands commands, Format format, boolean debug) {
     this.console = console;
-    this.connector = connector;
     this.commands = commands;
-    this.servers = servers;
+    this.target = target;
     this.format = format;
     this.debug = debug;
     this.watches = new Watches(console, json());
@@ -174,7 +157,11 @@ final class Shell implements AutoCloseable {
       console.flush();
       WatchEvent event =
           (WatchEvent) await(CompletableFuture.anyOf(awaited.toArray(CompletableFuture<?>[]::new)));
-      print(EventText.type(event.type()) + " " + event.path());
+      if (json()) {
+        printJson(EventText.object(event));
+      } else {
+        print(EventText.type(event.type()) + " " + event.path());
+      }
     }
     return exitCode;
   }
@@ -244,12 +231,12 @@ final class Shell implements AutoCloseable {
 
   /** Whether results are printed as JSON. */
   boolean json() {
-    return format == Format.JSON;
+    return format == Format.JSON || format == Format.PLAIN_JSON;
   }
 
   /** Whether results are printed as one value per line, instead of in zkCli's format. */
   boolean isPlain() {
-    return format == Format.PLAIN;
+    return format == Format.PLAIN || format == Format.PLAIN_JSON;
   }
 
   /** Prints a watch event when it arrives; {@link #runOnly} waits for it. */
@@ -355,7 +342,12 @@ final class Shell implements AutoCloseable {
 
   /** Returns the connection string of the current or next session. */
   String servers() {
-    return servers;
+    return target.servers();
+  }
+
+  /** Returns the servers and options of the current or next session. */
+  Target target() {
+    return target;
   }
 
   /**
@@ -364,12 +356,12 @@ final class Shell implements AutoCloseable {
    */
   ConclaveClient client() throws CommandFailure, Console.Stopped {
     if (client == null && isPlain()) {
-      connect(servers);
+      connect(servers());
     }
     ConclaveClient current = client;
     if (current == null) {
       throw new CommandFailure(
-          ExitCode.NO_CONNECTION, "Not connected; \"connect " + servers + "\" starts a session.");
+          ExitCode.NO_CONNECTION, "Not connected; \"connect " + servers() + "\" starts a session.");
     }
     return current;
   }
@@ -382,15 +374,15 @@ final class Shell implements AutoCloseable {
   /** Closes the current session, if any, and opens a new one. */
   void connect(String to) throws CommandFailure, Console.Stopped {
     disconnect();
-    servers = to;
-    ConclaveClient opened = connector.connect(to);
+    target = target.at(to);
+    ConclaveClient opened = SessionOpener.connect(target);
     client = opened;
     sessionNews = opened.onSession(this::sessionChanged);
   }
 
   /** Opens an additional session with the same servers and options. */
   ConclaveClient openAnother() throws CommandFailure, Console.Stopped {
-    return connector.connect(servers);
+    return SessionOpener.connect(target);
   }
 
   void disconnect() {

@@ -1,9 +1,12 @@
 package conclave.cli.shell;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.CredentialOptions;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
 import conclave.cli.common.Tty;
 import conclave.protocol.FileText;
 import java.io.BufferedReader;
@@ -11,6 +14,8 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -53,21 +58,13 @@ import picocli.CommandLine.Parameters;
       "  conclave shell --json -e 'get /config' | jq .data"
     })
 public final class ShellEntry implements Callable<Integer> {
-  private static final int SESSION_TIMEOUT_MS = 30_000;
-
   @Parameters(
       arity = "0..*",
       paramLabel = "HOSTS|COMMAND",
       description =
-          "host:port[,host:port...][/chroot], then a command. Default: $CONCLAVE_SERVER, "
-              + "else localhost:2181, and no command.")
+          "host:port[,host:port...][/chroot], then a command. With --server, all "
+              + "arguments belong to the command.")
   List<String> words = new ArrayList<>();
-
-  @Option(
-      names = {"-server", "--server"},
-      paramLabel = "HOSTS",
-      description = "The hosts, as in zkCli. All arguments then belong to the command.")
-  @Nullable String server;
 
   @Option(
       names = {"-e"},
@@ -80,9 +77,10 @@ public final class ShellEntry implements Callable<Integer> {
 
   @Option(
       names = {"-timeout", "--timeout"},
-      paramLabel = "MS",
-      description = "Session timeout in milliseconds. Default: 30000.")
-  int timeoutMs = SESSION_TIMEOUT_MS;
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
+      description = "Session timeout; a bare number means milliseconds. Default: 30s.")
+  Duration timeout = Duration.ofSeconds(30);
 
   @Option(
       names = {"-r", "--read-only"},
@@ -98,9 +96,9 @@ public final class ShellEntry implements Callable<Integer> {
       names = {"-client-configuration", "--client-configuration"},
       paramLabel = "FILE",
       description = "Properties of ZooKeeper's client, such as zookeeper.ssl.trustStore.location.")
-  @Nullable String clientConfiguration;
+  @Nullable Path clientConfiguration;
 
-  @Mixin CredentialOptions credentials = new CredentialOptions();
+  @Mixin TargetOptions connection = new TargetOptions();
 
   @Option(names = "--debug", description = "Print stack traces of errors.")
   boolean debug = Boolean.getBoolean("conclave.debug");
@@ -117,38 +115,42 @@ public final class ShellEntry implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure, IOException {
     Commands commands = Commands.all(version, System::getenv);
-    String servers = servers(commands);
-    if (timeoutMs < 1) {
-      throw new CommandFailure(ExitCode.USAGE, "-timeout must be at least 1.");
-    }
+    String servers = serversInWords(commands);
+    int timeoutMs = Timeouts.positiveMs("-timeout", timeout);
     Format format = json ? Format.JSON : Format.ZKCLI;
     boolean interactive = lines.isEmpty() && words.isEmpty() && Tty.isInteractive();
-    SessionOpener sessions =
-        new SessionOpener(
-            timeoutMs,
-            readOnly,
-            interactive,
-            wait ? timeoutMs : 0,
-            credentials.read(),
-            clientConfiguration);
+    Target named =
+        clientConfiguration == null
+            ? connection.target()
+            : connection.targetWithClientConfiguration(clientConfiguration);
+    // A script must not continue after its ephemeral znodes were deleted.
+    Target target =
+        (servers == null ? named : named.at(servers))
+            .with(
+                options ->
+                    options
+                        .withSessionTimeoutMs(timeoutMs)
+                        .withFirstConnectWithinMs(wait ? timeoutMs : 0)
+                        .withAcceptReadOnly(readOnly)
+                        .withRenewSession(interactive));
     if (interactive) {
-      return Interactive.run(commands, sessions, servers, format, debug);
+      return Interactive.run(commands, target, format, debug);
     }
     PrintStream out = StandardOutput.open(false);
     Console console = new PipeConsole(out, System.err);
-    try (Shell shell = new Shell(console, sessions, commands, servers, format, debug)) {
+    try (Shell shell = new Shell(console, target, commands, format, debug)) {
       return runAll(shell);
     }
   }
 
   /**
-   * Returns the servers. If the first word is not a command, it names them; options between it and
-   * the command are parsed here. With {@code -server}, all words belong to the command, as in
-   * zkCli.
+   * Returns the first word if it is not a command, and so names the servers; else null. Options
+   * between it and the command are parsed here. With {@code -server}, all words belong to the
+   * command, as in zkCli.
    */
-  private String servers(Commands commands) {
-    String named = server;
-    if (named == null && !words.isEmpty() && !commands.has(words.get(0))) {
+  private @Nullable String serversInWords(Commands commands) {
+    String named = null;
+    if (connection.typedServers() == null && !words.isEmpty() && !commands.has(words.get(0))) {
       List<String> rest = words.subList(1, words.size());
       named = words.get(0);
       if (!rest.isEmpty() && rest.get(0).startsWith("-")) {
@@ -161,13 +163,7 @@ public final class ShellEntry implements Callable<Integer> {
         words = new ArrayList<>(rest);
       }
     }
-    if (named != null) {
-      return named;
-    }
-    String fromEnvironment = System.getenv("CONCLAVE_SERVER");
-    return fromEnvironment == null || fromEnvironment.isBlank()
-        ? OneCommand.DEFAULT_SERVERS
-        : fromEnvironment;
+    return named;
   }
 
   private int runAll(Shell shell) throws CommandFailure, IOException {

@@ -1,21 +1,25 @@
 package conclave.cli.shell;
 
+import conclave.admin.target.HttpEndpoint;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
-import conclave.client.ConnectString;
+import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.URI;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,7 +28,7 @@ import picocli.CommandLine.Option;
  * Prints the load of the servers repeatedly. It queries each server directly, without a session.
  */
 @Command(
-    customSynopsis = "[-t] [-i seconds] [-n rounds] [-a port]",
+    customSynopsis = "[-t] [-i interval] [-n rounds] [-a port]",
     header = "Show the load of each server until Ctrl-C")
 final class TopCommand implements ShellCommand {
   private static final String FORMAT = "%-21s %-10s %6s %6s %7s %4s %5s %5s %8s";
@@ -40,9 +44,10 @@ final class TopCommand implements ShellCommand {
 
   @Option(
       names = "-i",
-      paramLabel = "SECONDS",
-      description = "Seconds between two reports. Default: 2.")
-  int seconds = 2;
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
+      description = "The time between two reports. Default: 2s.")
+  Duration interval = Duration.ofSeconds(2);
 
   @Option(names = "-n", paramLabel = "N", description = "End after this number of reports.")
   @Nullable Integer rounds;
@@ -65,22 +70,23 @@ final class TopCommand implements ShellCommand {
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
     boolean live = shell.console().isInteractive();
     int last = rounds != null ? rounds : live ? Integer.MAX_VALUE : 1;
-    if (seconds < 1 || last < 1) {
-      throw shell.wrong("-i and -n must be at least 1");
+    if (interval.toMillis() < 1 || last < 1) {
+      throw shell.wrong("-i and -n must be positive");
     }
-    if (tenants && adminPort < 0) {
-      adminPort = DEFAULT_ADMIN_PORT;
+    Target target = shell.target();
+    List<HostPort> servers = target.listed();
+    if (servers.isEmpty()) {
+      throw shell.wrong("list the servers; it doesn't look up srv: names");
     }
-    List<InetSocketAddress> servers = ConnectString.parse(shell.servers()).servers();
-    Map<InetSocketAddress, Sample> before = ask(servers);
+    Map<HostPort, Sample> before = ask(target, servers);
     if (before.values().stream().allMatch(sample -> sample.load == null)) {
       throw new CommandFailure(
           ExitCode.NO_CONNECTION,
           "No server reported its load: " + before.values().iterator().next().problem + ".");
     }
     for (int round = 0; round < last; round++) {
-      pause(seconds);
-      Map<InetSocketAddress, Sample> now = ask(servers);
+      pause(interval);
+      Map<HostPort, Sample> now = ask(target, servers);
       if (live && last > 1) {
         shell.console().clearScreen();
       }
@@ -103,19 +109,18 @@ final class TopCommand implements ShellCommand {
         .orElse(List.of());
   }
 
-  private static void pause(int seconds) throws Console.Stopped {
+  private static void pause(Duration time) throws Console.Stopped {
     try {
-      TimeUnit.SECONDS.sleep(seconds);
+      Thread.sleep(time.toMillis());
     } catch (InterruptedException e) {
       throw Console.Stopped.byInterrupt();
     }
   }
 
-  private Map<InetSocketAddress, Sample> ask(List<InetSocketAddress> servers)
-      throws Console.Stopped {
-    Map<InetSocketAddress, Sample> samples = new HashMap<>();
-    for (InetSocketAddress server : servers) {
-      samples.put(server, ask(server));
+  private Map<HostPort, Sample> ask(Target target, List<HostPort> servers) throws Console.Stopped {
+    Map<HostPort, Sample> samples = new HashMap<>();
+    for (HostPort server : servers) {
+      samples.put(server, ask(target, server));
       if (Thread.interrupted()) {
         throw Console.Stopped.byInterrupt();
       }
@@ -123,17 +128,33 @@ final class TopCommand implements ShellCommand {
     return samples;
   }
 
-  private Sample ask(InetSocketAddress server) {
+  /** Prefers the server's own statement, which also says whether the port has TLS. */
+  private HttpEndpoint adminServer(Target target, HostPort server) {
+    Optional<HttpEndpoint> named;
+    try {
+      named = target.adminServer(server, AdminPage.TIMEOUT_MS);
+    } catch (IOException clientPortIsClosed) {
+      named = Optional.empty();
+    }
+    HostPort given = new HostPort(server.host(), adminPort > 0 ? adminPort : DEFAULT_ADMIN_PORT);
+    return named
+        .filter(each -> adminPort <= 0 || each.url().getPort() == adminPort)
+        .orElseGet(() -> target.endpoint(URI.create("http://" + given + "/commands")));
+  }
+
+  private Sample ask(Target target, HostPort server) {
     String problem;
     try {
-      ServerLoad load =
-          adminPort > 0
-              ? ServerLoad.byHttp(server.getHostString(), adminPort)
-              : ServerLoad.byWord(server);
+      if (!tenants && adminPort <= 0) {
+        return new Sample(
+            ServerLoad.byWord(target, server), Map.of(), List.of(), "", System.nanoTime());
+      }
+      HttpEndpoint commands = adminServer(target, server);
+      ServerLoad load = ServerLoad.byHttp(commands);
       if (!tenants) {
         return new Sample(load, Map.of(), List.of(), "", System.nanoTime());
       }
-      Map<?, ?> page = AdminPage.get(server.getHostString(), adminPort, "tenants");
+      Map<?, ?> page = AdminPage.get(commands, "tenants");
       return new Sample(load, TenantLoad.in(page), SubtreeSize.in(page), "", System.nanoTime());
     } catch (UnknownHostException e) {
       problem = "no such host";
@@ -148,10 +169,7 @@ final class TopCommand implements ShellCommand {
   }
 
   private static void print(
-      Shell shell,
-      List<InetSocketAddress> servers,
-      Map<InetSocketAddress, Sample> before,
-      Map<InetSocketAddress, Sample> now)
+      Shell shell, List<HostPort> servers, Map<HostPort, Sample> before, Map<HostPort, Sample> now)
       throws Console.Stopped {
     if (!shell.json()) {
       shell.printStyled(
@@ -172,7 +190,7 @@ final class TopCommand implements ShellCommand {
                       "MAXMS",
                       "ZNODES")));
     }
-    for (InetSocketAddress server : servers) {
+    for (HostPort server : servers) {
       Sample earlier = before.get(server);
       Sample later = now.get(server);
       if (earlier != null && later != null) {
@@ -181,9 +199,9 @@ final class TopCommand implements ShellCommand {
     }
   }
 
-  private static void printServer(
-      Shell shell, InetSocketAddress server, Sample earlier, Sample later) throws Console.Stopped {
-    String name = server.getHostString() + ":" + server.getPort();
+  private static void printServer(Shell shell, HostPort server, Sample earlier, Sample later)
+      throws Console.Stopped {
+    String name = server.host() + ":" + server.port();
     ServerLoad load = later.load;
     if (load == null) {
       if (shell.json()) {
@@ -241,8 +259,7 @@ final class TopCommand implements ShellCommand {
 
   /** Prints the sum of all servers for each of the tenants with the most load. */
   private static void printTenants(
-      Shell shell, Map<InetSocketAddress, Sample> before, Map<InetSocketAddress, Sample> now)
-      throws Console.Stopped {
+      Shell shell, Map<HostPort, Sample> before, Map<HostPort, Sample> now) throws Console.Stopped {
     Map<String, TenantLoad> all = new HashMap<>();
     now.forEach(
         (server, later) -> {

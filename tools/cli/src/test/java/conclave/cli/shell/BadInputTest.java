@@ -19,7 +19,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -150,9 +149,8 @@ class BadInputTest {
         Shell shell =
             new Shell(
                 new RecordingConsole(),
-                new SessionOpener(4_000, false, false, 0, List.of(), null),
+                Targets.of(relay.connectString(), 4_000, false),
                 Commands.all("1.2.3", name -> null),
-                relay.connectString(),
                 Format.ZKCLI,
                 false)) {
       RecordingConsole console = (RecordingConsole) shell.console();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.cli.common.ExitCode;
 import conclave.protocol.ErrorCode;
 import conclave.testkit.TestServer;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,9 +59,8 @@ class RefusalsTest {
     try (Shell shell =
         new Shell(
             console,
-            new SessionOpener(10_000, false, false, 0, List.of(), null),
+            Targets.of(server.connectString(), 10_000, false),
             Commands.all("1.2.3", name -> null),
-            server.connectString(),
             Format.ZKCLI,
             false)) {
       assertThat(shell.execute("connect")).isZero();

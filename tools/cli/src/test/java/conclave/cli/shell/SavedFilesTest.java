@@ -3,8 +3,8 @@ package conclave.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.cli.common.ClientTls;
 import conclave.cli.common.Credentials;
+import conclave.cli.common.TargetOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +32,9 @@ class SavedFilesTest {
         .singleElement()
         .extracting(Credentials::scheme)
         .isEqualTo("digest");
-    String tls = save("\ufeffzookeeper.client.secure=true \r\n", encoding).toString();
-    assertThatThrownBy(() -> ClientTls.fromFile(tls)).hasMessageContaining("enables TLS");
+    Path tls = save("\ufeffzookeeper.client.secure=true \r\n", encoding);
+    assertThatThrownBy(() -> new TargetOptions().targetWithClientConfiguration(tls))
+        .hasMessageContaining("enables TLS");
   }
 
   @Test
@@ -44,7 +45,9 @@ class SavedFilesTest {
         .hasMessageContaining("no-break space");
     assertThatThrownBy(
             () ->
-                ClientTls.fromFile(save("zookeeper.client.secure=true\u00a0", "UTF-8").toString()))
+                new TargetOptions()
+                    .targetWithClientConfiguration(
+                        save("zookeeper.client.secure=true\u00a0", "UTF-8")))
         .hasMessageContaining("zookeeper.client.secure contains a no-break space");
   }
 }

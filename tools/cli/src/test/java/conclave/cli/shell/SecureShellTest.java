@@ -1,17 +1,18 @@
 package conclave.cli.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.admin.FourLetterWord;
-import conclave.cli.common.ClientTls;
+import conclave.admin.target.FourLetterWord;
+import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.TargetOptions;
 import conclave.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +54,7 @@ class SecureShellTest {
               FourLetterWord.ask(
                   "localhost",
                   server.server().secureClientPort(),
-                  ClientTls.fromFile(file.toString()),
+                  target(file.toString()).options().tls(),
                   "srvr",
                   10_000))
           .contains("Mode: standalone");
@@ -63,21 +64,22 @@ class SecureShellTest {
           "zookeeper.client.secure=true\nzookeeper.ssl.trustStore.location="
               + dir.resolve("none")
               + "\n");
-      RecordingConsole other = new RecordingConsole();
-      try (Shell shell = shell(other, file.toString(), secure)) {
-        assertThat(shell.execute("connect")).isNotZero();
-        assertThat(other.told()).hasSize(1);
-        assertThat(other.told().get(0)).contains("client.properties").doesNotContain("Exception");
-      }
+      assertThatThrownBy(() -> target(file.toString()))
+          .isInstanceOf(CommandFailure.class)
+          .hasMessageContaining("client.properties")
+          .hasMessageNotContaining("Exception");
     }
+  }
+
+  private static Target target(String file) throws CommandFailure {
+    return new TargetOptions().targetWithClientConfiguration(Path.of(file));
   }
 
   private static Shell shell(Console console, String file, String servers) throws CommandFailure {
     return new Shell(
         console,
-        new SessionOpener(10_000, false, false, 0, List.of(), file),
+        target(file).at(servers),
         Commands.all("1.2.3", name -> null),
-        servers,
         Format.ZKCLI,
         false);
   }

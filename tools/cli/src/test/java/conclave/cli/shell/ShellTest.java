@@ -43,9 +43,8 @@ class ShellTest {
   private Shell shell(Console to, boolean json) {
     return new Shell(
         to,
-        new SessionOpener(10_000, false, true, 0, List.of(), null),
+        Targets.of("localhost", 10_000, true),
         Commands.all("1.2.3", environment::get),
-        "localhost",
         json ? Format.JSON : Format.ZKCLI,
         false);
   }

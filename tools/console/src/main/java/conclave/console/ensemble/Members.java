@@ -1,6 +1,6 @@
 package conclave.console.ensemble;
 
-import conclave.admin.FourLetterWord;
+import conclave.admin.target.FourLetterWord;
 import conclave.client.ClientOptions;
 import java.io.IOException;
 import java.util.List;

@@ -1,4 +1,4 @@
-package conclave.admin;
+package conclave.admin.target;
 
 import conclave.client.TlsOptions;
 import java.io.IOException;
