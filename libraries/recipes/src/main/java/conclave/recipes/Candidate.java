@@ -48,9 +48,9 @@ final class Candidate {
     this.retries = new Retries(client, "the candidate at " + queue.path());
   }
 
-  /** The queue of an election, in the layout of the Curator recipe with that znode name. */
-  static ContenderQueue election(String path, String znode, String id) {
-    return ContenderQueue.oneAtATime(path, znode, id.getBytes(UTF_8));
+  /** The queue of an election with candidates of that kind. */
+  static ContenderQueue election(String path, Contender.Kind kind, String id) {
+    return ContenderQueue.inTurn(path, kind, id.getBytes(UTF_8));
   }
 
   /** Starts to compete. May be called from any thread; further calls have no effect. */

@@ -332,6 +332,22 @@ final class ContenderNode implements Attempt<Held>, Held {
   }
 
   @Override
+  public CompletableFuture<Void> verify() {
+    if (hasEnded()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return client
+        .exists(Paths.child(queue.path(), znode()))
+        .thenAcceptAsync(
+            stat -> {
+              if (stat.isEmpty()) {
+                deleted();
+              }
+            },
+            client.executor());
+  }
+
+  @Override
   public CompletableFuture<Void> release() {
     released = true;
     return RecipeCalls.giveBack(client, this::leave);

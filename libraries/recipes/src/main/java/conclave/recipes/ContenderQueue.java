@@ -6,6 +6,7 @@ import conclave.client.Outcome;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
+import conclave.recipes.Contender.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -15,33 +16,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * A queue of contenders in Curator's layout: the children of a container, each the ephemeral
  * sequential znode {@code _c_UUID-NAMENNNNNNNNNN} of one contender, in the order of their numbers.
+ * {@link Contender} defines the names, and which contenders wait for each other.
  *
  * @param path the container
- * @param name the part of this contender's znode name between mark and number
- * @param names the names of all contenders in this queue, of the same length
+ * @param kind the kind of this contender
  * @param rule decides which contender is granted
  * @param data the data of this contender's znode, which identifies it to other clients
  */
-record ContenderQueue(
-    String path, String name, List<String> names, Rule rule, byte @Nullable [] data) {
+record ContenderQueue(String path, Kind kind, Rule rule, byte @Nullable [] data) {
 
   // Not a compact constructor: NullAway does not see there that the data may be null.
-  ContenderQueue(String path, String name, List<String> names, Rule rule, byte @Nullable [] data) {
+  ContenderQueue(String path, Kind kind, Rule rule, byte @Nullable [] data) {
     String problem = Paths.problem(path);
     if (problem != null) {
       throw new IllegalArgumentException("\"" + path + "\": " + problem);
     }
     this.path = path;
-    this.name = name;
-    this.names = names;
+    this.kind = kind;
     this.rule = rule;
     this.data = data;
   }
 
   @FunctionalInterface
   interface Rule {
-    /** Waits for the previous contender. */
-    Rule ONE_AT_A_TIME =
+    /** Waits for the nearest earlier contender that excludes this one. */
+    Rule IN_TURN =
         (contenders, own) -> own == 0 ? Verdict.GO : new Verdict.Behind(contenders.get(own - 1));
 
     Verdict judge(List<String> contenders, int own);
@@ -64,8 +63,8 @@ record ContenderQueue(
     record AnyChange() implements Verdict {}
   }
 
-  static ContenderQueue oneAtATime(String path, String name, byte @Nullable [] data) {
-    return new ContenderQueue(path, name, List.of(name), Rule.ONE_AT_A_TIME, data);
+  static ContenderQueue inTurn(String path, Kind kind, byte @Nullable [] data) {
+    return new ContenderQueue(path, kind, Rule.IN_TURN, data);
   }
 
   /** Returns the next step of a contender; null when it is not among the children. */
@@ -73,51 +72,34 @@ record ContenderQueue(
     if (!children.contains(own)) {
       return null;
     }
-    if (rule != Rule.ONE_AT_A_TIME) {
+    if (rule != Rule.IN_TURN) {
       List<String> contenders = inOrder(children);
       return rule.judge(contenders, contenders.indexOf(own));
     }
     // Every waiting client asks this after each release, so the children aren't sorted.
-    int ownNumber = number(own);
-    int nearest = Integer.MIN_VALUE;
-    String before = null;
+    Contender self = Contender.of(own).orElseThrow();
+    Contender nearest = null;
     for (String child : children) {
-      int distance = takesPart(child) ? number(child) - ownNumber : 0;
-      if (distance < 0 && distance >= nearest) {
-        before = child;
-        nearest = distance;
+      Contender other = Contender.of(child).orElse(self);
+      if (self.waitsFor(other)
+          && (nearest == null || SequenceNumber.compare(other.number(), nearest.number()) >= 0)) {
+        nearest = other;
       }
     }
-    return before == null ? Verdict.GO : new Verdict.Behind(before);
+    return nearest == null ? Verdict.GO : new Verdict.Behind(nearest.znode());
   }
 
+  /** Returns the children that are in this queue. */
   List<String> inOrder(List<String> children) {
-    return SequenceNumber.sort(children.stream().filter(this::takesPart).toList(), this::number);
-  }
-
-  private boolean takesPart(String child) {
-    String prefix = prefix(child);
-    return !prefix.isEmpty() && SequenceNumber.isNumbered(child, prefix);
-  }
-
-  int number(String contender) {
-    return SequenceNumber.of(contender, prefix(contender));
-  }
-
-  /** Everything before the number; empty if the child isn't a contender. */
-  private String prefix(String child) {
-    for (String each : names) {
-      int at = child.lastIndexOf(each);
-      if (at >= 0) {
-        return child.substring(0, at + each.length());
-      }
-    }
-    return "";
+    return Contender.inOrder(children).stream()
+        .filter(each -> kind.queuesWith(each.kind()))
+        .map(Contender::znode)
+        .toList();
   }
 
   CompletableFuture<Created> add(ConclaveClient client) {
     return RecipeCalls.createBelow(
-        client, path, () -> create(client, name, CreateMode.EPHEMERAL_SEQUENTIAL));
+        client, path, () -> create(client, kind.mark(), CreateMode.EPHEMERAL_SEQUENTIAL));
   }
 
   CompletableFuture<Outcome<Created>> create(ConclaveClient client, String named, CreateMode mode) {

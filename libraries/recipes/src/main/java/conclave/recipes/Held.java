@@ -44,6 +44,14 @@ public interface Held extends AutoCloseable {
   CompletableFuture<Loss> lost();
 
   /**
+   * Asks the server whether the znode still exists. If not, {@link #lost} completes before the
+   * result does. Without this call, a deletion by another client is noticed a little later.
+   */
+  default CompletableFuture<Void> verify() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
    * Releases it. Completes when the znode is certain to be deleted, or its session has ended.
    * Further calls have no effect.
    */

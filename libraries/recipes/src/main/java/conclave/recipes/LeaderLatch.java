@@ -22,7 +22,6 @@ import java.util.function.Consumer;
  * <p>Each candidate watches only the one before it. Thread-safe.
  */
 public final class LeaderLatch implements AutoCloseable {
-  private static final String ZNODE = "latch-";
 
   private final ConclaveClient client;
   private final ContenderQueue queue;
@@ -39,7 +38,7 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public LeaderLatch(ConclaveClient client, String path, String id) {
     this.client = client;
-    this.queue = Candidate.election(path, ZNODE, id);
+    this.queue = Candidate.election(path, Contender.Kind.LATCH, id);
     this.candidate =
         new Candidate(
             client,
@@ -144,7 +143,7 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public static Registration observe(
       ConclaveClient client, String path, Consumer<Optional<Leader>> listener) {
-    return LeaderWatch.follow(client, Candidate.election(path, ZNODE, ""), listener);
+    return LeaderWatch.follow(client, Candidate.election(path, Contender.Kind.LATCH, ""), listener);
   }
 
   /** Resigns. Completes when the candidate's znode is certain to be deleted. */

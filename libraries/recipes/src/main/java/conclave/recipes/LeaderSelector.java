@@ -20,9 +20,8 @@ import java.util.function.Consumer;
  */
 public final class LeaderSelector implements AutoCloseable {
   /** Curator's selector uses the layout of its lock. */
-  private static final String ZNODE = "lock-";
-
   private final ConclaveClient client;
+
   private final ContenderQueue queue;
   private final Candidate candidate;
 
@@ -46,7 +45,7 @@ public final class LeaderSelector implements AutoCloseable {
    */
   public LeaderSelector(ConclaveClient client, String path, String id, Work work) {
     this.client = client;
-    this.queue = Candidate.election(path, ZNODE, id);
+    this.queue = Candidate.election(path, Contender.Kind.LOCK, id);
     this.candidate = new Candidate(client, queue, work::lead, failure -> {});
   }
 
@@ -137,7 +136,7 @@ public final class LeaderSelector implements AutoCloseable {
    */
   public static Registration observe(
       ConclaveClient client, String path, Consumer<Optional<Leader>> listener) {
-    return LeaderWatch.follow(client, Candidate.election(path, ZNODE, ""), listener);
+    return LeaderWatch.follow(client, Candidate.election(path, Contender.Kind.LOCK, ""), listener);
   }
 
   /**

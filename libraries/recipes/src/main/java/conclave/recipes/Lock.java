@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An exclusive lock, granted in the order of the requests. Compatible with Curator's {@code
- * InterProcessMutex}.
+ * InterProcessMutex}. It also waits for kazoo's locks; see {@link Contender}.
  *
  * <pre>{@code
  * Lock lock = new Lock(client, "/locks/billing");
@@ -31,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * object serves any number of acquisitions.
  */
 public final class Lock {
-  private static final String NAME = "lock-";
-
   private final ConclaveClient client;
   private final ContenderQueue queue;
 
@@ -45,7 +43,7 @@ public final class Lock {
    * @param data the data of this client's znodes, which identifies the holder to other clients
    */
   public Lock(ConclaveClient client, String path, byte @Nullable [] data) {
-    this(client, ContenderQueue.oneAtATime(path, NAME, data));
+    this(client, ContenderQueue.inTurn(path, Contender.Kind.LOCK, data));
   }
 
   Lock(ConclaveClient client, ContenderQueue queue) {

@@ -40,10 +40,10 @@ public final class MultiLock {
     if (locks.isEmpty()) {
       throw new IllegalArgumentException("at least one lock is required");
     }
-    Map<String, String> sides = new HashMap<>();
+    Map<String, Contender.Kind> sides = new HashMap<>();
     for (Lock lock : locks) {
-      String side = sides.putIfAbsent(lock.queue().path(), lock.queue().name());
-      if (side != null && !side.equals(lock.queue().name())) {
+      Contender.Kind side = sides.putIfAbsent(lock.queue().path(), lock.queue().kind());
+      if (side != null && side != lock.queue().kind()) {
         throw new IllegalArgumentException(
             "the locks include both the reading and the writing side of " + lock.queue().path());
       }
@@ -136,6 +136,12 @@ public final class MultiLock {
     @Override
     public CompletableFuture<Loss> lost() {
       return first;
+    }
+
+    @Override
+    public CompletableFuture<Void> verify() {
+      return CompletableFuture.allOf(
+          each.stream().map(Held::verify).toArray(CompletableFuture<?>[]::new));
     }
 
     @Override

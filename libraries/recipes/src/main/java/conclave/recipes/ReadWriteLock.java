@@ -4,8 +4,7 @@ import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.Created;
 import conclave.protocol.CreateMode;
-import conclave.recipes.ContenderQueue.Verdict;
-import java.util.List;
+import conclave.recipes.Contender.Kind;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +23,6 @@ import org.jspecify.annotations.Nullable;
  * reentrant. A reader can't become a writer. Thread-safe.
  */
 public final class ReadWriteLock {
-  private static final String READ = "__READ__";
-  private static final String WRITE = "__WRIT__";
-  private static final List<String> BOTH = List.of(READ, WRITE);
-
   private final ConclaveClient client;
   private final ContenderQueue readers;
   private final Lock read;
@@ -42,26 +37,9 @@ public final class ReadWriteLock {
    */
   public ReadWriteLock(ConclaveClient client, String path, byte @Nullable [] data) {
     this.client = client;
-    this.readers = new ContenderQueue(path, READ, BOTH, ReadWriteLock::afterWriters, data);
+    this.readers = ContenderQueue.inTurn(path, Kind.READ, data);
     this.read = new Lock(client, readers);
-    this.write =
-        new Lock(
-            client, new ContenderQueue(path, WRITE, BOTH, ContenderQueue.Rule.ONE_AT_A_TIME, data));
-  }
-
-  private static Verdict afterWriters(List<String> contenders, int own) {
-    String mine = contenders.get(own);
-    for (int i = own - 1; i >= 0; i--) {
-      String other = contenders.get(i);
-      if (other.contains(WRITE) && !number(other).equals(number(mine))) {
-        return new Verdict.Behind(other);
-      }
-    }
-    return Verdict.GO;
-  }
-
-  private static String number(String contender) {
-    return contender.substring(contender.lastIndexOf("__") + 2);
+    this.write = new Lock(client, ContenderQueue.inTurn(path, Kind.WRITE, data));
   }
 
   /** The lock for readers. */
@@ -84,7 +62,7 @@ public final class ReadWriteLock {
   public CompletableFuture<Held> downgrade(Held writing) {
     if (!(writing instanceof ContenderNode writer)
         || !writer.isIn(readers.path())
-        || !writer.znode().contains(WRITE)) {
+        || !writer.znode().contains(Kind.WRITE.mark())) {
       throw new IllegalArgumentException("not held by this lock's writing side: " + writing);
     }
     ConclaveClient session = writer.client();
@@ -95,7 +73,8 @@ public final class ReadWriteLock {
             () -> {
               // Uses the writer's own number, as Curator does, so that the reader precedes all
               // waiting contenders.
-              String name = READ + number(writer.znode());
+              String number = writer.znode().split(Kind.WRITE.mark(), 2)[1];
+              String name = Kind.READ.mark() + number;
               CompletableFuture<Created> creation =
                   RecipeCalls.createBelow(
                       session,

@@ -150,6 +150,11 @@ public final class ReentrantLock {
     }
 
     @Override
+    public CompletableFuture<Void> verify() {
+      return held.verify();
+    }
+
+    @Override
     public CompletableFuture<Void> release() {
       if (released.compareAndSet(false, true)) {
         RecipeCalls.follow(giveBack(owner, ownership), gone);

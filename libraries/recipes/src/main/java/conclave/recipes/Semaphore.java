@@ -7,7 +7,6 @@ import conclave.client.Watched;
 import conclave.protocol.Paths;
 import conclave.recipes.ContenderQueue.Verdict;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -49,12 +48,11 @@ public final class Semaphore {
     }
     this.client = client;
     this.count = count;
-    this.gate = ContenderQueue.oneAtATime(Paths.child(path, "locks"), "lock-", null);
+    this.gate = ContenderQueue.inTurn(Paths.child(path, "locks"), Contender.Kind.LOCK, null);
     this.leases =
         new ContenderQueue(
             Paths.child(path, "leases"),
-            "lease-",
-            List.of("lease-"),
+            Contender.Kind.LEASE,
             (contenders, own) -> own < count ? Verdict.GO : Verdict.ANY_CHANGE,
             data);
   }

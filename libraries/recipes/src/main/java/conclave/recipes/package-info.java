@@ -5,7 +5,8 @@
  *
  * <p>{@code RecipeCalls}, {@code Failure} and {@code Retries} hold the rules that all recipes
  * share. {@code AttemptLoop} repeats acquisitions and waits across lost sessions, up to a time
- * limit. {@code ContenderNode} is one contender in a queue.
+ * limit. {@link conclave.recipes.Contender} defines the znodes of locks and elections, and {@code
+ * ContenderNode} is one contender in a queue.
  */
 @NullMarked
 package conclave.recipes;

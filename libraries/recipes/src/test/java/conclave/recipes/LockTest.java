@@ -202,12 +202,11 @@ class LockTest extends RecipeTest {
     ContenderQueue queue =
         new ContenderQueue(
             path,
-            "lock-",
-            List.of("lock-"),
+            Contender.Kind.LOCK,
             (contenders, own) ->
                 judged.incrementAndGet() == 1
                     ? new Verdict.Behind("_c_gone-lock-0000000000")
-                    : ContenderQueue.Rule.ONE_AT_A_TIME.judge(contenders, own),
+                    : ContenderQueue.Rule.IN_TURN.judge(contenders, own),
             null);
     Held held = soon(queue.acquire(client()).call());
     assertThat(judged).hasValue(2);
@@ -476,7 +475,7 @@ class LockTest extends RecipeTest {
             () ->
                 new ContenderNode(
                         RecipeCalls.inOneSession(client),
-                        ContenderQueue.oneAtATime(path, "lock-", null),
+                        ContenderQueue.inTurn(path, Contender.Kind.LOCK, null),
                         true)
                     .enter(CompletableFuture.completedFuture(made)),
             client.executor())

@@ -219,11 +219,11 @@ class WrongRecipesTest {
   }
 
   private static ContenderQueue plain() {
-    return ContenderQueue.oneAtATime(LockWorkload.PATH, "lock-", null);
+    return ContenderQueue.inTurn(LockWorkload.PATH, Contender.Kind.LOCK, null);
   }
 
   private static ContenderQueue queue(ContenderQueue.Rule rule) {
-    return new ContenderQueue(LockWorkload.PATH, "lock-", List.of("lock-"), rule, null);
+    return new ContenderQueue(LockWorkload.PATH, Contender.Kind.LOCK, rule, null);
   }
 
   private static CompletableFuture<Created> makeBlindly(ConclaveClient bound) {

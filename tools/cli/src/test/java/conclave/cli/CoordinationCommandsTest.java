@@ -65,6 +65,41 @@ class CoordinationCommandsTest extends CommandsAgainstAServer {
   }
 
   @Test
+  void locksThatDontExcludeEachOtherAreReported() throws Exception {
+    new Lock(client, "/locks/plain").lock();
+    assertThat(run("lock", "-n", "-x", "/locks/plain", "true")).isZero();
+    assertThat(captured.err()).contains("warning: /locks/plain is also in use as a plain lock");
+    new ReadWriteLock(client, "/locks/mixed").write().lock();
+    assertThat(run("lock", "-n", "/locks/mixed", "true")).isZero();
+    assertThat(captured.err()).contains("/locks/mixed is also in use as a read-write lock");
+    captured.reset();
+    assertThat(run("elect", "/locks/mixed", "true")).isZero();
+    assertThat(captured.err()).contains("/locks/mixed is also in use as a read-write lock");
+    new Lock(client, "/locks/mixed").lock();
+    assertThat(run("lock", "--show", "/locks/mixed")).isZero();
+    assertThat(captured.out().lines()).hasSize(2);
+  }
+
+  @Test
+  void durationsTakeUnits() throws Exception {
+    new Lock(client, "/locks/units").lock();
+    assertThat(run("lock", "-w", "20ms", "--grace", "1m", "/locks/units", "true")).isEqualTo(1);
+    assertThat(run("lock", "-w", "-1", "--grace", "0.5", "/locks/free", "true")).isZero();
+  }
+
+  @Test
+  void theHolderIsShownAsJson() throws Exception {
+    Lock lock = new Lock(client, "/locks/json", "machine-7".getBytes(UTF_8));
+    long token = lock.lock().token();
+    assertThat(run("lock", "--show", "--json", "/locks/json")).isZero();
+    assertThat(captured.out())
+        .contains("\"name\":\"machine-7\"", "\"fencingToken\":\"" + token, "\"waiting\":0");
+    assertThat(run("elect", "--show", "--json", "/elections/json")).isEqualTo(1);
+    assertThat(captured.out()).contains("\"holders\":[]");
+    assertThat(run("lock", "--json", "/locks/json", "true")).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
   void aWaitingCommandReportsTheHolder() throws Exception {
     assertThat(run("lock", "--show", "/locks/h")).isEqualTo(1);
     try (Held held = new Lock(client, "/locks/h", "machine-7".getBytes(UTF_8)).lock()) {

@@ -129,6 +129,20 @@ class CoordinationProcessTest {
     assertThat(consumer.exitValue()).isZero();
   }
 
+  @Test
+  void theNameServicePrintsJson() throws Exception {
+    Path list = dir.resolve("list");
+    Path log = dir.resolve("log");
+    start(list, "nameservice", "-m", "monitor", "-n", "bills", "--json");
+    start(log, "nameservice", "-m", "provider", "-n", "bills", "-a", "host:1", "--json");
+    awaitLine(
+        log,
+        "{\"registered\":\"/NameService/bills/provider/provider-0000000000\",\"address\":\"host:1\"}");
+    awaitLine(
+        list,
+        "{\"service\":\"bills\",\"providers\":[{\"znode\":\"provider-0000000000\",\"address\":\"host:1\"}]}");
+  }
+
   private Process start(Path output, String... arguments) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command(arguments))

@@ -65,8 +65,9 @@ final class Site implements AutoCloseable {
     new TransferApi(visitors).addTo(router);
     new QuotaApi(visitors).addTo(router);
     new EventApi(visitors, loop).addTo(router);
-    new SessionApi(visitors).addTo(router);
-    new ClaimApi(visitors).addTo(router);
+    ClaimApi claims = new ClaimApi(visitors);
+    new SessionApi(visitors, claims).addTo(router);
+    claims.addTo(router);
     new RecipeApi(visitors).addTo(router);
     new KeyApi(gateway).addTo(router);
     new PrefixApi(gateway).addTo(router);

@@ -8,6 +8,7 @@ import conclave.console.web.Replies;
 import conclave.harness.Await;
 import conclave.protocol.CreateMode;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
@@ -75,6 +76,55 @@ interface CoordinationContract {
     first.put("locks/kinds", "").refused("conflict");
     awaitContenders("locks/kinds", 1);
     second.put("locks/kinds?mode=write", "").ok();
+  }
+
+  @Test
+  default void aLockOfKazooExcludesEveryMode() {
+    api().create("/python/0af3__lock__0000000000", "kazoo");
+    Api session = api().inSession();
+    session.put("locks/python", "").refused("locked");
+    session.put("locks/python?mode=read", "").refused("locked");
+    session.put("locks/python?mode=write", "").refused("locked");
+  }
+
+  private void deleteFirstContender(String recipe, String path) {
+    Object name = api().get(recipe + path).column("entries", "name").get(0);
+    api().delete("znodes" + path + "/" + name).ok();
+  }
+
+  @Test
+  default void aRenewalShowsALostLockUntilItIsReleasedOrTakenAgain() {
+    Api holder = api().inSession();
+    long token = holder.put("locks/lost/a", "").json().number("fencingToken");
+    holder.put("locks/lost/b", "").ok();
+    deleteFirstContender("locks", "/lost/a");
+    deleteFirstContender("locks", "/lost/b");
+    assertThat(holder.put("session", "").json().number("certainForMs")).isZero();
+    assertThat(holder.put("locks/lost/a", "").json().number("fencingToken")).isGreaterThan(token);
+    assertThat(holder.put("session", "").json().list("lostLocks")).isEqualTo(List.of("/lost/b"));
+    holder.delete("locks/lost/b").ok();
+    assertThat(holder.put("session", "").json().list("lostLocks")).isEmpty();
+    assertThat(holder.put("session", "").json().number("certainForMs")).isPositive();
+  }
+
+  @Test
+  default void aRenewalShowsALostLeadership() {
+    Api leader = api().inSession();
+    String election = "elections/deposed?waitMs=600000";
+    long term = leader.put(election, "a").json().number("fencingToken");
+    deleteFirstContender("elections", "/deposed");
+    assertThat(leader.put("session", "").json().list("lostElections"))
+        .isEqualTo(List.of("/deposed"));
+    assertThat(leader.put(election, "a").json().number("fencingToken")).isGreaterThan(term);
+    assertThat(leader.put("session", "").json().list("lostElections")).isEmpty();
+  }
+
+  @Test
+  default void aRepeatedRequestDoesntConfirmALostLock() {
+    Api holder = api().inSession();
+    long token = holder.put("locks/again", "").json().number("fencingToken");
+    deleteFirstContender("locks", "/again");
+    assertThat(holder.put("locks/again", "").json().number("fencingToken")).isGreaterThan(token);
   }
 
   @Test

@@ -2,6 +2,7 @@ package conclave.cli.coordination;
 
 import conclave.cli.common.CommandFailure;
 import conclave.client.ConclaveClient;
+import conclave.recipes.Contender.Kind;
 import conclave.recipes.Held;
 import conclave.recipes.LeaderLatch;
 import java.time.Duration;
@@ -74,6 +75,9 @@ public final class ElectCommand extends GuardedCommand {
       description = "Print the leader instead of running a command. Exit code 1: no leader.")
   boolean show;
 
+  @Option(names = "--json", order = 14, description = "With --show: print the leader as JSON.")
+  boolean json;
+
   @Mixin LossOptions loss = new LossOptions();
 
   @Parameters(
@@ -86,9 +90,9 @@ public final class ElectCommand extends GuardedCommand {
   @Override
   int run(ConclaveClient client) throws CommandFailure, InterruptedException {
     if (show) {
-      return show(client);
+      return show(client, json);
     }
-    requireCommand(command);
+    requireCommand(command, json);
     int code;
     do {
       // Each term needs a new candidate, because a term ends with its command.
@@ -98,6 +102,7 @@ public final class ElectCommand extends GuardedCommand {
         if (term.isEmpty()) {
           return gaveUp("another candidate leads at " + path);
         }
+        warnOfOtherRecipes(client, Kind.LATCH);
         code = runUnder(client, term.get(), loss, command);
       }
     } while (again && code == LOST);
@@ -116,6 +121,6 @@ public final class ElectCommand extends GuardedCommand {
     if (id != null) {
       return id;
     }
-    return Contenders.ownName();
+    return ownName();
   }
 }

@@ -4,10 +4,12 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
-import conclave.cli.coordination.Contenders.Contender;
 import conclave.client.ConclaveClient;
 import conclave.protocol.Paths;
+import conclave.recipes.Contender;
 import conclave.recipes.Held;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,14 +100,59 @@ abstract class GuardedCommand implements Callable<Integer> {
    *
    * @return 0, or 1 if there is no holder or leader
    */
-  final int show(ConclaveClient client) {
-    List<Contender> holders = Contenders.at(client, path).join().holders();
-    holders.forEach(holder -> System.out.println(VisibleText.of(holder.toString())));
-    return holders.isEmpty() ? CONFLICT : 0;
+  final int show(ConclaveClient client, boolean json) {
+    Holders holders = Holders.at(client, path).join();
+    if (json) {
+      System.out.println(holders.json());
+    } else {
+      holders.each().forEach(holder -> System.out.println(VisibleText.of(holder.text())));
+    }
+    return holders.each().isEmpty() ? CONFLICT : 0;
+  }
+
+  /**
+   * Warns if the path has contenders of a recipe that ignores this one. The command doesn't wait
+   * for the answer, but the release follows it on the same connection.
+   */
+  final void warnOfOtherRecipes(ConclaveClient client, Contender.Kind own) {
+    Holders.contenders(client, path)
+        .thenAccept(
+            all ->
+                all.stream()
+                    .filter(each -> !own.queuesWith(each.kind()))
+                    .map(each -> recipe(each.kind()))
+                    .distinct()
+                    .forEach(
+                        other ->
+                            say(
+                                "warning: %s is also in use as %s, which doesn't exclude this command"
+                                    .formatted(path, other))));
+  }
+
+  private static String recipe(Contender.Kind kind) {
+    return switch (kind) {
+      case LOCK, KAZOO_LOCK -> "a plain lock (without -s or -x)";
+      case READ, WRITE, KAZOO_READ -> "a read-write lock (-s or -x)";
+      case LATCH -> "an election";
+      case LEASE -> "a semaphore";
+    };
+  }
+
+  /** Returns the default name of this contender: host name and process id. */
+  static String ownName() {
+    String process = "-" + ProcessHandle.current().pid();
+    try {
+      return InetAddress.getLocalHost().getHostName() + process;
+    } catch (UnknownHostException e) {
+      return "localhost" + process;
+    }
   }
 
   /** Checks that a command was given, which only {@code --show} doesn't need. */
-  final void requireCommand(List<String> command) throws CommandFailure {
+  final void requireCommand(List<String> command, boolean json) throws CommandFailure {
+    if (json) {
+      throw new CommandFailure(ExitCode.USAGE, "--json requires --show.");
+    }
     if (command.isEmpty()) {
       throw new CommandFailure(
           ExitCode.USAGE, "Missing required parameter: COMMAND. See \"" + name() + " --help\".");
@@ -151,14 +198,14 @@ abstract class GuardedCommand implements Callable<Integer> {
 
   /** Returns a message with the holder or leader that this command waits for. */
   final CompletableFuture<String> holder(ConclaveClient client) {
-    return Contenders.at(client, path)
+    return Holders.at(client, path)
         .thenApply(
-            contenders ->
+            holders ->
                 "waiting for "
                     + path
-                    + (contenders.holders().isEmpty()
+                    + (holders.each().isEmpty()
                         ? ""
-                        : ", held by " + contenders.holders().get(0)));
+                        : ", held by " + holders.each().get(0).text()));
   }
 
   final int gaveUp(String what) {

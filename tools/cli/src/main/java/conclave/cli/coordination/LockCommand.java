@@ -2,6 +2,7 @@ package conclave.cli.coordination;
 
 import conclave.cli.common.CommandFailure;
 import conclave.client.ConclaveClient;
+import conclave.recipes.Contender.Kind;
 import conclave.recipes.Held;
 import conclave.recipes.Lock;
 import conclave.recipes.ReadWriteLock;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Parameters;
       LossOptions.LIMIT,
       "",
       "Curator's InterProcessMutex uses the same lock; with -s or -x, its "
-          + "InterProcessReadWriteLock does."
+          + "InterProcessReadWriteLock does. The command waits for kazoo's locks, but kazoo waits "
+          + "only with extra_lock_patterns: see docs/recipes/locks.md."
     },
     footer = {
       "@|bold Environment of the command:|@",
@@ -82,6 +84,9 @@ public final class LockCommand extends GuardedCommand {
       description = "Print the holder instead of running a command. Exit code 1: the lock is free.")
   boolean show;
 
+  @Option(names = "--json", order = 14, description = "With --show: print the holders as JSON.")
+  boolean json;
+
   @Mixin LossOptions loss = new LossOptions();
 
   @Parameters(
@@ -99,13 +104,14 @@ public final class LockCommand extends GuardedCommand {
   @Override
   int run(ConclaveClient client) throws CommandFailure, InterruptedException {
     if (show) {
-      return show(client);
+      return show(client, json);
     }
-    requireCommand(command);
+    requireCommand(command, json);
     Optional<Held> held = await(acquire(lock(client)), () -> holder(client));
     if (held.isEmpty()) {
       return gaveUp(path + " is locked by another client");
     }
+    warnOfOtherRecipes(client, shared ? Kind.READ : exclusive ? Kind.WRITE : Kind.LOCK);
     return runUnder(client, held.get(), loss, command);
   }
 
@@ -118,7 +124,7 @@ public final class LockCommand extends GuardedCommand {
     if (shared && exclusive) {
       throw new IllegalArgumentException("-s and -x can't be combined");
     }
-    byte[] name = Contenders.ownName().getBytes(StandardCharsets.UTF_8);
+    byte[] name = ownName().getBytes(StandardCharsets.UTF_8);
     if (shared || exclusive) {
       ReadWriteLock both = new ReadWriteLock(client, path, name);
       return shared ? both.read() : both.write();

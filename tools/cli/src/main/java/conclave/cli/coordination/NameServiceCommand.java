@@ -20,6 +20,7 @@ import conclave.client.SessionEvent;
 import conclave.client.SessionState;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
+import conclave.recipes.json.Json;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -94,6 +95,9 @@ public final class NameServiceCommand implements Callable<Integer> {
       order = 4,
       description = "Address to register. Default: host name and process id.")
   @Nullable String address;
+
+  @Option(names = "--json", order = 5, description = "Print one JSON object per line.")
+  boolean json;
 
   @Mixin SessionOptions session = new SessionOptions();
 
@@ -177,7 +181,7 @@ public final class NameServiceCommand implements Callable<Integer> {
                     new IllegalStateException("the server refused " + outcome.refusal()));
               } else {
                 Created created = outcome.orThrow();
-                out.println("Registered " + created.path() + " as " + ownAddress() + ".");
+                printRegistration(created.path());
               }
             });
   }
@@ -200,12 +204,19 @@ public final class NameServiceCommand implements Callable<Integer> {
                 if (own == null || own.isEmpty()) {
                   registerLater(client, failures + 1);
                 } else {
-                  out.println("Registered " + own.get(0) + " as " + ownAddress() + ".");
+                  printRegistration(own.get(0));
                 }
               });
     } else if (!(cause instanceof SessionEndedException)) {
       over.completeExceptionally(cause);
     }
+  }
+
+  private void printRegistration(String znode) {
+    out.println(
+        json
+            ? Json.line(Json.object("registered", znode, "address", ownAddress()))
+            : "Registered " + znode + " as " + ownAddress() + ".");
   }
 
   private String ownAddress() {
@@ -235,14 +246,26 @@ public final class NameServiceCommand implements Callable<Integer> {
   private void print(Mode side, Cache cache) {
     printing = false;
     List<String> names = cache.children(directory(side));
+    if (json) {
+      List<?> entries =
+          names.stream()
+              .map(child -> Json.object("znode", child, "address", addressOf(cache, side, child)))
+              .toList();
+      out.println(Json.line(Json.object("service", name, side + "s", entries)));
+      return;
+    }
     String what = side + (names.size() == 1 ? "" : "s") + " of " + name;
     out.println(
         (names.isEmpty() ? "No " : names.size() + " ") + what + (names.isEmpty() ? "." : ":"));
     for (String child : names) {
-      Node node = cache.get(Paths.child(directory(side), child)).orElse(null);
-      byte[] data = node == null ? null : node.data();
-      out.println("  " + child + "  " + (data == null ? "" : new String(data, UTF_8)));
+      out.println("  " + child + "  " + addressOf(cache, side, child));
     }
+  }
+
+  private String addressOf(Cache cache, Mode side, String child) {
+    Node node = cache.get(Paths.child(directory(side), child)).orElse(null);
+    byte[] data = node == null ? null : node.data();
+    return data == null ? "" : new String(data, UTF_8);
   }
 
   private void reportConnection(SessionEvent news) {

@@ -51,14 +51,21 @@ public final class ClaimApi {
     router.async("withdrawService", call -> release(call, Claims::withdraw));
   }
 
+  /** Returns what the session has lost, after asking the server. */
+  CompletableFuture<Claims.Losses> losses(HttpSession session) {
+    return change(session, claims -> claims.verify(path -> true))
+        .thenCompose(verified -> change(session, claims -> completedFuture(claims.losses())));
+  }
+
   private CompletableFuture<Page> lock(Call call) {
     HttpSession session = visitors.session(call);
     Claims.LockMode mode = call.query().choice("mode", Claims.LockMode.EXCLUSIVE);
     Duration wait = Duration.ofMillis(call.query().number("waitMs", 0, 0, Limits.WAIT_MS));
     CompletableFuture<Void> disconnection = call.disconnection();
     return requireEntry(call, session, call.path())
+        .thenCompose(permitted -> change(session, claims -> claims.verify(call.path()::equals)))
         .thenCompose(
-            permitted ->
+            verified ->
                 change(
                     session,
                     claims ->
@@ -89,8 +96,9 @@ public final class ClaimApi {
     long waitMs = call.query().number("waitMs", 1_000, 0, Limits.WAIT_MS);
     CompletableFuture<Void> disconnection = call.disconnection();
     return requireEntry(call, session, call.path())
+        .thenCompose(permitted -> change(session, claims -> claims.verify(call.path()::equals)))
         .thenCompose(
-            permitted ->
+            verified ->
                 change(
                     session,
                     claims ->

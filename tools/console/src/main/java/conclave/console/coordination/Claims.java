@@ -8,6 +8,7 @@ import conclave.client.RefusedException;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.protocol.Paths;
+import conclave.recipes.Contender;
 import conclave.recipes.Held;
 import conclave.recipes.LeaderLatch;
 import conclave.recipes.Lock;
@@ -16,10 +17,13 @@ import conclave.recipes.ServiceDiscovery;
 import conclave.recipes.ServiceInstance;
 import conclave.recipes.ServiceRegistration;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -28,17 +32,41 @@ import java.util.function.Supplier;
  */
 final class Claims {
   enum LockMode {
-    EXCLUSIVE,
-    READ,
-    WRITE
+    EXCLUSIVE(Contender.Kind.LOCK),
+    READ(Contender.Kind.READ),
+    WRITE(Contender.Kind.WRITE);
+
+    private final Contender.Kind kind;
+
+    LockMode(Contender.Kind kind) {
+      this.kind = kind;
+    }
+
+    private boolean ignores(Contender other) {
+      return Layout.of(other.kind()) == Layout.LOCK && !kind.queuesWith(other.kind());
+    }
   }
 
   private record LockClaim(LockMode mode, CompletableFuture<Optional<Held>> attempt) {
-    boolean hasEnded() {
-      return attempt.isDone()
-          && (attempt.isCompletedExceptionally()
-              || attempt.join().filter(held -> !held.lost().isDone()).isEmpty());
+    /** Returns the lock if it was granted, even if it was lost later. */
+    Optional<Held> granted() {
+      return attempt.isDone() && !attempt.isCompletedExceptionally()
+          ? attempt.join()
+          : Optional.empty();
     }
+
+    boolean hasFailed() {
+      return attempt.isDone() && granted().isEmpty();
+    }
+
+    boolean isLost() {
+      return granted().filter(held -> held.lost().isDone()).isPresent();
+    }
+  }
+
+  /** The paths of what a session was granted and has lost, and has not requested or left since. */
+  record Losses(List<String> locks, List<String> elections) {
+    static final Losses NONE = new Losses(List.of(), List.of());
   }
 
   private final ConclaveClient client;
@@ -46,13 +74,40 @@ final class Claims {
   private final Map<String, LeaderLatch> candidacies = new HashMap<>();
   private final Map<String, CompletableFuture<ServiceRegistration>> services = new HashMap<>();
 
+  /** The terms that answers have reported. A latch may have begun a later term. */
+  private final Map<String, Held> terms = new HashMap<>();
+
   Claims(ConclaveClient client) {
     this.client = client;
   }
 
+  /** Asks the server whether the session still has its locks and terms at the selected paths. */
+  CompletableFuture<Void> verify(Predicate<String> paths) {
+    List<Held> held = new ArrayList<>();
+    locks.forEach(
+        (path, claim) -> claim.granted().filter(lock -> paths.test(path)).ifPresent(held::add));
+    terms.keySet().stream().filter(paths).map(terms::get).forEach(held::add);
+    return CompletableFuture.allOf(
+        held.stream().map(Held::verify).toArray(CompletableFuture<?>[]::new));
+  }
+
+  Losses losses() {
+    return new Losses(
+        pathsWhere(locks, LockClaim::isLost), pathsWhere(terms, term -> term.lost().isDone()));
+  }
+
+  private static <T> List<String> pathsWhere(Map<String, T> claims, Predicate<T> condition) {
+    return claims.entrySet().stream()
+        .filter(claim -> condition.test(claim.getValue()))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
   /** Cancelling the result leaves the queue. */
   CompletableFuture<Optional<Held>> lock(String path, LockMode mode, byte[] owner, Duration wait) {
-    locks.values().removeIf(LockClaim::hasEnded);
+    locks.values().removeIf(LockClaim::hasFailed);
+    locks.computeIfPresent(path, (same, claim) -> claim.isLost() ? null : claim);
     LockClaim known = locks.get(path);
     if (known != null && !known.attempt().isDone()) {
       // Two requests can't share one place in the queue: each has its own limit and connection.
@@ -94,8 +149,7 @@ final class Claims {
         .getChildren(path)
         .thenAccept(
             children -> {
-              if (Layout.LOCK.inOrder(children.orThrow().names()).stream()
-                  .anyMatch(name -> Layout.isOfReadWriteLock(name) != isReadWrite)) {
+              if (Contender.inOrder(children.orThrow().names()).stream().anyMatch(mode::ignores)) {
                 throw Kind.CONFLICT.because(
                     isReadWrite
                         ? path + " is in use as a plain lock. Omit mode."
@@ -114,7 +168,7 @@ final class Claims {
 
   CompletableFuture<Void> unlock(String path) {
     LockClaim claim = locks.remove(path);
-    return claim == null || claim.attempt().cancel(false) || claim.hasEnded()
+    return claim == null || claim.attempt().cancel(false) || claim.hasFailed() || claim.isLost()
         ? completedFuture(null)
         : claim.attempt().join().orElseThrow().release();
   }
@@ -122,10 +176,13 @@ final class Claims {
   /** Completes when the session leads. A refusal ends the candidacy; a latch would try again. */
   CompletableFuture<Held> campaign(String path, String name) {
     LeaderLatch latch = claim(candidacies, path, () -> new LeaderLatch(client, path, name));
+    terms.remove(path);
     CompletableFuture<Held> elected = latch.elected();
     elected.whenComplete(
         (term, failure) -> {
-          if (failure != null
+          if (term != null) {
+            terms.put(path, term);
+          } else if (failure != null
               && ConclaveException.causeOf(failure) instanceof RefusedException
               && candidacies.remove(path, latch)) {
             latch.resign();
@@ -136,6 +193,7 @@ final class Claims {
   }
 
   CompletableFuture<Void> resign(String path) {
+    terms.remove(path);
     LeaderLatch latch = candidacies.remove(path);
     return latch == null ? completedFuture(null) : latch.resign();
   }

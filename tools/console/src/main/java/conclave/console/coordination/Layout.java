@@ -1,68 +1,70 @@
 package conclave.console.coordination;
 
+import conclave.recipes.Contender;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Recognises the recipes of Conclave, Curator and kazoo by the names of their children. */
 enum Layout {
-  LOCK("\\block-|__READ__|__WRIT__|__r?lock__"),
-  ELECTION("\\blatch-"),
-  SEMAPHORE("\\blease-"),
-  QUEUE("^qn-|^queue-.*?|^entry-\\d{3}-");
+  LOCK,
+  ELECTION,
+  SEMAPHORE,
+  QUEUE;
 
-  private static final Pattern READER = Pattern.compile("__READ__|__rlock__");
-
-  private final Pattern name;
-
-  Layout(String prefixes) {
-    name = Pattern.compile("(" + prefixes + ")(-\\d{9,10}|\\d{10})$");
-  }
+  private static final int CHILDREN_INSPECTED = 16;
+  private static final Pattern ITEM =
+      Pattern.compile("^(qn-|queue-.*?|entry-\\d{3}-)(-\\d{9,10}|\\d{10})$");
 
   static @Nullable Layout of(List<String> children) {
-    return Arrays.stream(values())
-        .filter(layout -> children.stream().limit(16).anyMatch(layout.name.asPredicate()))
-        .findFirst()
+    return children.stream()
+        .limit(CHILDREN_INSPECTED)
+        .flatMap(child -> ofChild(child).stream())
+        .min(Comparator.naturalOrder())
         .orElse(null);
   }
 
-  static boolean isOfReadWriteLock(String child) {
-    return child.contains("__READ__") || child.contains("__WRIT__");
+  private static Optional<Layout> ofChild(String child) {
+    return Contender.of(child)
+        .filter(Contender::hasStandardName)
+        .map(contender -> of(contender.kind()))
+        .or(() -> ITEM.matcher(child).matches() ? Optional.of(QUEUE) : Optional.empty());
   }
 
-  private record Numbered(String name, String urgency, int number) {}
+  static Layout of(Contender.Kind kind) {
+    return switch (kind) {
+      case LOCK, READ, WRITE, KAZOO_LOCK, KAZOO_READ -> LOCK;
+      case LATCH -> ELECTION;
+      case LEASE -> SEMAPHORE;
+    };
+  }
 
   /** Returns the children that take part, in the order in which they are served. */
   List<String> inOrder(List<String> children) {
-    List<Numbered> numbered = new ArrayList<>();
+    return this == QUEUE
+        ? itemsInOrder(children)
+        : Contender.inOrder(children).stream().map(Contender::znode).toList();
+  }
+
+  private record Item(String name, String urgency, int number) {}
+
+  private static List<String> itemsInOrder(List<String> children) {
+    List<Item> items = new ArrayList<>();
     for (String child : children) {
-      Matcher parts = name.matcher(child);
-      if (parts.find()) {
-        numbered.add(
-            new Numbered(
-                child, this == QUEUE ? parts.group(1) : "", (int) Long.parseLong(parts.group(2))));
+      Matcher parts = ITEM.matcher(child);
+      if (parts.matches()) {
+        items.add(new Item(child, parts.group(1), (int) Long.parseLong(parts.group(2))));
       }
     }
     // Sequence numbers wrap around, so they are compared by their distance.
-    int any = numbered.isEmpty() ? 0 : numbered.get(0).number();
-    return numbered.stream()
-        .sorted(
-            Comparator.comparing(Numbered::urgency).thenComparingInt(each -> each.number() - any))
-        .map(Numbered::name)
+    int any = items.isEmpty() ? 0 : items.get(0).number();
+    return items.stream()
+        .sorted(Comparator.comparing(Item::urgency).thenComparingInt(each -> each.number() - any))
+        .map(Item::name)
         .toList();
-  }
-
-  /** Returns how many of the first children hold the lock or lead. */
-  long holders(List<String> inOrder) {
-    return switch (this) {
-      case LOCK -> Math.max(1, inOrder.stream().takeWhile(READER.asPredicate()).count());
-      case ELECTION -> 1;
-      // Only its clients know a semaphore's size.
-      case SEMAPHORE, QUEUE -> 0;
-    };
   }
 }

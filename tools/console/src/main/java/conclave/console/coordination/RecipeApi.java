@@ -19,6 +19,7 @@ import conclave.console.znodes.ZnodeJson;
 import conclave.http.Page;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
+import conclave.recipes.Contender;
 import conclave.recipes.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -120,7 +121,9 @@ public record RecipeApi(Visitors visitors) {
     }
     List<String> inOrder = layout.inOrder(names);
     Set<String> holders =
-        inOrder.stream().limit(layout.holders(inOrder)).collect(Collectors.toSet());
+        Contender.holders(Contender.inOrder(inOrder)).stream()
+            .map(Contender::znode)
+            .collect(Collectors.toSet());
     return Json.object(
         "kind",
         Replies.word(layout),

@@ -2,6 +2,7 @@ package conclave.console.coordination;
 
 import conclave.console.access.HttpSession;
 import conclave.console.access.Visitors;
+import conclave.console.coordination.Claims.Losses;
 import conclave.console.web.Call;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
@@ -10,7 +11,7 @@ import conclave.recipes.json.Json;
 import java.util.concurrent.CompletableFuture;
 
 /** Opens, renews and closes sessions. */
-public record SessionApi(Visitors visitors) {
+public record SessionApi(Visitors visitors, ClaimApi claims) {
   public void addTo(Router router) {
     router.async("openSession", this::open);
     router.async("renewSession", this::renew);
@@ -34,17 +35,22 @@ public record SessionApi(Visitors visitors) {
               call.audit().setSession(session.id());
               return call.prefers("text/plain")
                   ? Page.plain(201, session.token() + "\n")
-                  : describe(201, session);
+                  : describe(201, session, Losses.NONE);
             });
   }
 
   /** Only an answer of the leader proves that the servers still know the session. */
   private CompletableFuture<Page> renew(Call call) {
     HttpSession session = visitors.session(call);
-    return session.client().sync().thenApply(synced -> describe(200, session));
+    return session
+        .client()
+        .sync()
+        .thenCompose(synced -> claims.losses(session))
+        .thenApply(losses -> describe(200, session, losses));
   }
 
-  private static Page describe(int status, HttpSession session) {
+  /** After a loss nothing is certain, because programs rely on their locks for that time. */
+  private static Page describe(int status, HttpSession session, Losses losses) {
     return Replies.json(
         status,
         Json.object(
@@ -55,6 +61,10 @@ public record SessionApi(Visitors visitors) {
             "ttlMs",
             session.ttlMs(),
             "certainForMs",
-            session.certainForMs()));
+            losses.equals(Losses.NONE) ? session.certainForMs() : 0,
+            "lostLocks",
+            losses.locks(),
+            "lostElections",
+            losses.elections()));
   }
 }

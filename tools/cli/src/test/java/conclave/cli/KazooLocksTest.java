@@ -1,0 +1,96 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.recipes.Held;
+import conclave.recipes.LeaderLatch;
+import conclave.recipes.Lock;
+import conclave.recipes.ReadWriteLock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Locks and elections that are shared with the real kazoo. */
+@Tag("full")
+@Timeout(300)
+class KazooLocksTest extends CommandsAgainstAServer {
+  private final List<Process> contenders = new ArrayList<>();
+
+  @AfterEach
+  void endContenders() throws IOException, InterruptedException {
+    for (Process each : contenders) {
+      each.getOutputStream().close();
+    }
+    for (Process each : contenders) {
+      each.waitFor();
+    }
+    contenders.clear();
+  }
+
+  /** Returns "held" or "busy". */
+  private String kazoo(String path, String recipe, String... patterns) throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("/usr/bin/python3", "src/test/resources/kazoo_contender.py"));
+    command.addAll(List.of(SERVER.connectString(), path, recipe));
+    command.addAll(List.of(patterns));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    contenders.add(process);
+    return process.inputReader().readLine();
+  }
+
+  @Test
+  void everyLockWaitsForKazoosLock() throws Exception {
+    assertThat(kazoo("/kazoo/a", "Lock")).isEqualTo("held");
+    assertThat(run("lock", "-n", "/kazoo/a", "true")).isEqualTo(1);
+    assertThat(run("lock", "-n", "-s", "/kazoo/a", "true")).isEqualTo(1);
+    assertThat(run("lock", "-n", "-x", "/kazoo/a", "true")).isEqualTo(1);
+    assertThat(run("lock", "--show", "/kazoo/a")).isZero();
+    assertThat(captured.out()).startsWith("python, session");
+    CompletableFuture<Held> next = new Lock(client, "/kazoo/a").acquire();
+    endContenders();
+    next.join().close();
+  }
+
+  @Test
+  void onlyReadersJoinKazoosReader() throws Exception {
+    assertThat(kazoo("/kazoo/b", "ReadLock")).isEqualTo("held");
+    assertThat(run("lock", "-n", "-s", "/kazoo/b", "true")).isZero();
+    assertThat(run("lock", "-n", "-x", "/kazoo/b", "true")).isEqualTo(1);
+    assertThat(run("lock", "-n", "/kazoo/b", "true")).isEqualTo(1);
+  }
+
+  @Test
+  void aCandidateWaitsForKazoosLeader() throws Exception {
+    assertThat(kazoo("/kazoo/c", "Election")).isEqualTo("held");
+    assertThat(run("elect", "-w", "0.3", "/kazoo/c", "true")).isEqualTo(1);
+    assertThat(new LeaderLatch(client, "/kazoo/c", "").leader().join().orElseThrow().id())
+        .isEqualTo("python");
+  }
+
+  @Test
+  void kazooWaitsForUsWithThePatternsOfTheManual() throws Exception {
+    new Lock(client, "/kazoo/plain").lock();
+    assertThat(kazoo("/kazoo/plain", "Lock", "-lock-")).isEqualTo("busy");
+    assertThat(kazoo("/kazoo/plain", "Lock")).as("without the pattern").isEqualTo("held");
+    new ReadWriteLock(client, "/kazoo/read").read().lock();
+    assertThat(kazoo("/kazoo/read", "WriteLock", "__READ__", "__WRIT__")).isEqualTo("busy");
+    assertThat(kazoo("/kazoo/read", "ReadLock", "__WRIT__")).isEqualTo("held");
+    new ReadWriteLock(client, "/kazoo/write").write().lock();
+    assertThat(kazoo("/kazoo/write", "ReadLock", "__WRIT__")).isEqualTo("busy");
+    try (LeaderLatch latch = new LeaderLatch(client, "/kazoo/latch", "java")) {
+      latch.start();
+      latch.awaitLeadership();
+      assertThat(kazoo("/kazoo/latch", "Lock", "-latch-")).isEqualTo("busy");
+    }
+    assertThat(Files.readString(Path.of("../../docs/recipes/locks.md")))
+        .contains(
+            "[\"-lock-\"]", "[\"__READ__\", \"__WRIT__\"]", "[\"__WRIT__\"]", "[\"-latch-\"]");
+  }
+}
