@@ -15,6 +15,8 @@
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-history</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId></dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId></dependency>

@@ -156,7 +156,7 @@ final class EtcdReconfig implements EtcdHost.Members {
       case RECONFIG_DISABLED -> FIXED;
       case BAD_ARGUMENTS ->
           new Refused(
-              "reconfig refuses this change: it leaves too few voters, or an address is in use; use \"conclave reconfig\"");
+              "this change leaves too few voters, or an address is in use; check \"conclave member list\"");
       default -> new Refused("reconfig has failed with " + error);
     };
   }

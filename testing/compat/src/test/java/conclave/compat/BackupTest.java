@@ -3,14 +3,15 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.keys.KeyChange;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.harness.ChildProcess;
 import conclave.harness.Directories;
 import conclave.harness.FreePorts;
-import conclave.history.GatewayClient;
 import conclave.history.HistoryException;
-import conclave.history.KeyUndo;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
 import conclave.protocol.CreateMode;
@@ -297,8 +298,8 @@ final class BackupTest {
       client.create(top + "/" + number % 300, data, CreateMode.PERSISTENT).join();
       client.setData(top, data).join();
       client.delete(top + "/" + number * 7 % 200).join();
-      return !hasKeys(server) || gateway(server).write(List.of(new KeyUndo.Step(data, data, 0)));
-    } catch (CompletionException | HistoryException duringAFault) {
+      return !hasKeys(server) || gateway(server).apply(List.of(KeyChange.creation(data, data)));
+    } catch (CompletionException | KeyException duringAFault) {
       LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
       return false;
     }
@@ -308,14 +309,18 @@ final class BackupTest {
     return server.spec().config().containsKey(KeyLoad.PORT);
   }
 
-  private static GatewayClient gateway(ServerProcess server) throws HistoryException {
-    return new GatewayClient("127.0.0.1:" + server.spec().config().get(KeyLoad.PORT), null);
+  private static KeyClient gateway(ServerProcess server) {
+    return KeyClient.of(
+        conclave.admin.target.Target.of(
+            "http://127.0.0.1:" + server.spec().config().get(KeyLoad.PORT)));
   }
 
   private static List<KeyValue> keys(ServerProcess server) throws HistoryException {
-    return hasKeys(server)
-        ? gateway(server).read(new KeyRange(new byte[1], new byte[1])).keys()
-        : List.of();
+    List<KeyValue> all = new ArrayList<>();
+    if (hasKeys(server)) {
+      gateway(server).scan(new KeyRange(new byte[1], new byte[1]), 0, true, all::add);
+    }
+    return all;
   }
 
   /** The root's metadata changes with its ephemerals, and /zookeeper has the ensemble's id. */

@@ -2,11 +2,11 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.keys.KeyClient;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.harness.ChildServer;
 import conclave.harness.Etcdctl;
 import conclave.harness.FreePorts;
-import conclave.history.GatewayClient;
 import conclave.keyspace.ImportStep;
 import java.net.Proxy;
 import java.net.URI;
@@ -85,7 +85,8 @@ class EtcdSnapshotTest {
   }
 
   private static void importAllButTheLastStep(EtcdStore store) throws Exception {
-    GatewayClient client = new GatewayClient("127.0.0.1:" + store.ports().get(0), null);
+    KeyClient client =
+        KeyClient.of(conclave.admin.target.Target.of("http://127.0.0.1:" + store.ports().get(0)));
     List<ImportStep> steps = ImportStep.of(EtcdSnapshotReader.read(snapshot).keyspace(), 150_000);
     for (ImportStep step : steps.subList(0, steps.size() - 1)) {
       client.importStep(step);

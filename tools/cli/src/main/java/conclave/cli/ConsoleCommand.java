@@ -2,6 +2,7 @@ package conclave.cli;
 
 import static java.util.Objects.requireNonNullElse;
 
+import conclave.admin.target.Target;
 import conclave.cli.common.ClientSasl;
 import conclave.cli.common.ClientTls;
 import conclave.cli.common.CommandFailure;
@@ -143,8 +144,10 @@ final class ConsoleCommand implements Callable<Integer> {
           Consoles.backend(hosts.isBlank() ? OneCommand.DEFAULT_SERVERS : hosts, client, config);
       List<Member> members =
           members(ConnectString.parse(backend.servers()).servers(), client.tls());
-      JsonEndpoint keys =
-          etcd == null ? null : new JsonEndpoint(ConsoleSettings.url(etcd), client.tls());
+      Target keys =
+          etcd == null
+              ? null
+              : Target.of(backend.servers(), client).withEtcd(List.of(ConsoleSettings.url(etcd)));
       Archive archive = source.isGiven() ? source.open() : null;
       return Consoles.open(
           config, bound -> new ConsoleOptions(bound, backend, () -> members, keys, archive));

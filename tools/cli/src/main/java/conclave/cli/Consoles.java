@@ -1,5 +1,6 @@
 package conclave.cli;
 
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.Console;
@@ -15,6 +16,7 @@ import conclave.server.config.ServerConfig.Listener;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,14 @@ final class Consoles {
   static JsonEndpoint endpoint(String host, int port, String path, @Nullable TlsOptions tls) {
     return new JsonEndpoint(
         URI.create((tls == null ? "http://" : "https://") + address(host, port) + path), tls);
+  }
+
+  /** Returns a target that begins with one port for etcd. */
+  static Target etcd(String host, int port, @Nullable TlsOptions tls) {
+    URI url = URI.create((tls == null ? "http://" : "https://") + address(host, port));
+    ClientOptions options = ClientOptions.defaults();
+    return Target.of(url.toString(), tls == null ? options : options.withTls(tls))
+        .withEtcd(List.of(url));
   }
 
   static String reason(Exception failure) {

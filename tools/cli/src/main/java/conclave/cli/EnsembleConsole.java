@@ -54,8 +54,8 @@ final class EnsembleConsole {
                     () -> members,
                     etcd == null
                         ? null
-                        : Consoles.endpoint(
-                            Consoles.host(etcd.host(), Consoles.LOOPBACK), etcd.port(), "", null),
+                        : Consoles.etcd(
+                            Consoles.host(etcd.host(), Consoles.LOOPBACK), etcd.port(), null),
                     new BoundedArchive(
                         first.directories().dataDir(), first.directories().dataLogDir())))
         .url();

@@ -1,5 +1,6 @@
 package conclave.cli;
 
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.Console;
@@ -69,7 +70,7 @@ final class ServerConsole {
     String servers =
         (config.ensemble().leaderServes() ? List.of(self()) : members())
             .stream().map(Member::name).collect(Collectors.joining(","));
-    JsonEndpoint etcd = etcd();
+    Target etcd = etcd();
     var archive =
         new BoundedArchive(config.directories().dataDir(), config.directories().dataLogDir());
     Budget memory = server.consoleMemory();
@@ -98,15 +99,12 @@ final class ServerConsole {
     return isNeeded ? new TlsOptions(ClientTls.outgoingContext(stores), false) : null;
   }
 
-  private @Nullable JsonEndpoint etcd() throws IOException {
+  private @Nullable Target etcd() throws IOException {
     ServerConfig.Etcd etcd = config.ports().etcd();
     return server.etcdClientPort() < 0
         ? null
-        : Consoles.endpoint(
-            localHost(etcd.port()),
-            server.etcdClientPort(),
-            "",
-            tls(etcd.tls(), config.clientTls()));
+        : Consoles.etcd(
+            localHost(etcd.port()), server.etcdClientPort(), tls(etcd.tls(), config.clientTls()));
   }
 
   private static String localHost(@Nullable Listener port) {

@@ -78,6 +78,7 @@ class ArchitectureTest {
                   "history",
                   "admin",
                   "http",
+                  "etcd",
                   "server")),
           Map.entry(
               "console",

@@ -3,16 +3,18 @@ package conclave.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.keys.KeyChange;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyText;
+import conclave.admin.target.Target;
 import conclave.cli.common.Captured;
 import conclave.harness.ChildProcess;
 import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
 import conclave.history.DataDirectory;
-import conclave.history.GatewayClient;
 import conclave.history.HistoryException;
 import conclave.history.KeyUndo;
 import conclave.keyspace.KeyRange;
-import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
 import conclave.testkit.TestServer;
 import java.io.IOException;
@@ -39,7 +41,7 @@ class BackupCommandTest {
   @RegisterExtension final Captured captured = new Captured();
   @TempDir Path home;
   private TestServer server;
-  private GatewayClient keys;
+  private KeyClient keys;
   private String etcd;
   private Path repository;
 
@@ -48,7 +50,7 @@ class BackupCommandTest {
     int port = FreePorts.next();
     server = TestServer.start("etcdClientPort=" + port, "etcdClientPortAddress=127.0.0.1");
     etcd = "127.0.0.1:" + port;
-    keys = new GatewayClient(etcd, null);
+    keys = KeyClient.of(Target.of("http://" + etcd));
     repository = home.resolve("my backups");
   }
 
@@ -65,22 +67,22 @@ class BackupCommandTest {
     return output;
   }
 
-  private void put(String key, String value) throws HistoryException {
-    byte[] name = key.getBytes(UTF_8);
-    long revision =
-        keys.read(KeyRange.of(name)).keys().stream().mapToLong(KeyValue::modRevision).sum();
-    assertThat(
-            keys.write(
-                List.of(
-                    new KeyUndo.Step(
-                        name, value == null ? null : value.getBytes(UTF_8), revision))))
-        .isTrue();
+  private void put(String key, String value) {
+    if (value == null) {
+      keys.delete(KeyText.key(key));
+    } else {
+      keys.put(key.getBytes(UTF_8), value.getBytes(UTF_8), 0);
+    }
   }
 
-  private List<String> allKeys() throws HistoryException {
-    return keys.read(new KeyRange(new byte[1], new byte[1])).keys().stream()
-        .map(each -> new String(each.key(), UTF_8) + "=" + new String(each.value(), UTF_8))
-        .toList();
+  private List<String> allKeys() {
+    List<String> all = new ArrayList<>();
+    keys.scan(
+        KeyText.prefix(""),
+        0,
+        true,
+        each -> all.add(KeyText.of(each.key()) + "=" + KeyText.of(each.value())));
+    return all;
   }
 
   private String backUp() {
@@ -219,9 +221,9 @@ class BackupCommandTest {
   @Test
   void aKeyThatChangesAfterThePlanDoesNotStopItsBatch() throws Exception {
     for (int batch = 0; batch < 6; batch++) {
-      keys.write(
+      keys.apply(
           IntStream.range(100 * batch, 100 * batch + 100)
-              .mapToObj(i -> new KeyUndo.Step(("k" + i).getBytes(UTF_8), new byte[0], 0))
+              .mapToObj(i -> KeyChange.creation(("k" + i).getBytes(UTF_8), new byte[0]))
               .toList());
     }
     KeyUndo undo =
@@ -230,7 +232,8 @@ class BackupCommandTest {
             Keyspace.EMPTY,
             new KeyRange(new byte[1], new byte[1]),
             keys,
-            false);
+            false,
+            key -> {});
     put("k77", "new");
     List<String> refused = new ArrayList<>();
     undo.write((key, reason) -> refused.add(new String(key, UTF_8)));

@@ -1,8 +1,8 @@
 package conclave.console;
 
+import conclave.admin.target.Target;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
-import conclave.console.web.JsonEndpoint;
 import conclave.console.web.SharedHeap;
 import conclave.history.Archive;
 import conclave.http.HttpPort;
@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
  * The settings of a {@link Console}.
  *
  * @param members returns the servers to monitor, which may change
- * @param etcd a member's port for clients of etcd; null without one
+ * @param etcd leads to the members' ports for etcd, with their TLS settings; null without keys
  * @param archive the source of the history; null without one
  */
 public record ConsoleOptions(
     Port port,
     Backend backend,
     Supplier<List<Member>> members,
-    @Nullable JsonEndpoint etcd,
+    @Nullable Target etcd,
     @Nullable Archive archive,
     SharedHeap heap) {
   /** For a console in a process of its own. */
@@ -31,7 +31,7 @@ public record ConsoleOptions(
       Port port,
       Backend backend,
       Supplier<List<Member>> members,
-      @Nullable JsonEndpoint etcd,
+      @Nullable Target etcd,
       @Nullable Archive archive) {
     this(port, backend, members, etcd, archive, SharedHeap.UNLIMITED);
   }

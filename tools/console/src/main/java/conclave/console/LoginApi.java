@@ -62,7 +62,7 @@ record LoginApi(ConsoleOptions options, Visitors visitors, Gateway gateway) {
     }
     Credentials credentials = visitors.credentials(call).with(scheme, account);
     if (scheme == Scheme.ETCD) {
-      gateway.token(account);
+      gateway.logIn(account);
     } else if (scheme == Scheme.SASL) {
       verifySasl(call, credentials);
     }

@@ -10,6 +10,7 @@ import conclave.console.ensemble.Members;
 import conclave.console.ensemble.Sampler;
 import conclave.console.events.EventApi;
 import conclave.console.history.HistoryApi;
+import conclave.console.history.KeyUndoApi;
 import conclave.console.history.Past;
 import conclave.console.history.UndoApi;
 import conclave.console.keys.Gateway;
@@ -76,6 +77,7 @@ final class Site implements AutoCloseable {
     Past past = new Past(options.archive(), administrators, gateway, workers.replays());
     new HistoryApi(past).addTo(router);
     new UndoApi(past).addTo(router);
+    new KeyUndoApi(past).addTo(router);
     sampler.addTo(router);
     router.checkComplete();
     loop.scheduleWithFixedDelay(

@@ -3,6 +3,7 @@ package conclave.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.target.Target;
 import conclave.client.ConclaveClient;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
@@ -58,6 +59,10 @@ final class Fixture implements AutoCloseable {
     return new JsonEndpoint(URI.create("http://127.0.0.1:" + port + path), null);
   }
 
+  static Target keysAt(JsonEndpoint etcd) {
+    return Target.of(etcd.url().toString()).withEtcd(List.of(etcd.url()));
+  }
+
   static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
@@ -86,7 +91,8 @@ final class Fixture implements AutoCloseable {
       Archive archive = DataDirectory.open(server.dataDir(), server.dataDir());
       Console console =
           new Console(
-              new ConsoleOptions(port, Backend.of(servers), () -> List.of(member), etcd, archive));
+              new ConsoleOptions(
+                  port, Backend.of(servers), () -> List.of(member), keysAt(etcd), archive));
       consoles.add(console);
       return new Api(console.url(), Map.of());
     } catch (IOException | HistoryException e) {

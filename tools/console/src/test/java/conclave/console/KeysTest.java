@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -47,6 +48,21 @@ class KeysTest {
     editor.put("key?key=mutex/ff", "a").ok();
     editor.delete("key?key=mutex/ff").refused("changed");
     assertThat(api.get("key?key=mutex/ff").json().text("lease")).isEqualTo("0xff");
+  }
+
+  @Test
+  void concurrentWritesWithoutIfMatchAllSucceed() {
+    api.put("key?key=shared", "").refused("not-found");
+    api.post("key?key=shared", "").ok();
+    IntStream.range(0, 8)
+        .mapToObj(
+            i ->
+                CompletableFuture.runAsync(
+                    () -> IntStream.range(0, 4).forEach(j -> api.put("key?key=shared", "v").ok()),
+                    task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    assertThat(api.get("key?key=shared").json().number("version")).isEqualTo(33);
   }
 
   @Test

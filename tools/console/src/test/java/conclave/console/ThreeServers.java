@@ -64,7 +64,7 @@ final class ThreeServers implements AutoCloseable {
                         .map(ChildServer::connectString)
                         .collect(Collectors.joining(","))),
                 () -> members,
-                etcd,
+                Fixture.keysAt(etcd),
                 new BoundedArchive(data, data)));
     proxy.start(console.url());
     api = new Api(console.url(), Map.of());

@@ -1,5 +1,8 @@
 package conclave.history;
 
+import conclave.admin.keys.KeyChange;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyWriter;
 import conclave.admin.text.Moment;
 import conclave.history.HistoryException.Kind;
 import conclave.keyspace.KeyRange;
@@ -11,38 +14,28 @@ import conclave.keyspace.Request;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The writes that bring a range of etcd's keys back to a moment. The rules are those of {@link
- * UndoPlan}; keys with a lease are left out like ephemerals.
+ * UndoPlan}. A key gets its lease back if that lease has not ended. Calls to the ensemble fail with
+ * a {@link conclave.admin.keys.KeyException}.
  */
 public final class KeyUndo {
-  /** Half of etcd's default limit for the operations of a transaction. */
-  private static final int BATCH_STEPS = 64;
-
-  private static final int BATCH_BYTES = 128 << 10;
-
-  /**
-   * One write.
-   *
-   * @param value null to delete the key
-   * @param modRevision the revision that the key must have; 0 if it must be missing
-   */
-  public record Step(byte[] key, byte @Nullable [] value, long modRevision) {
-    private int bytes() {
-      return 2 * key.length + (value == null ? 0 : value.length);
-    }
-  }
+  private static final String LEASE_ENDED = "its lease has ended";
 
   private final KeyClient client;
-  private final List<Step> steps = new ArrayList<>();
+  private final List<KeyChange> steps = new ArrayList<>();
   private final Map<byte[], String> skipped = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<byte[], String> leftOut = new TreeMap<>(Arrays::compareUnsigned);
+  private final Map<Long, Boolean> liveLeases = new HashMap<>();
   private int written;
 
   private KeyUndo(KeyClient client) {
@@ -53,23 +46,38 @@ public final class KeyUndo {
    * Compares the keys at a moment with those of the archive's end and of the ensemble.
    *
    * @param force whether to revert changes that the archive lacks, too
+   * @param admit receives each key of the ensemble before it is kept in memory, and may throw
    */
   public static KeyUndo prepare(
-      Archive archive, Keyspace past, KeyRange range, KeyClient client, boolean force)
+      Archive archive,
+      Keyspace past,
+      KeyRange range,
+      KeyClient client,
+      boolean force,
+      Consumer<KeyValue> admit)
       throws HistoryException {
     Keyspace latest = archive.stateAt(new Moment.Latest()).keys().keyspace();
-    KeyClient.Listing listing = client.read(range);
-    if (latest.clusterId() != 0 && latest.clusterId() != listing.clusterId()) {
+    long clusterId = client.count(range).clusterId();
+    if (latest.clusterId() != 0 && latest.clusterId() != clusterId) {
       throw new HistoryException(
           Kind.REFUSED,
           "The files and the servers have different cluster ids. Nothing was changed.");
     }
-    Map<byte[], KeyValue> wanted =
-        byKey(keysIn(past, range).stream().filter(key -> key.lease() == 0).toList());
-    Map<byte[], KeyValue> live = byKey(listing.keys());
+    Map<byte[], KeyValue> live = new TreeMap<>(Arrays::compareUnsigned);
+    client.scan(
+        range,
+        0,
+        true,
+        each -> {
+          admit.accept(each);
+          live.put(each.key(), each);
+          return true;
+        });
     Map<byte[], KeyValue> logged = force ? live : byKey(keysIn(latest, range));
     KeyUndo undo = new KeyUndo(client);
-    wanted.forEach((key, old) -> undo.plan(key, old.value(), logged.get(key), live.get(key)));
+    Map<byte[], KeyValue> wanted =
+        byKey(keysIn(past, range).stream().filter(old -> undo.keeps(old, live)).toList());
+    wanted.forEach((key, old) -> undo.plan(key, old, logged.get(key), live.get(key)));
     live.forEach(
         (key, current) -> {
           if (!wanted.containsKey(key) && current.lease() == 0) {
@@ -94,26 +102,66 @@ public final class KeyUndo {
     return map;
   }
 
+  /** Returns whether the plan restores an old key. If its lease prevents that, records why. */
+  private boolean keeps(KeyValue old, Map<byte[], KeyValue> live) {
+    KeyValue current = live.get(old.key());
+    String obstacle = old.lease() == 0 || isSame(old, current) ? null : obstacle(old, current);
+    if (obstacle != null) {
+      leftOut.put(old.key(), obstacle);
+    }
+    return obstacle == null;
+  }
+
+  private @Nullable String obstacle(KeyValue leased, @Nullable KeyValue current) {
+    if (!liveLeases.computeIfAbsent(leased.lease(), id -> client.lease(id, false).isPresent())) {
+      return LEASE_ENDED;
+    }
+    // No client would release a restored contender, so it would block its lock.
+    if (KeyClient.isContender(leased.key(), leased.lease())) {
+      return "it belongs to a lock or an election";
+    }
+    return hasOtherLease(leased, current) ? "it has another lease" : null;
+  }
+
+  private static boolean isSame(KeyValue old, @Nullable KeyValue current) {
+    return current != null
+        && old.lease() == current.lease()
+        && Arrays.equals(old.value(), current.value());
+  }
+
+  private static boolean hasOtherLease(KeyValue old, @Nullable KeyValue current) {
+    return current != null && current.lease() != 0 && current.lease() != old.lease();
+  }
+
   private void plan(
-      byte[] key, byte @Nullable [] value, @Nullable KeyValue known, @Nullable KeyValue current) {
-    if (current != null && current.lease() != 0) {
+      byte[] key, @Nullable KeyValue old, @Nullable KeyValue known, @Nullable KeyValue current) {
+    if (old != null && isSame(old, current)) {
+      return;
+    }
+    long revision = current == null ? 0 : current.modRevision();
+    if (old != null && hasOtherLease(old, current)) {
       skipped.put(key, "it has a lease");
-    } else if (current == null || !Arrays.equals(value, current.value())) {
-      if (Objects.equals(known, current)) {
-        steps.add(new Step(key, value, current == null ? 0 : current.modRevision()));
-      } else {
-        skipped.put(key, UndoPlan.CHANGED);
-      }
+    } else if (!Objects.equals(known, current)) {
+      skipped.put(key, UndoPlan.CHANGED);
+    } else if (old == null) {
+      steps.add(new KeyChange(key, null, revision, 0));
+    } else {
+      steps.add(new KeyChange(key, old.value(), revision, old.lease()));
     }
   }
 
-  public List<Step> steps() {
+  public List<KeyChange> steps() {
     return Collections.unmodifiableList(steps);
   }
 
-  /** Returns the keys that the plan doesn't bring back, with the reason. */
+  /** Returns the keys that later changes keep the plan from restoring, with the reason. */
   public Map<byte[], String> skipped() {
     return Collections.unmodifiableMap(skipped);
+  }
+
+  /** Returns the keys that no undo restores because of their lease, with the reason. */
+  public Map<byte[], String> leftOut() {
+    return Collections.unmodifiableMap(leftOut);
   }
 
   /** Returns the number of steps that have succeeded. */
@@ -126,35 +174,18 @@ public final class KeyUndo {
    *
    * @param refused receives each key that has changed since the plan, with the reason
    */
-  public void write(BiConsumer<byte[], String> refused) throws HistoryException {
-    int from = 0;
-    while (from < steps.size()) {
-      int to = endOfBatch(from);
-      write(steps.subList(from, to), refused);
-      from = to;
-    }
-  }
-
-  private int endOfBatch(int from) {
-    int limit = Math.min(steps.size(), from + BATCH_STEPS);
-    long bytes = 0;
-    for (int to = from; to < limit; to++) {
-      bytes += steps.get(to).bytes();
-      if (bytes > BATCH_BYTES && to > from) {
-        return to;
-      }
-    }
-    return limit;
-  }
-
-  private void write(List<Step> batch, BiConsumer<byte[], String> refused) throws HistoryException {
-    if (client.write(batch)) {
-      written += batch.size();
-    } else if (batch.size() == 1) {
-      refused.accept(batch.get(0).key(), UndoPlan.CHANGED);
-    } else {
-      write(batch.subList(0, batch.size() / 2), refused);
-      write(batch.subList(batch.size() / 2, batch.size()), refused);
+  public void write(BiConsumer<byte[], String> refused) {
+    KeyWriter writer =
+        new KeyWriter(
+            client,
+            (step, obstacle) ->
+                refused.accept(
+                    step.key(),
+                    obstacle == KeyWriter.Obstacle.LEASE_ENDED ? LEASE_ENDED : UndoPlan.CHANGED));
+    try {
+      writer.write(steps);
+    } finally {
+      written = writer.written();
     }
   }
 }

@@ -1,18 +1,20 @@
 package conclave.cli.backup;
 
+import conclave.admin.keys.KeyClient;
 import conclave.admin.text.Moment;
 import conclave.backup.repository.Failures;
+import conclave.backup.restore.EtcdImport;
+import conclave.backup.restore.EtcdSource;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.restore.RestoreSource;
 import conclave.backup.restore.RestoreSource.Loaded;
 import conclave.backup.restore.RestoreToken;
 import conclave.backup.restore.SnapshotSource;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.CredentialOptions;
-import conclave.cli.common.EtcdClients;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
 import conclave.cli.common.MomentOption;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.common.VisibleText;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.history.HistoryException;
@@ -63,7 +65,17 @@ public final class RestoreCommand implements Callable<Integer> {
       Set.of("--to", "--branch", "--epoch-margin", "--revision-margin");
 
   private static final Set<String> FOR_IMPORT =
-      Set.of("--into", "--auth", "--auth-file", "--revision-margin", "--dry-run");
+      Set.of(
+          "--into",
+          "--auth",
+          "--auth-file",
+          "--cacert",
+          "--cert",
+          "--cert-key",
+          "--profile",
+          "--jaas",
+          "--revision-margin",
+          "--dry-run");
 
   @Parameters(
       index = "0",
@@ -84,7 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
           "Instead of --config: add a snapshot of etcd to a running ensemble without keys, by its ports for etcd.")
   @Nullable String into;
 
-  @Mixin CredentialOptions credentials = new CredentialOptions();
+  @Mixin TargetOptions ensemble = new TargetOptions();
 
   @Option(
       names = "--to",
@@ -173,7 +185,7 @@ public final class RestoreCommand implements Callable<Integer> {
             ExitCode.USAGE, "Remove " + option.longestName() + ": it doesn't apply to --into.");
       }
     }
-    new EtcdImport(EtcdClients.connect(hosts, credentials), RestoreCommand::print)
+    new EtcdImport(KeyClient.of(ensemble.target(hosts)), RestoreCommand::print)
         .run(Path.of(location), revisionMargin, dryRun);
     return ExitCode.DONE;
   }

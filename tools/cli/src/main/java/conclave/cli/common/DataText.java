@@ -1,6 +1,6 @@
 package conclave.cli.common;
 
-import conclave.console.format.DataJson;
+import conclave.admin.text.DataJson;
 import conclave.recipes.json.Json;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.admin.keys.KeyException;
 import conclave.admin.text.Sizes;
 import conclave.history.HistoryException;
 
@@ -24,6 +25,8 @@ public final class HistoryFailure {
             case UNAVAILABLE -> ExitCode.NO_CONNECTION;
           };
       throw new CommandFailure(exitCode, e.text(), e);
+    } catch (KeyException e) {
+      throw KeyFailure.of(e);
     } catch (OutOfMemoryError e) {
       throw new CommandFailure(
           ExitCode.REFUSED,

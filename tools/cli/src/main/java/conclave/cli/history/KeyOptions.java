@@ -2,6 +2,7 @@ package conclave.cli.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.keys.KeyRanges;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.keyspace.KeyRange;
@@ -25,15 +26,6 @@ final class KeyOptions {
       throw new CommandFailure(ExitCode.USAGE, "Use either --key or --prefix.");
     }
     byte[] first = argument.getBytes(UTF_8);
-    if (!prefix) {
-      return key ? KeyRange.of(first) : null;
-    }
-    if (first.length == 0) {
-      return new KeyRange(new byte[1], new byte[1]);
-    }
-    // UTF-8 has no byte 0xff, so this doesn't overflow.
-    byte[] end = first.clone();
-    end[end.length - 1]++;
-    return new KeyRange(first, end);
+    return prefix ? KeyRanges.prefix(first) : key ? KeyRange.of(first) : null;
   }
 }

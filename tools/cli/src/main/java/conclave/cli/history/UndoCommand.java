@@ -1,9 +1,8 @@
 package conclave.cli.history;
 
+import conclave.admin.target.Target;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.DataText;
-import conclave.cli.common.EtcdClients;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
 import conclave.cli.common.HistoryFailure;
@@ -11,23 +10,19 @@ import conclave.cli.common.Progress;
 import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
-import conclave.history.GatewayClient;
 import conclave.history.HistoryException;
-import conclave.history.KeyUndo;
 import conclave.history.Subtree;
 import conclave.history.UndoPlan;
 import conclave.history.UndoPlan.Action;
 import conclave.history.UndoPlan.Step;
 import conclave.history.UndoWriter;
 import conclave.keyspace.KeyRange;
-import conclave.keyspace.Keyspace;
 import conclave.state.StateMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -60,7 +55,7 @@ public final class UndoCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "HOSTS",
       description =
-          "The ensemble, without a chroot. Default: as for --server. For keys: etcd's ports.")
+          "The ensemble, without a chroot. Default: as for --server. For keys also etcd's ports.")
   @Nullable String hosts;
 
   @Option(
@@ -147,36 +142,7 @@ public final class UndoCommand implements Callable<Integer> {
 
   private boolean undoKeys(KeyRange range, UndoDialog dialog)
       throws CommandFailure, HistoryException {
-    GatewayClient client = keyClient();
-    StateMachine state = source.stateAt(to);
-    Keyspace past = state.keys().keyspace();
-    state.release();
-    KeyUndo undo = KeyUndo.prepare(source.open(), past, range, client, force);
-    dialog.print("Plan for " + typed + " on " + hosts + ":");
-    dialog.show("put", keysOf(undo, step -> step.value() != null));
-    dialog.show("delete", keysOf(undo, step -> step.value() == null));
-    undo.skipped().forEach((key, reason) -> dialog.skip(DataText.whole(key), reason));
-    Map<String, String> refused = new TreeMap<>();
-    String lost = "keys with a lease, revisions and versions";
-    if (dialog.confirm(
-        undo.steps().size(), undo.skipped().values(), lost, state.lastAppliedZxid())) {
-      try {
-        undo.write((key, reason) -> refused.put(DataText.whole(key), reason));
-      } finally {
-        dialog.report(undo.written(), undo.steps().size(), refused);
-      }
-    }
-    return refused.isEmpty() && undo.skipped().isEmpty();
-  }
-
-  private static List<String> keysOf(KeyUndo undo, Predicate<KeyUndo.Step> selected) {
-    return undo.steps().stream().filter(selected).map(step -> DataText.whole(step.key())).toList();
-  }
-
-  private GatewayClient keyClient() throws CommandFailure, HistoryException {
-    if (hosts == null) {
-      throw new CommandFailure(ExitCode.USAGE, "Name etcd's port as HOSTS, such as zk1:2379.");
-    }
-    return EtcdClients.connect(hosts, session.credentials());
+    Target target = hosts == null ? session.target() : session.target().at(hosts);
+    return new UndoOfKeys(source, to, force, dialog).run(target, typed, range);
   }
 }

@@ -3,10 +3,10 @@ package conclave.console.coordination;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.text.DataJson;
 import conclave.client.Node;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
-import conclave.console.format.DataJson;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;

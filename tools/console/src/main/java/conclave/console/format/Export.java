@@ -1,5 +1,6 @@
 package conclave.console.format;
 
+import conclave.admin.text.DataJson;
 import conclave.client.ConnectString;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;

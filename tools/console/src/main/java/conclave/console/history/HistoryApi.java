@@ -1,9 +1,9 @@
 package conclave.console.history;
 
+import conclave.admin.keys.KeyText;
+import conclave.admin.text.DataJson;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
-import conclave.console.format.DataJson;
-import conclave.console.keys.KeyText;
 import conclave.console.web.Call;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conclave.admin.text.Moment;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
-import conclave.console.keys.KeyText;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
@@ -16,16 +15,13 @@ import conclave.console.web.Tokens;
 import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
-import conclave.history.KeyUndo;
 import conclave.history.Subtree;
 import conclave.history.UndoPlan;
 import conclave.history.UndoWriter;
 import conclave.http.Page;
-import conclave.keyspace.KeyRange;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.recipes.json.Json;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +35,7 @@ public record UndoApi(Past past) {
   /**
    * @param version identifies what the step replaces and what it writes
    */
-  private record Step(String action, String path, String version) {}
+  record Step(String action, String path, String version) {}
 
   public void addTo(Router router) {
     past.add(
@@ -50,14 +46,6 @@ public record UndoApi(Past past) {
           return page(steps(plan), plan.skipped(), 0);
         });
     past.add(router, "undo", UndoApi::undoZnodes);
-    past.add(
-        router,
-        "planKeyUndo",
-        (call, archive, client) -> {
-          KeyUndo plan = planKeys(call, archive);
-          return page(steps(plan), skipped(plan), 0);
-        });
-    past.add(router, "undoKeys", (call, archive, client) -> undoKeys(call, archive));
   }
 
   private static UndoPlan plan(Call call, Archive archive, GuardedClient client)
@@ -127,28 +115,6 @@ public record UndoApi(Past past) {
     return page(steps(plan), skipped, writer.written());
   }
 
-  private KeyUndo planKeys(Call call, Archive archive) throws HistoryException {
-    KeyRange range = past.keys(call);
-    return KeyUndo.prepare(
-        archive,
-        archive.stateAt(Moment.parse(call.query().text("to"))).keys().keyspace(),
-        range,
-        past.gateway().keys(call),
-        false);
-  }
-
-  private Page undoKeys(Call call, Archive archive) throws HistoryException {
-    KeyUndo plan = planKeys(call, archive);
-    requireAsShown(call, steps(plan));
-    Map<String, String> skipped = skipped(plan);
-    try {
-      plan.write((key, reason) -> skipped.put(KeyText.of(key), reason));
-    } catch (Problem problem) {
-      throw problem.after(plan.written());
-    }
-    return page(steps(plan), skipped, plan.written());
-  }
-
   private static List<Step> steps(UndoPlan plan) {
     return plan.steps().stream()
         .map(
@@ -164,25 +130,6 @@ public record UndoApi(Past past) {
     return znode == null ? "" : znode.stat().mzxid() + "-" + znode.stat().aversion() + " ";
   }
 
-  private static List<Step> steps(KeyUndo plan) {
-    return plan.steps().stream()
-        .map(
-            step ->
-                new Step(
-                    step.value() == null
-                        ? "delete"
-                        : step.modRevision() == 0 ? "create" : "set-data",
-                    KeyText.of(step.key()),
-                    step.modRevision() + " " + Arrays.hashCode(step.value())))
-        .toList();
-  }
-
-  private static Map<String, String> skipped(KeyUndo plan) {
-    Map<String, String> skipped = new TreeMap<>();
-    plan.skipped().forEach((key, reason) -> skipped.put(KeyText.of(key), reason));
-    return skipped;
-  }
-
   private static String tag(List<Step> steps) {
     return steps.stream()
         .map(Step::toString)
@@ -190,13 +137,13 @@ public record UndoApi(Past past) {
         .replace('/', '_');
   }
 
-  private static void requireAsShown(Call call, List<Step> steps) {
+  static void requireAsShown(Call call, List<Step> steps) {
     if (!call.accepts(tag(steps))) {
       throw Kind.CHANGED.because("The plan has changed since you read it.");
     }
   }
 
-  private static Page page(List<Step> steps, Map<String, String> skipped, int written) {
+  static Page page(List<Step> steps, Map<String, String> skipped, int written) {
     return Replies.object(
         "etag",
         tag(steps),

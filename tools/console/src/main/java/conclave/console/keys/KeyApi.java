@@ -1,17 +1,18 @@
 package conclave.console.keys;
 
-import conclave.console.format.DataJson;
+import conclave.admin.keys.KeyChange;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyJson;
+import conclave.admin.keys.KeyText;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
-import conclave.history.KeyUndo;
 import conclave.http.Page;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
 import conclave.protocol.ErrorCode;
-import conclave.recipes.json.Json;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,51 +25,42 @@ public record KeyApi(Gateway gateway) {
     router.blocking("deleteKey", call -> replace(call, null));
   }
 
-  private static KeyRange key(Call call) {
-    return KeyText.key(call.query().text("key"));
+  private static byte[] key(Call call) {
+    return KeyText.key(call.query().text("key")).key();
   }
 
-  private KeyValue existing(Call call) {
-    return gateway
-        .keys(call)
-        .find(key(call))
-        .orElseThrow(
-            () ->
-                Kind.NOT_FOUND.because("The key " + call.query().text("key") + " does not exist."));
+  private static Problem missing(Call call) {
+    return Kind.NOT_FOUND.because("The key " + call.query().text("key") + " does not exist.");
   }
 
   private Page read(Call call) {
-    KeyValue found = existing(call);
-    String revision = Long.toString(found.modRevision());
-    var json =
-        Json.object(
-            "key",
-            KeyText.of(found.key()),
-            "createRevision",
-            Long.toString(found.createRevision()),
-            "modRevision",
-            revision,
-            "version",
-            found.version(),
-            "lease",
-            found.lease() == 0 ? null : Replies.hex(found.lease()));
-    DataJson.put(json, found.value());
-    return Replies.tagged(Replies.json(200, json), revision);
+    KeyValue found = gateway.keys(call).find(key(call)).orElseThrow(() -> missing(call));
+    return Replies.tagged(
+        Replies.json(200, KeyJson.of(found, true)), Long.toString(found.modRevision()));
   }
 
   private Page create(Call call) {
-    if (!gateway.keys(call).write(List.of(new KeyUndo.Step(key(call).key(), call.body(), 0)))) {
+    if (!gateway.keys(call).apply(List.of(KeyChange.creation(key(call), call.body())))) {
       throw Problem.of(ErrorCode.NODE_EXISTS, call.query().text("key"));
     }
     return Replies.NO_CONTENT;
   }
 
   private Page replace(Call call, byte @Nullable [] value) {
-    KeyValue found = existing(call);
-    if (!call.accepts(Long.toString(found.modRevision()))
-        || !gateway
-            .keys(call)
-            .write(List.of(new KeyUndo.Step(found.key(), value, found.modRevision())))) {
+    KeyClient keys = gateway.keys(call);
+    if (call.versions("If-Match").isEmpty() || call.versions("If-Match").contains("*")) {
+      boolean existed =
+          value == null
+              ? keys.delete(KeyRange.of(key(call))) > 0
+              : keys.update(key(call), value).isPresent();
+      if (!existed) {
+        throw missing(call);
+      }
+      return Replies.NO_CONTENT;
+    }
+    KeyValue found = keys.find(key(call)).orElseThrow(() -> missing(call));
+    KeyChange change = new KeyChange(found.key(), value, found.modRevision(), found.lease());
+    if (!call.accepts(Long.toString(found.modRevision())) || !keys.apply(List.of(change))) {
       throw Problem.of(ErrorCode.BAD_VERSION, call.query().text("key"));
     }
     return Replies.NO_CONTENT;

@@ -1,11 +1,11 @@
 package conclave.console.keys;
 
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
+import conclave.admin.keys.KeyText;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
-import conclave.console.web.Fields;
-import conclave.console.web.Kind;
 import conclave.console.web.Limits;
-import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.http.Page;
@@ -14,9 +14,7 @@ import conclave.keyspace.KeyValue;
 import conclave.recipes.json.Json;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -30,14 +28,9 @@ public record LeaseApi(Gateway gateway) {
   }
 
   private Page list(Call call) {
-    Keys keys = gateway.keys(call);
+    KeyClient keys = gateway.keys(call);
     long after = call.query().has("after") ? call.query().hex("after") : Long.MIN_VALUE;
-    List<Long> ids =
-        keys.read("lease/leases", Map.of()).objects("leases").stream()
-            .map(lease -> lease.number("ID"))
-            .filter(id -> id > after)
-            .sorted()
-            .toList();
+    List<Long> ids = keys.leaseIds().stream().filter(id -> id > after).sorted().toList();
     List<Object> leases = new ArrayList<>();
     Set<String> queues = new TreeSet<>();
     for (long id : ids.subList(0, Math.min(ids.size(), call.limit()))) {
@@ -59,23 +52,20 @@ public record LeaseApi(Gateway gateway) {
   private static void ifPermitted(Runnable read) {
     try {
       read.run();
-    } catch (Problem problem) {
-      if (problem.kind() != Kind.FORBIDDEN) {
-        throw problem;
+    } catch (KeyException e) {
+      if (e.kind() != KeyException.Kind.FORBIDDEN) {
+        throw e;
       }
     }
   }
 
-  /** etcd's clients name a contender's key after its lease. Adds the prefixes of such keys. */
-  private static Object lease(Keys keys, long id, Set<String> queues, CallMemory memory) {
-    Fields lease = keys.read("lease/timetolive", Map.of("ID", Long.toString(id), "keys", true));
-    List<String> names =
-        lease.list("keys").stream()
-            .map(key -> KeyText.of(Base64.getDecoder().decode(String.valueOf(key))))
-            .sorted()
-            .toList();
-    names.stream()
-        .filter(name -> name.endsWith("/" + Long.toString(id, 16)))
+  /** Adds the prefixes of the lease's locks and elections to the queues. */
+  private static Object lease(KeyClient keys, long id, Set<String> queues, CallMemory memory) {
+    KeyClient.Lease lease = keys.lease(id, true).orElse(new KeyClient.Lease(id, 0, 0, List.of()));
+    List<String> names = lease.keys().stream().map(KeyText::of).sorted().toList();
+    lease.keys().stream()
+        .filter(key -> KeyClient.isContender(key, id))
+        .map(KeyText::of)
         .forEach(name -> queues.add(name.substring(0, name.lastIndexOf('/') + 1)));
     List<String> shown = names.stream().limit(SHOWN_KEYS).toList();
     memory.reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(shown));
@@ -83,9 +73,9 @@ public record LeaseApi(Gateway gateway) {
         "id",
         Replies.hex(id),
         "remainingS",
-        Math.max(0, lease.number("TTL")),
+        lease.remainingS(),
         "ttlS",
-        lease.number("grantedTTL"),
+        lease.ttlS(),
         "keyCount",
         names.size(),
         "keys",
@@ -93,9 +83,9 @@ public record LeaseApi(Gateway gateway) {
   }
 
   /** The oldest key holds the lock. Only candidates of an election have values. */
-  private static Object queue(Keys keys, String prefix) {
+  private static Object queue(KeyClient keys, String prefix) {
     KeyRange range = KeyText.prefix(prefix);
-    List<KeyValue> contenders = keys.oldest(range);
+    List<KeyValue> contenders = keys.oldest(range, AnswerReservation.VALUES_PER_PAGE);
     List<Object> entries = new ArrayList<>();
     for (KeyValue each : contenders) {
       String label =

@@ -1,26 +1,29 @@
 package conclave.console.keys;
 
-import static java.util.Objects.requireNonNullElse;
-
-import conclave.console.format.DataJson;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
+import conclave.admin.keys.KeyExport;
+import conclave.admin.keys.KeyImport;
+import conclave.admin.keys.KeyImport.Existing;
+import conclave.admin.keys.KeyRanges;
+import conclave.admin.keys.KeyText;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
-import conclave.console.web.ExportFile;
-import conclave.console.web.ExportFile.Existing;
-import conclave.console.web.Fields;
+import conclave.console.web.Download;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.web.SearchResult;
-import conclave.history.KeyUndo;
 import conclave.http.Page;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
 import conclave.protocol.ErrorCode;
-import conclave.recipes.json.Json;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, searches, deletes, exports and imports the keys with a prefix. */
 public record PrefixApi(Gateway gateway) {
-  private static final String FORMAT = "conclave-keys-1";
   private static final int NAMES_PER_READ = 64;
 
   public void addTo(Router router) {
@@ -47,7 +49,7 @@ public record PrefixApi(Gateway gateway) {
 
   /** Lists names up to the next slash, and jumps over the keys behind each such folder. */
   private Page list(Call call) {
-    Keys keys = gateway.keys(call);
+    KeyClient keys = gateway.keys(call);
     String prefix = prefix(call);
     int limit = call.limit();
     List<String> names = new ArrayList<>();
@@ -88,7 +90,7 @@ public record PrefixApi(Gateway gateway) {
     KeyRange all = KeyText.prefix(prefix);
     return name.endsWith("/")
         ? new KeyRange(KeyText.prefix(prefix + name).end(), all.end())
-        : Keys.after(all, KeyText.parse(prefix + name));
+        : KeyRanges.after(all, KeyText.parse(prefix + name));
   }
 
   private Page delete(Call call) {
@@ -99,8 +101,8 @@ public record PrefixApi(Gateway gateway) {
       throw Kind.BAD_REQUEST.because(
           "The prefix must end with /, so that test doesn't delete test2.");
     }
-    Keys keys = gateway.keys(call);
-    Keys.Count found = keys.count(KeyText.prefix(prefix));
+    KeyClient keys = gateway.keys(call);
+    KeyClient.Count found = keys.count(KeyText.prefix(prefix));
     if (call.query().number("count", found.keys(), 0, Long.MAX_VALUE) != found.keys()
         || !keys.deleteUnchanged(KeyText.prefix(prefix), found.revision())) {
       throw Problem.of(ErrorCode.BAD_VERSION, prefix);
@@ -113,7 +115,7 @@ public record PrefixApi(Gateway gateway) {
     KeyRange all = KeyText.prefix(prefix(call));
     KeyRange range =
         call.query().has("after")
-            ? Keys.after(all, KeyText.parse(call.query().text("after")))
+            ? KeyRanges.after(all, KeyText.parse(call.query().text("after")))
             : all;
     SearchResult result = new SearchResult(call.memory());
     AtomicReference<@Nullable String> next = new AtomicReference<>();
@@ -122,6 +124,7 @@ public record PrefixApi(Gateway gateway) {
         .keys(call)
         .scan(
             range,
+            0,
             call.isSet("values"),
             key -> {
               String name = KeyText.of(key.key());
@@ -136,27 +139,9 @@ public record PrefixApi(Gateway gateway) {
     return result.page(next.get());
   }
 
-  /** Keys with a lease are left out, like ephemeral znodes. */
   private Page export(Call call) {
-    String prefix = prefix(call);
-    ExportFile file = new ExportFile(FORMAT, prefix, "keys", call.memory());
-    gateway
-        .keys(call)
-        .scan(
-            KeyText.prefix(prefix),
-            true,
-            key -> {
-              if (key.lease() == 0) {
-                file.add(
-                    (long) key.key().length + key.value().length,
-                    () -> {
-                      var json = Json.object("key", relative(prefix, key));
-                      DataJson.put(json, key.value());
-                      return json;
-                    });
-              }
-              return true;
-            });
+    Download file = new Download(call.memory());
+    KeyExport.write(gateway.keys(call), KeyText.parse(prefix(call)), file::append, leased -> {});
     return file.finish();
   }
 
@@ -164,44 +149,16 @@ public record PrefixApi(Gateway gateway) {
     String prefix = prefix(call);
     call.audit().add("importKeys", prefix);
     Existing policy = call.query().choice("existing", Existing.FAIL);
-    Fields file = call.json();
-    if (!file.text("format", "").equals(FORMAT)) {
-      throw Kind.BAD_REQUEST.because(
-          "This is not an export of keys: its format is not " + FORMAT + ".");
-    }
-    Keys keys = gateway.keys(call);
-    List<KeyUndo.Step> steps = new ArrayList<>();
-    for (Fields item : file.objects("keys")) {
-      KeyRange key = KeyText.key(prefix + item.text("key"));
-      long revision =
-          keys.names(key, 1).stream().mapToLong(KeyValue::modRevision).findFirst().orElse(0);
-      if (revision == 0 || policy == Existing.OVERWRITE) {
-        steps.add(
-            new KeyUndo.Step(key.key(), requireNonNullElse(item.data(), new byte[0]), revision));
-      } else if (policy == Existing.FAIL) {
-        throw Problem.of(ErrorCode.NODE_EXISTS, KeyText.of(key.key()));
-      }
-    }
-    writeEach(keys, steps);
-    long created = steps.stream().filter(step -> step.modRevision() == 0).count();
-    return Replies.object(
-        "created",
-        created,
-        "overwritten",
-        steps.size() - created,
-        "skipped",
-        file.list("keys").size() - steps.size());
-  }
-
-  private static void writeEach(Keys keys, List<KeyUndo.Step> steps) {
-    for (int i = 0; i < steps.size(); i++) {
+    try {
+      KeyExport file = KeyExport.read(() -> new ByteArrayInputStream(call.body()));
+      KeyImport work = new KeyImport(gateway.keys(call), file, KeyText.parse(prefix), policy);
       try {
-        if (!keys.write(steps.subList(i, i + 1))) {
-          throw Problem.of(ErrorCode.BAD_VERSION, KeyText.of(steps.get(i).key()));
-        }
-      } catch (Problem problem) {
-        throw problem.after(i);
+        return Replies.json(200, work.run().toJson());
+      } catch (KeyException | Problem e) {
+        throw Problem.of(e).after(work.written());
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

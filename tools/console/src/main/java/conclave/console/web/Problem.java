@@ -2,12 +2,14 @@ package conclave.console.web;
 
 import static java.util.Objects.requireNonNullElse;
 
+import conclave.admin.keys.KeyException;
 import conclave.client.ConclaveException;
 import conclave.client.RefusedException;
 import conclave.client.SessionEndedException;
 import conclave.client.SessionState;
 import conclave.client.TooLargeException;
 import conclave.http.Page;
+import conclave.keyspace.Refusal;
 import conclave.protocol.ErrorCode;
 import conclave.recipes.json.Json;
 import java.util.LinkedHashMap;
@@ -43,6 +45,9 @@ public final class Problem extends RuntimeException {
     if (cause instanceof RefusedException refused) {
       return of(refused.error(), refused.path());
     }
+    if (cause instanceof KeyException keys) {
+      return ofKeys(keys);
+    }
     if (cause instanceof TooLargeException) {
       return Kind.TOO_LARGE.because(cause.getMessage() + ".");
     }
@@ -60,6 +65,27 @@ public final class Problem extends RuntimeException {
     }
     LOG.error("Internal error in the console", cause);
     return Kind.INTERNAL.because("See the console's log.");
+  }
+
+  private static Problem ofKeys(KeyException failure) {
+    return switch (failure.kind()) {
+      case INVALID, REFUSED -> Kind.BAD_REQUEST.because(failure.text());
+      case UNAUTHENTICATED ->
+          Kind.UNAUTHENTICATED.because(
+              failure.is(Refusal.LOGIN_FAILED)
+                  ? failure.text()
+                  : "etcd's users are enabled. Log in as one of them.");
+      case FORBIDDEN ->
+          Kind.FORBIDDEN.because(
+              "Your roles in etcd don't cover all these keys. Go to a prefix that they cover.");
+      case CONFLICT -> Kind.CONFLICT.because(failure.text());
+      case EXISTS -> Kind.NODE_EXISTS.because(failure.text());
+      case CHANGED -> Kind.CHANGED.because(failure.text());
+      case EXHAUSTED, BUSY -> Kind.LIMIT.because(failure.text());
+      case ANSWER_TOO_LARGE -> Kind.TOO_LARGE.because(failure.text());
+      case UNAVAILABLE -> Kind.UNAVAILABLE.because(failure.text());
+      case OUTCOME_UNKNOWN -> Kind.OUTCOME_UNKNOWN.because(failure.text());
+    };
   }
 
   /** Explains the failure of a write that may have reached a server. */

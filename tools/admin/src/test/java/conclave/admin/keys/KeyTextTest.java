@@ -1,4 +1,4 @@
-package conclave.console.keys;
+package conclave.admin.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

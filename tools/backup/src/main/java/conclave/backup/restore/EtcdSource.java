@@ -1,8 +1,7 @@
-package conclave.cli.backup;
+package conclave.backup.restore;
 
+import conclave.admin.keys.KeyText;
 import conclave.admin.text.Moment;
-import conclave.backup.restore.RestoreSource;
-import conclave.cli.common.DataText;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.etcd.snapshot.InvalidSnapshotException;
 import conclave.history.HistoryException;
@@ -20,7 +19,7 @@ import java.util.List;
  *
  * @param maxKeyBytes the largest key with its value that the server can read from its files
  */
-record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
+public record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
   @Override
   public Loaded load(Moment moment) throws HistoryException {
     if (!(moment instanceof Moment.Latest) && !moment.equals(new Moment.AtZxid(0))) {
@@ -34,8 +33,8 @@ record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
       if (bytes > maxKeyBytes) {
         throw new HistoryException(
             Kind.REFUSED,
-            "The key %s has %s bytes. Set -Djute.maxbuffer to at least that, for this command and all servers."
-                .formatted(DataText.whole(kv.key()), bytes));
+            "The key \"%s\" has %s bytes. Set -Djute.maxbuffer to at least that, for this command and all servers."
+                .formatted(KeyText.of(kv.key()), bytes));
       }
     }
     List<String> notes = new ArrayList<>();

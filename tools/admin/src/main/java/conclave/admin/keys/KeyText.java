@@ -1,14 +1,12 @@
-package conclave.console.keys;
+package conclave.admin.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.console.web.Kind;
 import conclave.keyspace.KeyRange;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -62,25 +60,11 @@ public final class KeyText {
 
   /** Returns the range of one key. */
   public static KeyRange key(String text) {
-    if (text.isEmpty()) {
-      throw Kind.BAD_REQUEST.because("A key must not be empty.");
-    }
-    return KeyRange.of(parse(text));
+    return KeyRanges.key(parse(text));
   }
 
   /** Returns the range of all keys that begin with a text. */
   public static KeyRange prefix(String text) {
-    byte[] first = parse(text);
-    int length = first.length;
-    while (length > 0 && first[length - 1] == (byte) 0xff) {
-      length--;
-    }
-    if (length == 0) {
-      // A zero byte stands for the first key, and as an end for "no end".
-      return new KeyRange(first.length == 0 ? new byte[1] : first, new byte[1]);
-    }
-    byte[] end = Arrays.copyOf(first, length);
-    end[length - 1]++;
-    return new KeyRange(first, end);
+    return KeyRanges.prefix(parse(text));
   }
 }

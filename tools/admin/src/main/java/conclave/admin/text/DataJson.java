@@ -1,4 +1,4 @@
-package conclave.console.format;
+package conclave.admin.text;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

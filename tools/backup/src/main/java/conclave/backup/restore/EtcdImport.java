@@ -1,38 +1,37 @@
-package conclave.cli.backup;
+package conclave.backup.restore;
 
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
 import conclave.admin.text.Moment;
-import conclave.backup.restore.RestoreSource;
-import conclave.backup.restore.RestoreToken;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
-import conclave.history.GatewayClient;
 import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
 import conclave.keyspace.ImportStep;
 import conclave.keyspace.Refusal;
-import conclave.keyspace.UnavailableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** {@code conclave restore --into}: adds a snapshot of etcd to a running ensemble. */
-final class EtcdImport {
+/** Adds a snapshot of etcd to a running ensemble. */
+public final class EtcdImport {
   /** Small, so that the writes of znodes don't wait for long. */
   private static final int STEP_BYTES = 256 << 10;
 
   private static final int ATTEMPTS = 5;
   private static final long PAUSE_NANOS = 500_000_000;
 
-  private final GatewayClient client;
+  private final KeyClient client;
   private final Consumer<String> out;
 
-  EtcdImport(GatewayClient client, Consumer<String> out) {
+  public EtcdImport(KeyClient client, Consumer<String> out) {
     this.client = client;
     this.out = out;
   }
 
-  void run(Path file, long revisionMargin, boolean isDryRun) throws HistoryException {
+  /** Imports a file of {@code etcdctl snapshot save}, and reports each stage. */
+  public void run(Path file, long revisionMargin, boolean isDryRun) throws HistoryException {
     if (Files.isReadable(file) && !EtcdSnapshotReader.recognises(file)) {
       throw new HistoryException(
           Kind.INVALID,
@@ -51,27 +50,30 @@ final class EtcdImport {
 
   private String send(List<ImportStep> steps) throws HistoryException {
     try {
-      for (ImportStep step : steps) {
-        send(step);
-      }
+      steps.forEach(this::send);
       return "Imported. Clients of etcd can connect.";
-    } catch (HistoryException e) {
-      if (is(e, Refusal.ALREADY_IMPORTED)) {
+    } catch (KeyException e) {
+      if (e.is(Refusal.ALREADY_IMPORTED)) {
         return "The ensemble already has exactly these keys.";
       }
-      throw new HistoryException(e.kind(), e.text() + advice(e), e);
+      Kind kind =
+          switch (e.kind()) {
+            case INVALID -> Kind.INVALID;
+            case UNAVAILABLE -> Kind.UNAVAILABLE;
+            default -> Kind.REFUSED;
+          };
+      throw new HistoryException(kind, e.text() + advice(e), e);
     }
   }
 
-  private void send(ImportStep step) throws HistoryException {
+  private void send(ImportStep step) {
     for (int attempt = 1; ; attempt++) {
       try {
         client.importStep(step);
         return;
-      } catch (HistoryException e) {
+      } catch (KeyException e) {
         boolean isTransient =
-            e.kind() == Kind.UNAVAILABLE
-                || e.text().contains(UnavailableException.Reason.TOO_MANY_REQUESTS.text());
+            e.kind() == KeyException.Kind.UNAVAILABLE || e.kind() == KeyException.Kind.BUSY;
         if (!isTransient || attempt == ATTEMPTS) {
           throw e;
         }
@@ -80,21 +82,17 @@ final class EtcdImport {
     }
   }
 
-  private static boolean is(HistoryException failure, Refusal refusal) {
-    return failure.text().contains(refusal.text());
-  }
-
-  private static String advice(HistoryException failure) {
-    if (is(failure, Refusal.NO_SPACE)) {
+  private static String advice(KeyException failure) {
+    if (failure.is(Refusal.NO_SPACE)) {
       return " Increase etcdQuotaBackendBytes or the heap, and disarm any alarm.";
     }
-    if (is(failure, Refusal.EMPTY_USER)) {
+    if (failure.is(Refusal.EMPTY_USER)) {
       return " Users are enabled, perhaps by this import. Add --auth digest:root:PASSWORD.";
     }
-    if (is(failure, Refusal.REQUEST_TOO_LARGE)) {
+    if (failure.is(Refusal.REQUEST_TOO_LARGE)) {
       return " Restore a stopped server with --config instead.";
     }
-    return failure.kind() == Kind.UNAVAILABLE
+    return failure.kind() == KeyException.Kind.UNAVAILABLE
         ? " Check that this is etcdClientPort of Conclave 0.3.0 or later, and repeat the command."
         : "";
   }

@@ -1,0 +1,258 @@
+package conclave.admin.keys;
+
+import conclave.admin.keys.KeyException.Kind;
+import conclave.admin.target.Target;
+import conclave.keyspace.ImportStep;
+import conclave.keyspace.KeyRange;
+import conclave.keyspace.KeyValue;
+import conclave.keyspace.Refusal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * The calls of etcd's API, as one user. Reads are linearizable. Every method blocks, and fails with
+ * a {@link KeyException}. Not thread-safe.
+ */
+public final class KeyClient {
+  private static final int FIRST_PAGE_VALUES = 16;
+  private static final int PAGE_NAMES = 1_000;
+  private static final int MOST_PAGE_BYTES = 8 << 20;
+
+  /** The number of keys in a range, at a revision. */
+  public record Count(long keys, long revision, long clusterId) {}
+
+  /** A lease that has not ended. */
+  public record Lease(long id, long remainingS, long ttlS, List<byte[]> keys) {}
+
+  private final KeyPorts ports;
+  private final KeyLogin login;
+  private final AnswerMemory memory;
+
+  /** For clients that share their knowledge of the members, or a login. */
+  public KeyClient(KeyPorts ports, KeyLogin login, AnswerMemory memory) {
+    this.ports = ports;
+    this.login = login;
+    this.memory = memory;
+  }
+
+  /** Returns a client that logs in with the target's {@code digest} credentials. */
+  public static KeyClient of(Target target) {
+    return new KeyClient(
+        new KeyPorts(target), KeyLogin.of(target.options().credentials()), AnswerMemory.UNLIMITED);
+  }
+
+  // --- users
+
+  /** Checks the password. Unlike other calls, this fails while the server's users are disabled. */
+  public void logIn() {
+    login.logIn(ports);
+  }
+
+  /** Whether the user has the role root, or needs none. */
+  public boolean isRoot() {
+    try {
+      read("auth/user/list", Map.of());
+      return true;
+    } catch (KeyException e) {
+      if (e.kind() != Kind.FORBIDDEN && e.kind() != Kind.UNAUTHENTICATED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  // --- reads
+
+  /** Counts keys. Fails unless the user may read the whole range. */
+  public Count count(KeyRange range) {
+    Answer answer = range(range, "count_only", true);
+    return new Count(
+        answer.number("count"), answer.revision(), answer.object("header").number("cluster_id"));
+  }
+
+  public Optional<KeyValue> find(byte[] key) {
+    return range(KeyRanges.key(key)).keyValues().stream().findFirst();
+  }
+
+  /** Returns each of the keys without its value; empty where a key doesn't exist. */
+  List<Optional<KeyValue>> findNames(List<byte[]> keys) {
+    List<?> reads =
+        keys.stream()
+            .map(
+                key -> Map.of("request_range", Requests.range(KeyRange.of(key), "keys_only", true)))
+            .toList();
+    return read("kv/txn", Map.of("success", reads)).objects("responses").stream()
+        .map(each -> each.object("response_range").keyValues().stream().findFirst())
+        .toList();
+  }
+
+  /** Returns the first keys of a range, without their values. */
+  public List<KeyValue> names(KeyRange range, int limit) {
+    return range(range, "keys_only", true, "limit", limit).keyValues();
+  }
+
+  /** Returns the keys of a range that were created first. */
+  public List<KeyValue> oldest(KeyRange range, int limit) {
+    return range(range, "sort_target", "CREATE", "sort_order", "ASCEND", "limit", limit)
+        .keyValues();
+  }
+
+  /**
+   * Passes on the keys of a range in order, a page at a time, until the visitor returns false.
+   *
+   * @param revision at which all pages are read; 0 for the current one
+   */
+  public void scan(KeyRange range, long revision, boolean withValues, Predicate<KeyValue> visitor) {
+    int most = withValues ? memory.mostValuesPerPage() : PAGE_NAMES;
+    int limit = withValues ? Math.min(most, FIRST_PAGE_VALUES) : most;
+    long at = revision;
+    for (KeyRange rest = range; ; ) {
+      Answer page;
+      try {
+        page = page(rest, at, withValues, limit);
+      } catch (KeyException e) {
+        if (e.kind() != Kind.ANSWER_TOO_LARGE || limit == 1) {
+          throw e;
+        }
+        limit /= 2;
+        continue;
+      }
+      List<KeyValue> keys = page.keyValues();
+      if (!keys.stream().allMatch(visitor) || !page.isTrue("more")) {
+        return;
+      }
+      at = at == 0 ? page.revision() : at;
+      rest = KeyRanges.after(range, keys.get(keys.size() - 1).key());
+      long bytes =
+          keys.stream().mapToLong(each -> each.key().length + (long) each.value().length).sum();
+      limit = bytes < MOST_PAGE_BYTES / 8 ? Math.min(most, 2 * limit) : limit;
+    }
+  }
+
+  private Answer page(KeyRange range, long revision, boolean withValues, int limit) {
+    var request =
+        Requests.range(range, "keys_only", !withValues, "limit", limit, "revision", revision);
+    int mostBytes = limit == 1 || range.end().length == 0 ? Call.MOST_BYTES : MOST_PAGE_BYTES;
+    return call(new Call("kv/range", request, true, memory, mostBytes));
+  }
+
+  /**
+   * Passes on each change in a range once, in order, until the listener ends the watch.
+   *
+   * @param fromRevision of the first change; 0 to begin with the next one
+   */
+  public void watch(KeyRange range, long fromRevision, KeyWatch.Listener listener) {
+    new KeyWatch(this, ports, login, range, listener).run(fromRevision);
+  }
+
+  // --- leases
+
+  public List<Long> leaseIds() {
+    return read("lease/leases", Map.of()).objects("leases").stream()
+        .map(lease -> lease.number("ID"))
+        .toList();
+  }
+
+  /** Returns a lease; empty if it has ended. */
+  public Optional<Lease> lease(long id, boolean withKeys) {
+    Answer lease = read("lease/timetolive", Map.of("ID", Long.toString(id), "keys", withKeys));
+    long remainingS = lease.number("TTL");
+    return remainingS < 0
+        ? Optional.empty()
+        : Optional.of(
+            new Lease(id, remainingS, lease.number("grantedTTL"), lease.byteStrings("keys")));
+  }
+
+  /** Whether a key is a contender for a lock or an election, which etcd names after its lease. */
+  public static boolean isContender(byte[] key, long lease) {
+    return KeyText.of(key).endsWith("/" + Long.toString(lease, 16));
+  }
+
+  // --- writes
+
+  /**
+   * Creates or replaces a key, and returns the revision of that change.
+   *
+   * @param lease 0 for none
+   */
+  public long put(byte[] key, byte[] value, long lease) {
+    return write("kv/put", Requests.put(key, value, "lease", Long.toString(lease))).revision();
+  }
+
+  /** Replaces a value and keeps the lease. Returns the revision; empty if the key is missing. */
+  public Optional<Long> update(byte[] key, byte[] value) {
+    try {
+      return Optional.of(
+          write("kv/put", Requests.put(key, value, "ignore_lease", true)).revision());
+    } catch (KeyException e) {
+      if (!e.is(Refusal.KEY_NOT_FOUND)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Deletes a range atomically, and returns the number of its keys. */
+  public long delete(KeyRange range) {
+    return write("kv/deleterange", Requests.range(range)).number("deleted");
+  }
+
+  /** Deletes a range; returns false instead if a key in it was written after a revision. */
+  public boolean deleteUnchanged(KeyRange range, long revision) {
+    return commit(
+        List.of(Requests.modRevision(range, "LESS", revision + 1)),
+        List.of(Requests.deletion(range)));
+  }
+
+  /** Makes all changes in one transaction; returns false instead if a key has changed. */
+  public boolean apply(List<KeyChange> changes) {
+    return commit(
+        changes.stream()
+            .map(each -> Requests.modRevision(KeyRange.of(each.key()), "EQUAL", each.modRevision()))
+            .toList(),
+        changes.stream().map(Requests::operation).toList());
+  }
+
+  /**
+   * Fails if the server refuses the size of these changes, or the user lacks a permission. Changes
+   * nothing: the transaction has a condition that never holds.
+   */
+  void rehearse(List<KeyChange> changes) {
+    List<Object> never =
+        changes.stream()
+            .map(each -> Requests.modRevision(KeyRange.of(each.key()), "LESS", Long.MIN_VALUE))
+            .toList();
+    List<Object> operations = changes.stream().map(Requests::operation).toList();
+    call(Call.repeatable("kv/txn", Map.of("compare", never, "success", operations)));
+  }
+
+  /**
+   * Executes a step of an import of a snapshot, which only Conclave knows. A step is idempotent.
+   */
+  public void importStep(ImportStep step) {
+    call(Call.repeatable("conclave/import", Map.of("value", Requests.base64(step.toBytes()))));
+  }
+
+  private boolean commit(List<Object> conditions, List<Object> operations) {
+    return write("kv/txn", Map.of("compare", conditions, "success", operations))
+        .isTrue("succeeded");
+  }
+
+  private Answer range(KeyRange range, Object... fields) {
+    return read("kv/range", Requests.range(range, fields));
+  }
+
+  private Answer read(String method, Object request) {
+    return call(new Call(method, request, true, memory, Call.MOST_BYTES));
+  }
+
+  private Answer write(String method, Object request) {
+    return call(Call.once(method, request));
+  }
+
+  private Answer call(Call call) {
+    return login.withToken(ports, token -> ports.call(call, token));
+  }
+}

@@ -1,0 +1,126 @@
+package conclave.admin.keys;
+
+import conclave.admin.keys.KeyException.Kind;
+import conclave.keyspace.KeyValue;
+import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the keys of an export under a prefix, in bounded memory. A refused file has written
+ * nothing. An overwritten key keeps its lease.
+ */
+public final class KeyImport {
+  /** What an import does if a key exists. */
+  public enum Existing {
+    FAIL,
+    SKIP,
+    OVERWRITE
+  }
+
+  /** What an import does with one key. */
+  public enum Action {
+    CREATE,
+    OVERWRITE,
+    SKIP
+  }
+
+  /** The number of keys for each action. */
+  public record Result(long created, long overwritten, long skipped) {
+    public Map<String, @Nullable Object> toJson() {
+      return Json.object("created", created, "overwritten", overwritten, "skipped", skipped);
+    }
+  }
+
+  private final KeyClient client;
+  private final KeyExport export;
+  private final byte[] prefix;
+  private final Existing existing;
+  private final KeyWriter writer;
+
+  public KeyImport(KeyClient client, KeyExport export, byte[] prefix, Existing existing) {
+    this.client = client;
+    this.export = export;
+    this.prefix = prefix;
+    this.existing = existing;
+    writer =
+        new KeyWriter(
+            client,
+            (change, obstacle) -> {
+              throw new KeyException(
+                  Kind.CHANGED, KeyText.of(change.key()) + " has changed during the import.");
+            });
+  }
+
+  /** Passes on what {@link #run} would do with each key. Only reads. */
+  public Result plan(BiConsumer<Action, byte[]> actions) throws IOException {
+    return pass(actions, changes -> {});
+  }
+
+  /** Has the server check all sizes and permissions, and then writes. */
+  public Result run() throws IOException {
+    pass((action, key) -> {}, client::rehearse);
+    return pass((action, key) -> {}, writer::write);
+  }
+
+  /** Returns the number of keys that are written, also after a failure. */
+  public int written() {
+    return writer.written();
+  }
+
+  private Result pass(BiConsumer<Action, byte[]> actions, Consumer<List<KeyChange>> changes)
+      throws IOException {
+    long[] counts = new long[Action.values().length];
+    BiConsumer<Action, byte[]> counting =
+        actions.andThen((action, key) -> counts[action.ordinal()]++);
+    List<KeyChange> batch = new ArrayList<>();
+    export.forEach(
+        prefix,
+        item -> {
+          if (!KeyWriter.fits(batch, item)) {
+            decide(batch, counting, changes);
+            batch.clear();
+          }
+          batch.add(item);
+        });
+    if (!batch.isEmpty()) {
+      decide(batch, counting, changes);
+    }
+    return new Result(
+        counts[Action.CREATE.ordinal()],
+        counts[Action.OVERWRITE.ordinal()],
+        counts[Action.SKIP.ordinal()]);
+  }
+
+  private void decide(
+      List<KeyChange> items,
+      BiConsumer<Action, byte[]> actions,
+      Consumer<List<KeyChange>> changes) {
+    List<Optional<KeyValue>> found = client.findNames(items.stream().map(KeyChange::key).toList());
+    List<KeyChange> writes = new ArrayList<>();
+    for (int i = 0; i < items.size(); i++) {
+      KeyChange item = items.get(i);
+      KeyValue current = found.get(i).orElse(null);
+      if (current == null) {
+        actions.accept(Action.CREATE, item.key());
+        writes.add(item);
+      } else if (existing == Existing.OVERWRITE) {
+        actions.accept(Action.OVERWRITE, item.key());
+        writes.add(new KeyChange(item.key(), item.value(), current.modRevision(), current.lease()));
+      } else if (existing == Existing.SKIP) {
+        actions.accept(Action.SKIP, item.key());
+      } else {
+        throw new KeyException(Kind.EXISTS, KeyText.of(item.key()) + " exists already.");
+      }
+    }
+    if (!writes.isEmpty()) {
+      changes.accept(writes);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package conclave.cli.history;
+
+import conclave.admin.keys.KeyChange;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.target.Target;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DataText;
+import conclave.history.HistoryException;
+import conclave.history.KeyUndo;
+import conclave.keyspace.KeyRange;
+import conclave.keyspace.Keyspace;
+import conclave.state.StateMachine;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The part of {@code conclave undo} for etcd's keys.
+ *
+ * @param to the moment, as typed
+ */
+record UndoOfKeys(SourceOptions source, String to, boolean force, UndoDialog dialog) {
+  /** Shows the plan, asks and writes. Returns false if a key was skipped. */
+  boolean run(Target target, String typed, KeyRange range) throws CommandFailure, HistoryException {
+    KeyClient client = KeyClient.of(target);
+    StateMachine state = source.stateAt(to);
+    Keyspace past = state.keys().keyspace();
+    state.release();
+    KeyUndo undo = KeyUndo.prepare(source.open(), past, range, client, force, key -> {});
+    dialog.print("Plan for " + typed + " on " + target.servers() + ":");
+    dialog.show("put", keysOf(undo, step -> step.value() != null));
+    dialog.show("delete", keysOf(undo, step -> step.value() == null));
+    dialog.show(
+        "leave out",
+        undo.leftOut().entrySet().stream()
+            .map(each -> DataText.whole(each.getKey()) + ": " + each.getValue())
+            .toList());
+    undo.skipped().forEach((key, reason) -> dialog.skip(DataText.whole(key), reason));
+    Map<String, String> refused = new TreeMap<>();
+    String lost = "revisions and versions";
+    if (dialog.confirm(
+        undo.steps().size(), undo.skipped().values(), lost, state.lastAppliedZxid())) {
+      try {
+        undo.write((key, reason) -> refused.put(DataText.whole(key), reason));
+      } finally {
+        dialog.report(undo.written(), undo.steps().size(), refused);
+      }
+    }
+    return refused.isEmpty() && undo.skipped().isEmpty();
+  }
+
+  private static List<String> keysOf(KeyUndo undo, Predicate<KeyChange> selected) {
+    return undo.steps().stream().filter(selected).map(step -> DataText.whole(step.key())).toList();
+  }
+}
