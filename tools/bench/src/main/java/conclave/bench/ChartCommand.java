@@ -1,5 +1,7 @@
 package conclave.bench;
 
+import conclave.bench.results.Chart;
+import conclave.bench.results.SavedResults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,13 @@
 package conclave.bench;
 
+import conclave.bench.client.ClientLoad;
+import conclave.bench.results.Metric;
+import conclave.bench.scenario.Bench;
+import conclave.bench.scenario.Settings;
+import conclave.bench.servers.Implementation;
+import conclave.bench.servers.LaunchOptions;
+import conclave.bench.servers.Launcher;
+import conclave.bench.servers.ServerProcess;
 import conclave.harness.Jvm;
 import java.io.File;
 import java.io.IOException;

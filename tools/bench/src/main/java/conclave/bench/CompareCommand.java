@@ -1,5 +1,29 @@
 package conclave.bench;
 
+import conclave.bench.capacity.ChurnScenario;
+import conclave.bench.capacity.ConnectionGrowthScenario;
+import conclave.bench.capacity.IdleScenario;
+import conclave.bench.capacity.LatencyScenario;
+import conclave.bench.capacity.PipelinedScenario;
+import conclave.bench.capacity.SizingScenario;
+import conclave.bench.capacity.SoakScenario;
+import conclave.bench.capacity.StartScenario;
+import conclave.bench.capacity.TreeScenario;
+import conclave.bench.capacity.WatchScenario;
+import conclave.bench.capacity.ZnodeGrowthScenario;
+import conclave.bench.disturbance.ElectionScenario;
+import conclave.bench.disturbance.MixedNeighbourScenario;
+import conclave.bench.disturbance.NeighbourScenario;
+import conclave.bench.disturbance.OverloadScenario;
+import conclave.bench.etcd.EtcdComparison;
+import conclave.bench.etcd.FirstPutsScenario;
+import conclave.bench.etcd.KubernetesComparison;
+import conclave.bench.results.Metric;
+import conclave.bench.scenario.Bench;
+import conclave.bench.scenario.Scenario;
+import conclave.bench.scenario.Size;
+import conclave.bench.servers.Implementation;
+import conclave.bench.servers.LaunchOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -198,7 +222,9 @@ final class CompareCommand implements Callable<Integer> {
           first, run -> run.report().compare(Implementation.ETCD, "etcd", List.of(first.metric())));
     }
     if (!ensemble && only.equals(List.of(Choice.NEIGHBOURS))) {
-      return forKeys(new MixedNeighbourScenario(), MixedNeighbourScenario::report);
+      return forKeys(
+          new MixedNeighbourScenario(),
+          run -> MixedNeighbourScenario.report(run.report(), run.results()));
     }
     EtcdComparison comparison =
         new EtcdComparison(ensemble ? Size.THREE : Size.ONE, etcdOperations(), quick);

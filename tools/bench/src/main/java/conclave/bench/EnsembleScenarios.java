@@ -1,7 +1,17 @@
 package conclave.bench;
 
 import conclave.bench.CompareCommand.Choice;
-import conclave.bench.PipelinedScenario.Operation;
+import conclave.bench.capacity.ChurnScenario;
+import conclave.bench.capacity.LatencyScenario;
+import conclave.bench.capacity.PipelinedScenario;
+import conclave.bench.capacity.PipelinedScenario.Operation;
+import conclave.bench.disturbance.ElectionScenario;
+import conclave.bench.disturbance.FailoverScenario;
+import conclave.bench.disturbance.NeighbourScenario;
+import conclave.bench.disturbance.QuorumLossScenario;
+import conclave.bench.results.Metric;
+import conclave.bench.scenario.Scenario;
+import conclave.bench.scenario.Size;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package conclave.bench;
 
+import conclave.bench.scenario.Settings;
+import conclave.bench.servers.Implementation;
+import conclave.bench.servers.LaunchOptions;
 import conclave.harness.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;

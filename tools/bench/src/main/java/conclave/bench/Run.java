@@ -1,5 +1,13 @@
 package conclave.bench;
 
+import conclave.bench.results.Machine;
+import conclave.bench.results.Report;
+import conclave.bench.results.Results;
+import conclave.bench.scenario.Bench;
+import conclave.bench.scenario.Settings;
+import conclave.bench.servers.Implementation;
+import conclave.bench.servers.LaunchOptions;
+import conclave.bench.servers.Launcher;
 import conclave.harness.Directories;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,30 @@ package conclave.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.bench.PipelinedScenario.Metrics;
-import conclave.bench.PipelinedScenario.Operation;
+import conclave.bench.capacity.ChurnScenario;
+import conclave.bench.capacity.ConnectionGrowthScenario;
+import conclave.bench.capacity.PipelinedScenario;
+import conclave.bench.capacity.PipelinedScenario.Metrics;
+import conclave.bench.capacity.PipelinedScenario.Operation;
+import conclave.bench.capacity.WatchScenario;
+import conclave.bench.capacity.ZnodeGrowthScenario;
+import conclave.bench.disturbance.OverloadScenario;
+import conclave.bench.load.Payload;
+import conclave.bench.load.PipelinedLoad;
+import conclave.bench.load.Requests;
+import conclave.bench.load.Swarm;
+import conclave.bench.load.Window;
+import conclave.bench.results.Growth;
+import conclave.bench.results.Metric;
+import conclave.bench.results.Results;
+import conclave.bench.scenario.Bench;
+import conclave.bench.scenario.Scenario;
+import conclave.bench.scenario.Settings;
+import conclave.bench.scenario.Size;
+import conclave.bench.servers.EnsembleProcesses;
+import conclave.bench.servers.Implementation;
+import conclave.bench.servers.LaunchOptions;
+import conclave.bench.servers.Launcher;
 import conclave.harness.ChildProcess;
 import conclave.harness.Jvm;
 import conclave.server.ConclaveServer;
@@ -133,7 +155,7 @@ final class ScenariosTest {
     try (EnsembleProcesses servers = bench.startEnsemble(3);
         PipelinedLoad load =
             PipelinedLoad.open(
-                servers, Requests.sets(PipelinedScenario.createZnodes(servers), Bench.data()));
+                servers, Requests.sets(PipelinedScenario.createZnodes(servers), Payload.data()));
         Swarm idle = Swarm.open(servers, 30, 6_000);
         ChildProcess one = busyLoop();
         ChildProcess other = busyLoop()) {

@@ -1,9 +1,0 @@
-package conclave.bench;
-
-/** The processes of a single server or of an ensemble. */
-interface Servers extends UnderLoad {
-  /** Pauses the processes like {@code kill -STOP}. */
-  void pause();
-
-  void resume();
-}

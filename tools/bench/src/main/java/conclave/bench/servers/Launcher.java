@@ -1,0 +1,142 @@
+package conclave.bench.servers;
+
+import conclave.harness.EtcdCommand;
+import conclave.harness.Jvm;
+import conclave.harness.MemberPorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Starts the servers; ZooKeeper and Conclave get the same configuration file. ZooKeeper is started
+ * with the command that its own script would run, so the script's time isn't measured. Conclave is
+ * started by {@code bin/conclave}, whose time is measured.
+ */
+public final class Launcher {
+  public static final int TICK_MS = 2000;
+  private static final int INIT_LIMIT = 10;
+  private static final int SYNC_LIMIT = 5;
+  public static final int SYNC_LIMIT_MS = SYNC_LIMIT * TICK_MS;
+
+  /** The default of ZooKeeper's distribution: INFO and above, to the console. */
+  private static final String LOGBACK =
+      """
+      <configuration>
+        <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
+          <encoder>
+            <pattern>%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n</pattern>
+          </encoder>
+        </appender>
+        <root level="INFO"><appender-ref ref="CONSOLE"/></root>
+      </configuration>
+      """;
+
+  private final LaunchOptions options;
+
+  public Launcher(LaunchOptions options) {
+    this.options = options;
+  }
+
+  /** Starts a standalone server with the data directory {@code directory/data}. */
+  public ServerProcess start(Implementation implementation, Path directory) throws IOException {
+    return startMember(implementation, directory, MemberPorts.free(1), 1, List.of());
+  }
+
+  /**
+   * Starts a member in the directory {@code memberID} below this one. The only member is a
+   * standalone server, and uses the directory itself.
+   *
+   * @param more additional lines of {@code zoo.cfg}
+   */
+  ServerProcess startMember(
+      Implementation implementation,
+      Path directory,
+      List<MemberPorts> ports,
+      int id,
+      List<String> more)
+      throws IOException {
+    Path home = ports.size() == 1 ? directory : directory.resolve("member" + id);
+    ServerProcess server = new ServerProcess(home, ports.get(id - 1).client(), options.javaHome());
+    Files.createDirectories(server.dataDirectory());
+    if (implementation != Implementation.ETCD) {
+      configure(server, ports, id, more);
+    }
+    ProcessBuilder builder =
+        switch (implementation) {
+          case APACHE -> apache(home, server.configFile());
+          case CONCLAVE -> conclave(options.conclaveCommand(), server.configFile());
+          case BASELINE -> conclave(options.baselineCommand(), server.configFile());
+          case ETCD -> etcd(ports, id, server.dataDirectory());
+        };
+    server.start(builder.directory(home.toFile()));
+    return server;
+  }
+
+  private void configure(ServerProcess server, List<MemberPorts> ports, int id, List<String> more)
+      throws IOException {
+    List<String> lines = new ArrayList<>();
+    lines.add("tickTime=" + TICK_MS);
+    lines.add("maxClientCnxns=0");
+    lines.add("clientPortAddress=127.0.0.1");
+    lines.add("admin.enableServer=false");
+    if (ports.size() > 1) {
+      server.writeMyId(id);
+      lines.add("initLimit=" + INIT_LIMIT);
+      lines.add("syncLimit=" + SYNC_LIMIT);
+      lines.addAll(MemberPorts.serverLines(ports));
+    }
+    lines.addAll(more);
+    lines.addAll(options.configLines());
+    server.writeConfig(lines);
+  }
+
+  private static ProcessBuilder etcd(List<MemberPorts> ports, int id, Path data) {
+    ProcessBuilder builder = EtcdCommand.of(ports, id, data, "http");
+    // Otherwise etcd spends CPU on a warning for each request that takes over 100 ms.
+    builder.command().addAll(List.of("--logger=zap", "--log-level=error"));
+    return builder;
+  }
+
+  private ProcessBuilder apache(Path directory, Path config) throws IOException {
+    Files.writeString(directory.resolve("logback.xml"), LOGBACK);
+    List<String> command = new ArrayList<>();
+    command.add(Jvm.executable(options.javaHome()));
+    command.add("-Xmx" + options.heap());
+    command.addAll(options.apacheJvmFlags());
+    command.add("-cp");
+    command.add(directory + ":" + String.join(":", apacheJars(options.apacheLib())));
+    command.add("org.apache.zookeeper.server.quorum.QuorumPeerMain");
+    command.add(config.toString());
+    return new ProcessBuilder(command);
+  }
+
+  /** The jars of ZooKeeper's distribution. */
+  public static List<String> apacheJars(Path lib) throws IOException {
+    try (Stream<Path> jars = Files.list(lib)) {
+      List<String> names =
+          jars.map(Path::toString).filter(name -> name.endsWith(".jar")).sorted().toList();
+      if (names.stream().noneMatch(name -> name.contains("zookeeper-"))) {
+        throw new IOException("no zookeeper jar in " + lib);
+      }
+      return names;
+    }
+  }
+
+  private ProcessBuilder conclave(List<String> start, Path config) {
+    List<String> command = new ArrayList<>(start);
+    command.add("server");
+    command.add(config.toString());
+    ProcessBuilder builder = new ProcessBuilder(command);
+    Map<String, String> environment = builder.environment();
+    environment.put("JAVA_HOME", options.javaHome().toString());
+    List<String> flags = new ArrayList<>();
+    flags.add("-Xmx" + options.heap());
+    flags.addAll(options.conclaveJvmFlags());
+    environment.put("SERVER_JVMFLAGS", String.join(" ", flags));
+    return builder;
+  }
+}
