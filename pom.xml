@@ -37,6 +37,7 @@
     <module>tools/history</module>
     <module>tools/backup</module>
     <module>tools/console</module>
+    <module>tools/launch</module>
     <module>tools/cli</module>
     <module>tools/bench</module>
     <module>deploy/packaging</module>
@@ -239,6 +240,7 @@
       <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-console</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>conclave</groupId><artifactId>conclave-launch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-bench</artifactId><version>${project.version}</version></dependency>

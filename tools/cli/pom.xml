@@ -23,6 +23,7 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-console</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-launch</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-simulator</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>

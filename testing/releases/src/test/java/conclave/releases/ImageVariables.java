@@ -2,9 +2,9 @@ package conclave.releases;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.cli.common.CommandFailure;
-import conclave.cli.container.ContainerSetup;
 import conclave.harness.Directories;
+import conclave.launch.LaunchException;
+import conclave.launch.container.ContainerSetup;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import java.io.IOException;
@@ -178,7 +178,7 @@ final class ImageVariables implements Surface {
           "myid=" + config.directories().serverId(),
           "tickTime=" + config.timing().tickTimeMs(),
           "superDigest=" + config.security().superDigest());
-    } catch (CommandFailure refused) {
+    } catch (LaunchException refused) {
       return "";
     } finally {
       Directories.delete(root);

@@ -2,10 +2,10 @@ package conclave.releases;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.cli.container.ContainerSetup;
 import conclave.client.ConclaveClient;
 import conclave.harness.FreePorts;
 import conclave.harness.MemberPorts;
+import conclave.launch.container.ContainerSetup;
 import conclave.server.ConclaveServer;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;

@@ -1,8 +1,11 @@
 package conclave.cli;
 
+import conclave.cli.common.ClientSasl;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.container.ContainerSetup;
+import conclave.client.ClientOptions;
+import conclave.launch.LaunchException;
+import conclave.launch.container.ContainerSetup;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import java.nio.file.Path;
@@ -19,14 +22,16 @@ import picocli.CommandLine.Command;
 final class ContainerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
-    ContainerSetup setup =
-        new ContainerSetup(
-            Path.of("/"), Environment.ofThisProcess(), ServerCommand.systemProperties());
     try {
+      ContainerSetup setup =
+          new ContainerSetup(
+              Path.of("/"), Environment.ofThisProcess(), ServerCommand.systemProperties());
       ServerConfig config = setup.prepare();
       setup.addedProperties().forEach(System::setProperty);
-      setup.finishWhenServing(config);
+      setup.finishWhenServing(config, () -> ClientSasl.addTo(ClientOptions.defaults()));
       return ServerCommand.runConfigured(config);
+    } catch (LaunchException e) {
+      throw new CommandFailure(e.exitCode(), e.text(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.REFUSED;

@@ -3,6 +3,9 @@ package conclave.cli;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.launch.LaunchException;
+import conclave.launch.ensemble.EnsembleLayout;
+import conclave.launch.ensemble.RunningEnsemble;
 import conclave.server.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,8 +13,6 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Option;
     header = "Run several servers on this machine, for tests",
     description = {
       "Each server is a process with its own configuration, data and log, and "
-          + "listens on 127.0.0.1. The command reports changes of the leader, and stops "
+          + "listens on 127.0.0.1, also for etcd's clients. The command reports changes of the leader, and stops "
           + "all servers when it exits.",
       "",
       "The first start writes the configurations and chooses free ports; later "
@@ -38,6 +39,7 @@ import picocli.CommandLine.Option;
       "  kill N    kill server N, as in a crash",
       "  stop N    stop server N",
       "  start N   start server N again",
+      "  lead N    make server N the leader",
       "  quit      stop all servers, as Ctrl-C does; a second Ctrl-C kills them",
       "",
       "@|bold Files:|@",
@@ -83,19 +85,29 @@ final class EnsembleCommand implements Callable<Integer> {
       names = {"--base-port"},
       paramLabel = "PORT",
       description =
-          "First client port. The quorum and election ports begin at PORT+100 and PORT+200. "
-              + "Default: the first free ports from 2181, 2888 and 3888 up.")
+          "First client port. The quorum and election ports begin at PORT+100 and PORT+200, "
+              + "and etcd's at PORT+300. Default: the first free ports from 2181, 2888, 3888 and 2379 up.")
   @Nullable Integer basePort;
 
   @Override
   public Integer call() throws CommandFailure {
     PrintStream out = StandardOutput.open(true);
     check(out);
-    EnsembleLayout layout =
-        EnsembleLayout.open(directory, new EnsembleLayout.Wish(size, observers, basePort));
-    refuseBesideOrphans(layout);
+    try {
+      EnsembleLayout layout =
+          EnsembleLayout.open(directory, new EnsembleLayout.Wish(size, observers, basePort));
+      RunningEnsemble running = new RunningEnsemble(layout, Main.class.getName());
+      running.refuseBesideOrphans();
+      return run(running, out);
+    } catch (LaunchException e) {
+      throw new CommandFailure(e.exitCode(), e.text(), e);
+    }
+  }
+
+  private static int run(RunningEnsemble running, PrintStream out)
+      throws CommandFailure, LaunchException {
     LinkedBlockingQueue<String> orders = new LinkedBlockingQueue<>();
-    RunningEnsemble running = new RunningEnsemble(layout, orders, out);
+    EnsembleDialog dialog = new EnsembleDialog(running, orders, out);
     AtomicInteger signals = new AtomicInteger();
     Runtime.getRuntime().addShutdownHook(new Thread(running::killAll, "conclave-last-will"));
     for (String signal : new String[] {"INT", "TERM"}) {
@@ -106,40 +118,19 @@ final class EnsembleCommand implements Callable<Integer> {
               running.killAll();
               Runtime.getRuntime().halt(conclave.server.ExitCode.STOPPED_AT_ONCE);
             }
-            orders.add(RunningEnsemble.QUIT);
+            orders.add(EnsembleDialog.QUIT);
           });
     }
     try {
-      running.start();
+      dialog.start();
       listen(orders);
-      running.run();
+      dialog.run();
       return ExitCode.DONE;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.REFUSED;
     } finally {
-      running.stopAll();
-    }
-  }
-
-  /**
-   * Refuses to start while servers of an earlier, killed command still use the ports and the data.
-   */
-  static void refuseBesideOrphans(EnsembleLayout layout) throws CommandFailure {
-    List<String> pids = new ArrayList<>();
-    for (EnsembleLayout.Member member : layout.members()) {
-      long pid = new MemberProcess(member).leftBehind();
-      if (pid >= 0) {
-        pids.add(Long.toString(pid));
-      }
-    }
-    if (!pids.isEmpty()) {
-      throw new CommandFailure(
-          conclave.server.ExitCode.PORT,
-          "Servers of an earlier test ensemble are still running in "
-              + layout.directory()
-              + ". For another ensemble, use another --dir. To stop them: kill "
-              + String.join(" ", pids));
+      dialog.stopAll();
     }
   }
 

@@ -1,9 +1,11 @@
 package conclave.cli;
 
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.console.ConsoleOptions;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
+import conclave.launch.ensemble.EnsembleLayout;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
@@ -18,7 +20,7 @@ final class EnsembleConsole {
   private EnsembleConsole() {}
 
   /** Starts the console, and returns its URL or the reason why it can't start. */
-  static String start(EnsembleLayout layout) {
+  static String start(EnsembleLayout layout, Target ensemble) {
     try {
       List<Member> members = new ArrayList<>();
       for (EnsembleLayout.Member member : layout.members()) {
@@ -30,21 +32,20 @@ final class EnsembleConsole {
                     ? Consoles.endpoint(member.host(), admin.port(), admin.commandUrl(), null)
                     : null));
       }
-      return open(layout, members);
+      return open(layout, ensemble, members);
     } catch (IOException | ConfigException e) {
       return "not started: " + Consoles.reason(e);
     }
   }
 
-  /** The keys and the history come from the first server. */
-  private static String open(EnsembleLayout layout, List<Member> members)
+  /** The history comes from the first server. */
+  private static String open(EnsembleLayout layout, Target ensemble, List<Member> members)
       throws IOException, ConfigException {
     ServerConfig first = ZooCfg.load(layout.members().get(0).config(), Map.of());
     ServerConfig.Listener own = first.ports().console().port();
     if (own != null) {
       return "in the first server, on port " + own.port();
     }
-    ServerConfig.Listener etcd = first.ports().etcd().port();
     return Consoles.open(
             first,
             port ->
@@ -52,10 +53,7 @@ final class EnsembleConsole {
                     port,
                     Consoles.backend(layout.connectString(), ClientOptions.defaults(), first),
                     () -> members,
-                    etcd == null
-                        ? null
-                        : Consoles.etcd(
-                            Consoles.host(etcd.host(), Consoles.LOOPBACK), etcd.port(), null),
+                    ensemble.etcd().isEmpty() ? null : ensemble,
                     new BoundedArchive(
                         first.directories().dataDir(), first.directories().dataLogDir())))
         .url();

@@ -91,6 +91,7 @@ class ArchitectureTest {
                   "http",
                   "admin",
                   "history")),
+          Map.entry("launch", List.of("protocol", "storage", "server", "client", "admin")),
           Map.entry("harness", List.of("protocol")),
           Map.entry("client", List.of("protocol")),
           Map.entry("admin", List.of("protocol", "keyspace", "consensus", "client", "recipes")),

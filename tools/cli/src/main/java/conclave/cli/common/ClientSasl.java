@@ -17,7 +17,7 @@ public final class ClientSasl {
 
   private ClientSasl() {}
 
-  /** TEMPORARY */
+  /** Adds the login in the JVM's JAAS file, if there is one. */
   public static ClientOptions addTo(ClientOptions options) throws CommandFailure {
     SaslOptions sasl = read(Profile.of("", System.getProperties()));
     return sasl == null ? options : options.withSasl(sasl);

@@ -1,6 +1,7 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.ProbeAnswer;
+import conclave.admin.target.HttpEndpoint;
+import conclave.admin.target.Target;
 import conclave.server.config.ServerConfig;
 import conclave.server.http.WaitingProbes;
 import java.io.IOException;
@@ -50,11 +51,9 @@ final class OtherPods {
   }
 
   private static Optional<Boolean> hasData(String host, int port) {
-    try {
-      return ProbeAnswer.from(URI.create("http://" + host + ":" + port + "/live"), TIMEOUT_MS)
-                      .fields()
-                      .get("details")
-                  instanceof Map<?, ?> details
+    HttpEndpoint pod = Target.of(host).endpoint(URI.create("http://" + host + ":" + port));
+    try (HttpEndpoint.Response live = pod.get("/live", TIMEOUT_MS)) {
+      return live.json().get("details") instanceof Map<?, ?> details
               && details.get("hasData") instanceof Boolean hasData
           ? Optional.of(hasData)
           : Optional.empty();

@@ -1,4 +1,4 @@
-package conclave.cli;
+package conclave.launch.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,6 +1,6 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
 import conclave.server.MemberReset;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
@@ -32,7 +32,7 @@ record StatefulMember(String set, int id, String domain, int replicas) {
   private static final Pattern POD = Pattern.compile("([^.]+)-(\\d{1,2})(\\..*)?");
 
   /** Returns null outside a StatefulSet. */
-  static @Nullable StatefulMember of(Variables variables) throws CommandFailure {
+  static @Nullable StatefulMember of(Variables variables) throws LaunchException {
     if (!variables.hasAny("CONCLAVE_REPLICAS", "CONCLAVE_DOMAIN")) {
       return null;
     }
@@ -61,7 +61,7 @@ record StatefulMember(String set, int id, String domain, int replicas) {
 
   /** Writes {@code zoo.cfg}, and returns its path. The first pod may wait for the others. */
   Path configure(ConfigFolder folder, Map<String, String> common, Environment environment)
-      throws CommandFailure, ConfigException, IOException, InterruptedException {
+      throws LaunchException, ConfigException, IOException, InterruptedException {
     Map<String, String> settings = new LinkedHashMap<>(common);
     settings.put("reconfigEnabled", "true");
     settings.put("standaloneEnabled", "false");
@@ -98,7 +98,7 @@ record StatefulMember(String set, int id, String domain, int replicas) {
   }
 
   /** With their data, removed members could elect a leader by an outdated configuration. */
-  private void forgetMembership(ServerConfig config) throws CommandFailure {
+  private void forgetMembership(ServerConfig config) throws LaunchException {
     if (others().isEmpty()) {
       throw Variables.invalid(
           "This server was removed from its ensemble, and no other pod exists. Raise replicaCount to include the present members.");

@@ -1,8 +1,8 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
+import conclave.launch.LaunchException;
 import conclave.protocol.FileText;
+import conclave.server.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,8 +36,8 @@ final class Variables {
     this.all = all;
   }
 
-  static CommandFailure invalid(String text) {
-    return new CommandFailure(ExitCode.USAGE, text);
+  static LaunchException invalid(String text) {
+    return new LaunchException(ExitCode.BAD_INVOCATION, text);
   }
 
   boolean hasAny(String... names) {
@@ -50,7 +50,7 @@ final class Variables {
   }
 
   /** Returns the content of the file that NAME_FILE names, else the value, else the default. */
-  String get(String name, String byDefault) throws CommandFailure {
+  String get(String name, String byDefault) throws LaunchException {
     read.addAll(List.of(name, name + "_FILE"));
     String file = all.get(name + "_FILE");
     try {
@@ -59,11 +59,12 @@ final class Variables {
               : FileText.decode(Files.readAllBytes(Path.of(file))))
           .strip();
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, name + "_FILE can't be read: " + e + ".", e);
+      throw new LaunchException(
+          ExitCode.BAD_INVOCATION, name + "_FILE can't be read: " + e + ".", e);
     }
   }
 
-  List<String> list(String name, String separators) throws CommandFailure {
+  List<String> list(String name, String separators) throws LaunchException {
     return Pattern.compile(separators)
         .splitAsStream(get(name, ""))
         .map(String::strip)
@@ -71,7 +72,7 @@ final class Variables {
         .toList();
   }
 
-  boolean isYes(String name, boolean byDefault) throws CommandFailure {
+  boolean isYes(String name, boolean byDefault) throws LaunchException {
     String value = get(name, String.valueOf(byDefault)).toLowerCase(Locale.ROOT);
     if (!YES.contains(value) && !NO.contains(value)) {
       throw invalid(name + "=" + value + " is not allowed: use yes or no.");
@@ -82,7 +83,7 @@ final class Variables {
   /** A variable that is a setting. With an empty default, the server's own applies. */
   record Mapping(String variable, String key, String byDefault) {}
 
-  Map<String, String> settings(Mapping... mappings) throws CommandFailure {
+  Map<String, String> settings(Mapping... mappings) throws LaunchException {
     Map<String, String> settings = new LinkedHashMap<>();
     for (Mapping each : mappings) {
       String value = get(each.variable(), each.byDefault());

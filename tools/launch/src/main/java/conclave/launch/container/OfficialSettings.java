@@ -1,7 +1,7 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
-import conclave.cli.container.Variables.Mapping;
+import conclave.launch.LaunchException;
+import conclave.launch.container.Variables.Mapping;
 import java.util.List;
 import java.util.Map;
 
@@ -9,7 +9,7 @@ import java.util.Map;
 final class OfficialSettings {
   private OfficialSettings() {}
 
-  static Map<String, String> of(Variables variables) throws CommandFailure {
+  static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings =
         variables.settings(
             new Mapping("ZOO_TICK_TIME", "tickTime", "2000"),

@@ -5,9 +5,13 @@ import conclave.admin.MemberStatus;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
+import conclave.launch.LaunchException;
+import conclave.launch.ensemble.EnsembleLayout;
+import conclave.launch.ensemble.MemberProcess;
+import conclave.launch.ensemble.RunningEnsemble;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
+import java.net.URI;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -18,8 +22,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Starts, watches and stops the servers of {@code conclave ensemble}. */
-final class RunningEnsemble {
+/** Reports the state of {@code conclave ensemble}, and executes what its user types. */
+final class EnsembleDialog {
   static final String QUIT = "quit";
 
   private static final DateTimeFormatter TIME =
@@ -30,63 +34,35 @@ final class RunningEnsemble {
   private static final long QUIET_MS = 2_000;
 
   private static final long POLL_MS = 300;
-  private static final int ANSWER_MS = 1_000;
 
+  private final RunningEnsemble ensemble;
   private final EnsembleLayout layout;
   private final BlockingQueue<String> orders;
   private final PrintStream out;
-  private final List<MemberProcess> processes = new ArrayList<>();
+  private final List<MemberProcess> processes;
   private String seen = "";
   private String told = "";
 
-  RunningEnsemble(EnsembleLayout layout, BlockingQueue<String> orders, PrintStream out) {
-    this.layout = layout;
+  EnsembleDialog(RunningEnsemble ensemble, BlockingQueue<String> orders, PrintStream out) {
+    this.ensemble = ensemble;
+    this.layout = ensemble.layout();
+    this.processes = ensemble.processes();
     this.orders = orders;
     this.out = out;
-    layout.members().forEach(member -> processes.add(new MemberProcess(member)));
   }
 
   // --- start
 
   /** Starts all servers and waits until all of them serve clients. */
-  void start() throws CommandFailure, InterruptedException {
-    checkFree();
-    try {
-      for (MemberProcess process : processes) {
-        process.start();
-      }
-    } catch (IOException e) {
-      throw new CommandFailure(
-          conclave.server.ExitCode.DATA_DIRECTORY,
-          "A server can't be started in " + layout.directory() + ": " + e.getMessage() + ".",
-          e);
-    }
+  void start() throws CommandFailure, LaunchException, InterruptedException {
+    ensemble.start();
     if (awaitServing()) {
       showAll();
     }
   }
 
-  private void checkFree() throws CommandFailure {
-    for (MemberProcess process : processes) {
-      EnsembleLayout.Member member = process.member();
-      for (int port : member.ports()) {
-        if (!EnsembleLayout.isFree(member.host(), port)) {
-          throw new CommandFailure(
-              conclave.server.ExitCode.PORT,
-              "Port "
-                  + port
-                  + " of server "
-                  + member.id()
-                  + " is in use. Stop the process that uses it, or change the port in every zoo.cfg below "
-                  + layout.directory()
-                  + ".");
-        }
-      }
-    }
-  }
-
   /** Waits until all servers serve clients. Returns false if the ensemble was stopped meanwhile. */
-  private boolean awaitServing() throws CommandFailure, InterruptedException {
+  private boolean awaitServing() throws CommandFailure, LaunchException, InterruptedException {
     long beganNanos = System.nanoTime();
     long shown = -1;
     while (true) {
@@ -95,8 +71,8 @@ final class RunningEnsemble {
         orders.add(QUIT);
         return false;
       }
-      failIfOneCouldNotStart();
-      EnsembleReport report = ask();
+      ensemble.requireAllAlive();
+      EnsembleReport report = ensemble.ask();
       long serving = report.servers().stream().filter(server -> server.problem() == null).count();
       if (serving == processes.size() && report.leader() != null) {
         return true;
@@ -114,31 +90,17 @@ final class RunningEnsemble {
                 + " of "
                 + processes.size()
                 + " servers are ready. The logs are "
-                + shown(layout.directory().resolve("N").resolve("server.log"))
+                + layout.logs()
                 + ".");
       }
     }
   }
 
-  private void failIfOneCouldNotStart() throws CommandFailure {
-    for (MemberProcess process : processes) {
-      if (process.hasDied()) {
-        throw new CommandFailure(
-            process.exitCode() == 0 ? ExitCode.REFUSED : process.exitCode(),
-            "Server "
-                + process.member().id()
-                + " "
-                + process.howItEnded()
-                + ". The end of its log, "
-                + shown(process.member().log())
-                + ":\n    "
-                + process.endOfLog());
-      }
-    }
-  }
-
   private void showAll() {
-    EnsembleReport report = ask();
+    if (!ensemble.permitMovingTheLeader()) {
+      System.err.println("With these settings, moving the leader needs the super user's login.");
+    }
+    EnsembleReport report = ensemble.ask();
     List<String[]> rows = new ArrayList<>();
     rows.add(new String[] {"SERVER", "ROLE", "CLIENTS ON", "DATA", "PROCESS"});
     for (int i = 0; i < processes.size(); i++) {
@@ -148,7 +110,7 @@ final class RunningEnsemble {
             Integer.toString(process.member().id()),
             report.servers().get(i).role(),
             process.member().address(),
-            shown(process.member().data()),
+            EnsembleLayout.shown(process.member().data()),
             Long.toString(process.pid())
           });
     }
@@ -161,13 +123,19 @@ final class RunningEnsemble {
     }
     out.println();
     line("connect", layout.connectString());
+    line("etcd", etcdEndpoints());
     line("look", "bin/conclave status " + layout.connectString());
-    line("logs", shown(layout.directory().resolve("N").resolve("server.log")));
-    line("type", "status, kill N, stop N, start N, quit");
+    line("logs", layout.logs());
+    line("type", "status, kill N, stop N, start N, lead N, quit");
     line("stop", "Ctrl-C, or kill " + ProcessHandle.current().pid());
-    line("console", EnsembleConsole.start(layout));
+    line("console", EnsembleConsole.start(layout, ensemble.target()));
     out.println();
     tell(report);
+  }
+
+  private String etcdEndpoints() {
+    List<String> urls = ensemble.target().etcd().stream().map(URI::toString).toList();
+    return urls.isEmpty() ? "off; set etcdClientPort in each zoo.cfg" : String.join(",", urls);
   }
 
   private static int widest(List<String[]> rows) {
@@ -176,13 +144,6 @@ final class RunningEnsemble {
 
   private void line(String name, String value) {
     out.println("  " + name + " ".repeat(10 - name.length()) + value);
-  }
-
-  /** Returns the path relative to the current directory, or unchanged if it is outside. */
-  private static String shown(Path path) {
-    Path here = Path.of("").toAbsolutePath();
-    Path absolute = path.toAbsolutePath().normalize();
-    return absolute.startsWith(here) ? here.relativize(absolute).toString() : absolute.toString();
   }
 
   // --- commands and events
@@ -198,7 +159,7 @@ final class RunningEnsemble {
         obey(order);
       }
       reportCrashes();
-      tell(ask());
+      tell(ensemble.ask());
     }
   }
 
@@ -214,7 +175,7 @@ final class RunningEnsemble {
                 + "; type \"start "
                 + id
                 + "\" to start it again. Its log: "
-                + shown(process.member().log()));
+                + EnsembleLayout.shown(process.member().log()));
       }
     }
   }
@@ -277,29 +238,19 @@ final class RunningEnsemble {
     out.println(LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + sentence);
   }
 
-  private EnsembleReport ask() {
-    return EnsembleReport.of(
-        processes.stream()
-            .parallel()
-            .map(
-                process ->
-                    MemberStatus.ask(
-                        process.member().host(), process.member().clientPort(), null, ANSWER_MS))
-            .toList());
-  }
-
   private void obey(String order) throws InterruptedException {
     if (order.isEmpty()) {
       return;
     }
     if (order.equals("status")) {
-      out.println(VisibleText.of(ask().table()));
+      out.println(VisibleText.of(ensemble.ask().table()));
       return;
     }
     String[] words = order.split("\\s+", -1);
     MemberProcess process = words.length == 2 ? find(words[1]) : null;
     if (process == null) {
-      out.println("Type status, kill N, stop N, start N (N is the number of a server), or quit.");
+      out.println(
+          "Type status, kill N, stop N, start N, lead N (N is the number of a server), or quit.");
       return;
     }
     switch (words[0]) {
@@ -308,8 +259,10 @@ final class RunningEnsemble {
         process.stop();
         process.awaitEnd();
       }
+      case "lead" -> ensemble.lead(process.member().id()).ifPresent(why -> out.println(why + "."));
       case "start" -> restart(process);
-      default -> out.println("Unknown: " + words[0] + ". Type status, kill, stop, start or quit.");
+      default ->
+          out.println("Unknown: " + words[0] + ". Type status, kill, stop, start, lead or quit.");
     }
   }
 
@@ -338,23 +291,8 @@ final class RunningEnsemble {
 
   /** Stops all servers, and waits until they have ended. */
   void stopAll() {
-    boolean any = processes.stream().anyMatch(MemberProcess::isAlive);
-    processes.forEach(MemberProcess::stop);
-    try {
-      for (MemberProcess process : processes) {
-        process.awaitEnd();
-      }
-    } catch (InterruptedException e) {
-      killAll();
-      Thread.currentThread().interrupt();
-    }
-    if (any) {
+    if (ensemble.stopAll()) {
       out.println("Stopped. The same command restarts the ensemble with its data.");
     }
-  }
-
-  /** Kills all servers. Thread-safe. */
-  void killAll() {
-    processes.forEach(MemberProcess::kill);
   }
 }

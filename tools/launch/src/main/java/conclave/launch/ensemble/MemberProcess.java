@@ -1,6 +1,7 @@
-package conclave.cli;
+package conclave.launch.ensemble;
 
 import conclave.server.config.Environment;
+import conclave.server.config.ServerConfig;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -17,29 +18,39 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A server process of an ensemble on one machine. */
-final class MemberProcess {
+public final class MemberProcess {
   private static final int LOG_LINES = 6;
   private static final long LONGEST_STOP_MS = 5_000;
 
   private final EnsembleLayout.Member member;
+  private final String mainClass;
+  private final List<String> ownFlags;
+  private ServerConfig.@Nullable Listener etcd;
   private volatile @Nullable Process process;
   private boolean wanted;
 
-  MemberProcess(EnsembleLayout.Member member) {
+  /**
+   * @param mainClass takes the arguments {@code server FILE}
+   * @param ownFlags for the JVM; the user's flags take precedence
+   */
+  MemberProcess(EnsembleLayout.Member member, String mainClass, List<String> ownFlags) {
     this.member = member;
+    this.mainClass = mainClass;
+    this.ownFlags = ownFlags;
+    this.etcd = member.etcd();
   }
 
-  EnsembleLayout.Member member() {
+  public EnsembleLayout.Member member() {
     return member;
   }
 
-  boolean isAlive() {
+  public boolean isAlive() {
     Process running = process;
     return running != null && running.isAlive();
   }
 
   /** Returns true once after the server has ended without being stopped by this command. */
-  boolean hasDied() {
+  public boolean hasDied() {
     Process ended = process;
     if (ended == null || !wanted || ended.isAlive()) {
       return false;
@@ -49,7 +60,7 @@ final class MemberProcess {
   }
 
   /** Returns the process id; -1 if the server was never started. */
-  long pid() {
+  public long pid() {
     Process running = process;
     return running == null ? -1 : running.pid();
   }
@@ -63,16 +74,30 @@ final class MemberProcess {
    * Returns the reason for the end of the process, such as {@code was killed by signal 9}, to
    * follow the name of the server.
    */
-  String howItEnded() {
+  public String howItEnded() {
     int code = exitCode();
     return code > 128 && code < 160
         ? "was killed by signal " + (code - 128)
         : "ended with exit code " + code;
   }
 
-  void start() throws IOException {
+  /** The port for etcd's clients; null without one. */
+  ServerConfig.@Nullable Listener etcd() {
+    return etcd;
+  }
+
+  /** Uses another port for etcd than the configuration has. */
+  void moveEtcdTo(ServerConfig.Listener port) {
+    etcd = port;
+  }
+
+  public void start() throws IOException {
+    ProcessBuilder builder = withoutSettings(new ProcessBuilder(command()));
+    if (etcd != null && !etcd.equals(member.etcd())) {
+      builder.environment().put("CONCLAVE_ETCD_CLIENT_PORT", Integer.toString(etcd.port()));
+    }
     Process started =
-        withoutSettings(new ProcessBuilder(command(member.config())))
+        builder
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(member.log().toFile()))
@@ -87,7 +112,7 @@ final class MemberProcess {
    * SIGINT, so that Ctrl-C reaches only the parent command, which then stops the servers one by
    * one.
    */
-  private static List<String> command(Path config) {
+  private List<String> command() {
     List<String> command = new ArrayList<>();
     command.addAll(List.of("/bin/sh", "-c", "trap '' INT; exec \"$@\"", "conclave"));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -99,9 +124,10 @@ final class MemberProcess {
     List<String> given = new ArrayList<>(flags("SERVER_JVMFLAGS"));
     given.addAll(flags("JVMFLAGS"));
     command.addAll(defaults(given));
+    command.addAll(ownFlags);
     command.addAll(given);
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(Main.class.getName(), "server", config.toString()));
+    command.addAll(List.of(mainClass, "server", member.config().toString()));
     return command;
   }
 
@@ -143,7 +169,7 @@ final class MemberProcess {
   }
 
   /** Sends SIGTERM to the server. */
-  void stop() {
+  public void stop() {
     wanted = false;
     Process running = process;
     if (running != null) {
@@ -152,7 +178,7 @@ final class MemberProcess {
   }
 
   /** Kills the server, to simulate a crash. */
-  void kill() {
+  public void kill() {
     Process running = process;
     if (running != null) {
       running.destroyForcibly();
@@ -160,7 +186,7 @@ final class MemberProcess {
   }
 
   /** Waits until a stopping server has ended, and kills it after a time limit. */
-  void awaitEnd() throws InterruptedException {
+  public void awaitEnd() throws InterruptedException {
     Process ending = process;
     if (ending != null && !ending.waitFor(LONGEST_STOP_MS, TimeUnit.MILLISECONDS)) {
       ending.destroyForcibly();
@@ -199,7 +225,7 @@ final class MemberProcess {
           Files.isDirectory(proc)
               ? List.of(Files.readString(proc.resolve("cmdline")).split("\0"))
               : List.of(found.info().arguments().orElse(new String[0]));
-      int at = Collections.indexOfSubList(words, List.of(Main.class.getName(), "server")) + 2;
+      int at = Collections.indexOfSubList(words, List.of(mainClass, "server")) + 2;
       if (at < 2 || at >= words.size()) {
         return false;
       }

@@ -1,8 +1,8 @@
 /**
  * Turns a container's variables into a server's configuration. Begin with {@link
- * conclave.cli.container.ContainerSetup}.
+ * conclave.launch.container.ContainerSetup}.
  */
 @NullMarked
-package conclave.cli.container;
+package conclave.launch.container;
 
 import org.jspecify.annotations.NullMarked;

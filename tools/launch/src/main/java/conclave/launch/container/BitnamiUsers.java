@@ -1,6 +1,6 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
 import java.util.List;
 
 /** The SASL users in Bitnami's variables. */
@@ -8,7 +8,7 @@ final class BitnamiUsers {
   private BitnamiUsers() {}
 
   /** Returns the text of a JAAS file; empty if authentication is disabled. */
-  static String jaas(Variables variables) throws CommandFailure {
+  static String jaas(Variables variables) throws LaunchException {
     return sections(variables, "ZOO_ENABLE_AUTH", "Server", "ZOO_SERVER_", "Client", "ZOO_CLIENT_")
         + sections(
             variables,
@@ -20,7 +20,7 @@ final class BitnamiUsers {
   }
 
   /** Returns the users to whom a new tree belongs. */
-  static List<String> owners(Variables variables) throws CommandFailure {
+  static List<String> owners(Variables variables) throws LaunchException {
     return variables.isYes("ZOO_ENABLE_AUTH", false)
         ? variables.list("ZOO_SERVER_USERS", BitnamiSettings.SEPARATORS)
         : List.of();
@@ -33,7 +33,7 @@ final class BitnamiUsers {
       String serverPrefix,
       String client,
       String clientPrefix)
-      throws CommandFailure {
+      throws LaunchException {
     List<String> users = variables.list(serverPrefix + "USERS", BitnamiSettings.SEPARATORS);
     List<String> passwords = variables.list(serverPrefix + "PASSWORDS", BitnamiSettings.SEPARATORS);
     String user = variables.get(clientPrefix + "USER", "");

@@ -1,9 +1,9 @@
-package conclave.cli;
+package conclave.launch.ensemble;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,6 +32,7 @@ class EnsembleLayoutTest {
     assertThat(made.members().stream().flatMap(member -> member.ports().stream()))
         .doesNotHaveDuplicates()
         .hasSize(12);
+    assertThat(made.members()).extracting(member -> member.etcd().port()).doesNotHaveDuplicates();
     assertThat(home.resolve("4/data/myid")).hasContent("4");
     assertThat(EnsembleLayout.open(home, wish(null, null, null)).members())
         .isEqualTo(made.members());
@@ -46,7 +47,7 @@ class EnsembleLayoutTest {
     EnsembleLayout.open(directory, wish(3, null, null));
 
     assertThatThrownBy(() -> EnsembleLayout.open(directory, wish(5, null, null)))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(LaunchException.class)
         .hasMessageContaining("3 voters, 0 observers")
         .hasMessageContaining("--dir");
   }
@@ -58,7 +59,7 @@ class EnsembleLayoutTest {
       if (port < 60_000) {
         assertThatThrownBy(() -> EnsembleLayout.open(directory, wish(3, null, port)))
             .isInstanceOfSatisfying(
-                CommandFailure.class,
+                LaunchException.class,
                 failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.PORT))
             .hasMessageContaining("Port " + port + " is in use");
       }
@@ -72,7 +73,7 @@ class EnsembleLayoutTest {
 
     assertThatThrownBy(() -> EnsembleLayout.open(file, wish(null, null, null)))
         .isInstanceOfSatisfying(
-            CommandFailure.class,
+            LaunchException.class,
             failure -> assertThat(failure.exitCode()).isEqualTo(ExitCode.DATA_DIRECTORY))
         .hasMessageContaining(file.toString());
   }
@@ -80,7 +81,7 @@ class EnsembleLayoutTest {
   @Test
   void aBasePortThatLeavesTooFewPortsIsRefused() {
     assertThatThrownBy(() -> EnsembleLayout.open(directory, wish(3, null, 65_500)))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(LaunchException.class)
         .hasMessageContaining("65333");
   }
 }

@@ -1,9 +1,9 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import java.io.IOException;
@@ -108,7 +108,7 @@ class ContainerSetupTest {
   })
   void unusableVariablesStopTheStart(String variables, String message) {
     assertThatThrownBy(() -> prepare(variables.split(" ")))
-        .isInstanceOf(CommandFailure.class)
+        .isInstanceOf(LaunchException.class)
         .hasMessageContaining(message);
   }
 

@@ -1,7 +1,7 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
-import conclave.cli.container.Variables.Mapping;
+import conclave.launch.LaunchException;
+import conclave.launch.container.Variables.Mapping;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -14,7 +14,7 @@ final class BitnamiSettings {
 
   private BitnamiSettings() {}
 
-  static Map<String, String> of(Variables variables) throws CommandFailure {
+  static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings =
         variables.settings(
             new Mapping("ZOO_PORT_NUMBER", "clientPort", "2181"),
@@ -59,7 +59,7 @@ final class BitnamiSettings {
 
   /** A single entry means a standalone server. */
   private static void addServers(List<String> servers, Map<String, String> settings)
-      throws CommandFailure {
+      throws LaunchException {
     for (int i = 0; i < servers.size() && servers.size() > 1; i++) {
       String[] parts = servers.get(i).split("::(?=\\d+$)", 2);
       String key = "server." + (parts.length > 1 ? parts[1] : String.valueOf(i + 1));
@@ -70,7 +70,7 @@ final class BitnamiSettings {
   }
 
   private static void addTls(Variables variables, Map<String, String> settings)
-      throws CommandFailure {
+      throws LaunchException {
     Map<String, String> client = stores(variables, "ZOO_TLS_CLIENT_", "ssl.");
     client.put("secureClientPort", variables.get("ZOO_TLS_PORT_NUMBER", "3181"));
     client.put("ssl.clientAuth", variables.get("ZOO_TLS_CLIENT_AUTH", "need"));
@@ -86,7 +86,7 @@ final class BitnamiSettings {
   }
 
   private static Map<String, String> stores(Variables variables, String prefix, String keyPrefix)
-      throws CommandFailure {
+      throws LaunchException {
     Map<String, String> settings = new LinkedHashMap<>();
     for (String store : List.of("keyStore", "trustStore")) {
       String name = prefix + store.toUpperCase(Locale.ROOT);
@@ -100,7 +100,7 @@ final class BitnamiSettings {
   }
 
   private static void addAuthentication(Variables variables, Map<String, String> settings)
-      throws CommandFailure {
+      throws LaunchException {
     if (variables.isYes("ZOO_ENABLE_AUTH", false)) {
       settings.put("authProvider.1", "org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
     } else if (!variables.isYes("ALLOW_ANONYMOUS_LOGIN", false)) {

@@ -1,6 +1,6 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
 import conclave.server.config.SettingNames;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +13,7 @@ final class ConfluentSettings {
 
   private ConfluentSettings() {}
 
-  static Map<String, String> of(Variables variables) throws CommandFailure {
+  static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("initLimit", "10");
     settings.put("syncLimit", "5");

@@ -1,7 +1,6 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.ClientSasl;
-import conclave.cli.common.CommandFailure;
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
@@ -10,10 +9,10 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.server.admin.DaemonThreads;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,28 +27,27 @@ record RootOwners(List<String> users, Path marker) {
   private static final long PAUSE_MS = 200;
 
   /** Sets the ACLs in the background, as soon as the server has a quorum. */
-  void assign(String address) {
-    DaemonThreads.named("conclave-root-acl").newThread(() -> run(address)).start();
+  void assign(String address, Callable<ClientOptions> login) {
+    DaemonThreads.named("conclave-root-acl").newThread(() -> run(address, login)).start();
   }
 
-  private void run(String address) {
+  private void run(String address, Callable<ClientOptions> login) {
     try {
-      ClientOptions options =
-          ClientSasl.addTo(ClientOptions.defaults().withFirstConnectWithinMs(60_000));
-      while (!attempt(address, options)) {
+      Target server = Target.of(address, login.call().withFirstConnectWithinMs(60_000));
+      while (!attempt(server)) {
         Thread.sleep(PAUSE_MS);
       }
       Files.delete(marker);
-    } catch (CommandFailure | IOException | RefusedException e) {
-      LOG.error("Cannot restrict the root to ZOO_SERVER_USERS; use setAcl: {}", e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } catch (Exception e) {
+      LOG.error("Cannot restrict the root to ZOO_SERVER_USERS; use setAcl: {}", e.getMessage());
     }
   }
 
-  private boolean attempt(String address, ClientOptions options) {
+  private boolean attempt(Target server) {
     List<Acl> acl = users.stream().map(user -> new Acl(Acl.ALL, new Id("sasl", user))).toList();
-    try (ConclaveClient client = ConclaveClient.connect(address, options).join()) {
+    try (ConclaveClient client = server.connect().join()) {
       for (String path : List.of("/", "/zookeeper", "/zookeeper/quota")) {
         restrict(client, path, acl);
       }

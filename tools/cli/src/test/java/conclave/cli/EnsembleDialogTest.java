@@ -3,12 +3,19 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.Etcdctl;
+import conclave.launch.ensemble.EnsembleLayout;
+import conclave.launch.ensemble.RunningEnsemble;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -17,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an ensemble of two server processes, the minimum for an election. */
-class RunningEnsembleTest {
+class EnsembleDialogTest {
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -42,10 +49,11 @@ class RunningEnsembleTest {
     try {
       Files.writeString(layout.members().get(0).pidFile(), ProcessHandle.current().pid() + "\n");
       Files.writeString(layout.members().get(2).pidFile(), foreign.pid() + "\n");
-      EnsembleCommand.refuseBesideOrphans(layout);
+      new RunningEnsemble(layout, Main.class.getName()).refuseBesideOrphans();
 
       Files.writeString(layout.members().get(1).pidFile(), own.pid() + "\n");
-      assertThatThrownBy(() -> EnsembleCommand.refuseBesideOrphans(layout))
+      assertThatThrownBy(
+              () -> new RunningEnsemble(layout, Main.class.getName()).refuseBesideOrphans())
           .hasMessageContaining(directory.toString())
           .hasMessageEndingWith("kill " + own.pid());
     } finally {
@@ -58,8 +66,11 @@ class RunningEnsembleTest {
   @Tag("full")
   void reportsTheLeaderAndFailedServers(@TempDir Path directory) throws Exception {
     EnsembleLayout layout = EnsembleLayout.open(directory, new EnsembleLayout.Wish(2, null, null));
-    RunningEnsemble running =
-        new RunningEnsemble(layout, orders, new PrintStream(out, true, StandardCharsets.UTF_8));
+    RunningEnsemble ensemble = new RunningEnsemble(layout, Main.class.getName());
+    int configured = layout.members().get(0).etcd().port();
+    ServerSocket occupied = new ServerSocket(configured, 1, InetAddress.getByName("127.0.0.1"));
+    EnsembleDialog running =
+        new EnsembleDialog(ensemble, orders, new PrintStream(out, true, StandardCharsets.UTF_8));
     Thread thread =
         new Thread(
             () -> {
@@ -69,7 +80,7 @@ class RunningEnsembleTest {
                 Thread.currentThread().interrupt();
               }
             });
-    try {
+    try (occupied) {
       running.start();
       assertThat(text()).contains("ROLE", "leader", "follower", layout.connectString());
       assertThat(text()).containsPattern("Server [12] leads, epoch 1; following: [12]\\.");
@@ -85,7 +96,20 @@ class RunningEnsembleTest {
       orders.add("start 1");
       await("epoch 2; following: ");
 
-      orders.add(RunningEnsemble.QUIT);
+      List<String> etcd = ensemble.target().etcd().stream().map(URI::toString).toList();
+      assertThat(etcd).hasSize(2).noneMatch(url -> url.endsWith(":" + configured));
+      assertThat(text()).contains("etcd      " + String.join(",", etcd));
+      int follower = ensemble.ask().servers().get(0).role().equals("leader") ? 2 : 1;
+      String servers = "--server=" + layout.connectString();
+      assertThat(Main.execute("member", "lead", servers, String.valueOf(follower))).isZero();
+      await("Server " + follower + " leads, epoch 3; following");
+      orders.add("lead " + (3 - follower));
+      await("Server " + (3 - follower) + " leads, epoch 4; following");
+      new Etcdctl(URI.create(etcd.get(2 - follower)).getPort())
+          .run("move-leader", String.valueOf(follower));
+      await("Server " + follower + " leads, epoch 5");
+
+      orders.add(EnsembleDialog.QUIT);
       thread.join(TimeUnit.NANOSECONDS.toMillis(LIMIT_NANOS));
       assertThat(thread.isAlive()).isFalse();
     } finally {

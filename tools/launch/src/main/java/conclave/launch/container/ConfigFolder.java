@@ -1,4 +1,4 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,7 +1,7 @@
-package conclave.cli;
+package conclave.launch.ensemble;
 
-import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
+import conclave.launch.LaunchException;
+import conclave.server.ExitCode;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
  * D/1/data}, and so on. Existing configurations are used unchanged, so that ports and manual edits
  * are kept.
  */
-final class EnsembleLayout {
+public final class EnsembleLayout {
   private static final String HOST = "127.0.0.1";
   private static final int FIRST_CLIENT_PORT = 2181;
   private static final int FIRST_QUORUM_PORT = 2888;
   private static final int FIRST_ELECTION_PORT = 3888;
+  private static final int FIRST_ETCD_PORT = 2379;
   private static final int FIRST_ADMIN_PORT = 8081;
 
   /** The distance between the client, quorum and election ports if {@code --base-port} is given. */
@@ -40,8 +41,13 @@ final class EnsembleLayout {
 
   private static final int LAST_PORT = 65_535;
 
-  /** A server of the ensemble. */
-  record Member(
+  /**
+   * A server of the ensemble.
+   *
+   * @param ports the client, quorum and election ports, which must be free
+   * @param etcd the port for etcd's clients; null without one
+   */
+  public record Member(
       int id,
       Path home,
       Path config,
@@ -49,22 +55,24 @@ final class EnsembleLayout {
       String host,
       int clientPort,
       List<Integer> ports,
+      ServerConfig.@Nullable Listener etcd,
       boolean observer) {
-    String address() {
+    public String address() {
       return host + ":" + clientPort;
     }
 
-    Path log() {
+    public Path log() {
       return home.resolve("server.log");
     }
 
-    Path pidFile() {
+    public Path pidFile() {
       return home.resolve("server.pid");
     }
   }
 
   /** The command-line options that describe the ensemble; null if not given. */
-  record Wish(@Nullable Integer size, @Nullable Integer observers, @Nullable Integer basePort) {
+  public record Wish(
+      @Nullable Integer size, @Nullable Integer observers, @Nullable Integer basePort) {
     int sizeOrDefault() {
       return size == null ? 3 : size;
     }
@@ -82,20 +90,20 @@ final class EnsembleLayout {
     this.members = members;
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
-  List<Member> members() {
+  public List<Member> members() {
     return members;
   }
 
-  String connectString() {
+  public String connectString() {
     return members.stream().map(Member::address).collect(Collectors.joining(","));
   }
 
   /** Reads the ensemble in the directory, or creates it there. */
-  static EnsembleLayout open(Path directory, Wish wish) throws CommandFailure {
+  public static EnsembleLayout open(Path directory, Wish wish) throws LaunchException {
     try {
       List<Path> homes = homes(directory);
       if (homes.isEmpty()) {
@@ -106,8 +114,8 @@ final class EnsembleLayout {
       found.check(wish);
       return found;
     } catch (IOException e) {
-      throw new CommandFailure(
-          conclave.server.ExitCode.DATA_DIRECTORY,
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
           "The ensemble can't be stored in "
               + directory
               + ": "
@@ -130,12 +138,24 @@ final class EnsembleLayout {
     }
   }
 
+  /** Returns the pattern of the logs' paths, for a message. */
+  public String logs() {
+    return shown(directory.resolve("N").resolve("server.log"));
+  }
+
+  /** Returns the path relative to the current directory, or absolute if it is outside. */
+  public static String shown(Path path) {
+    Path here = Path.of("").toAbsolutePath();
+    Path absolute = path.toAbsolutePath().normalize();
+    return absolute.startsWith(here) ? here.relativize(absolute).toString() : absolute.toString();
+  }
+
   private static int id(Path home) {
     return Integer.parseInt(String.valueOf(home.getFileName()));
   }
 
   /** Refuses options that contradict the existing ensemble. */
-  private void check(Wish wish) throws CommandFailure {
+  private void check(Wish wish) throws LaunchException {
     long observers = members.stream().filter(Member::observer).count();
     long participants = members.size() - observers;
     boolean same =
@@ -143,8 +163,8 @@ final class EnsembleLayout {
             && (wish.observers() == null || wish.observers() == observers)
             && (wish.basePort() == null || wish.basePort() == members.get(0).clientPort());
     if (!same) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw new LaunchException(
+          ExitCode.BAD_INVOCATION,
           "The existing ensemble in "
               + directory
               + " has a different layout: "
@@ -160,17 +180,16 @@ final class EnsembleLayout {
 
   // --- creating an ensemble
 
-  private static void create(Path directory, Wish wish) throws IOException, CommandFailure {
+  private static void create(Path directory, Wish wish) throws IOException, LaunchException {
     int size = wish.sizeOrDefault() + wish.observersOrDefault();
     int[][] ports = ports(size, wish.basePort());
-    int[] adminPorts =
-        freePorts(
-            FIRST_ADMIN_PORT,
-            size,
-            Stream.of(ports)
-                .flatMapToInt(IntStream::of)
-                .boxed()
-                .collect(Collectors.toCollection(HashSet::new)));
+    Set<Integer> taken =
+        Stream.of(ports)
+            .flatMapToInt(IntStream::of)
+            .boxed()
+            .collect(Collectors.toCollection(HashSet::new));
+    int[] adminPorts = freePorts(FIRST_ADMIN_PORT, size, taken);
+    int[] etcdPorts = freePorts(firstEtcdPort(wish.basePort(), size), size, taken);
     StringBuilder servers = new StringBuilder();
     for (int i = 0; i < size; i++) {
       servers.append(
@@ -196,6 +215,7 @@ final class EnsembleLayout {
       text.append("tickTime=2000\ninitLimit=10\nsyncLimit=5\n");
       text.append("4lw.commands.whitelist=*\n");
       text.append("admin.serverAddress=" + HOST + "\nadmin.serverPort=" + adminPorts[i] + "\n");
+      text.append("etcdClientPort=").append(etcdPorts[i]).append('\n');
       if (wish.sizeOrDefault() == 1) {
         text.append("standaloneEnabled=false\n");
       }
@@ -207,8 +227,14 @@ final class EnsembleLayout {
     }
   }
 
+  private static int firstEtcdPort(@Nullable Integer basePort, int size) {
+    return basePort == null || basePort + 3 * PORT_STEP + size - 1 > LAST_PORT
+        ? FIRST_ETCD_PORT
+        : basePort + 3 * PORT_STEP;
+  }
+
   /** Returns the client, quorum and election ports. */
-  private static int[][] ports(int size, @Nullable Integer basePort) throws CommandFailure {
+  private static int[][] ports(int size, @Nullable Integer basePort) throws LaunchException {
     int[][] ports = new int[3][];
     if (basePort == null) {
       Set<Integer> taken = new HashSet<>();
@@ -218,8 +244,8 @@ final class EnsembleLayout {
       return ports;
     }
     if (basePort < 1 || basePort + 2 * PORT_STEP + size - 1 > LAST_PORT) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw new LaunchException(
+          ExitCode.BAD_INVOCATION,
           "--base-port "
               + basePort
               + " is too high for the other ports; use one from 1 to "
@@ -231,8 +257,8 @@ final class EnsembleLayout {
       for (int i = 0; i < size; i++) {
         ports[kind][i] = basePort + kind * PORT_STEP + i;
         if (!isFree(HOST, ports[kind][i])) {
-          throw new CommandFailure(
-              conclave.server.ExitCode.PORT,
+          throw new LaunchException(
+              ExitCode.PORT,
               "Port "
                   + ports[kind][i]
                   + " is in use. Choose another --base-port, or omit it to use free ports.");
@@ -242,13 +268,13 @@ final class EnsembleLayout {
     return ports;
   }
 
-  private static int[] freePorts(int first, int count, Set<Integer> taken) throws CommandFailure {
+  /** Returns the first free ports that aren't taken, and adds them to those. */
+  static int[] freePorts(int first, int count, Set<Integer> taken) throws LaunchException {
     int[] ports = new int[count];
     int found = 0;
     for (int port = first; found < count; port++) {
       if (port > LAST_PORT) {
-        throw new CommandFailure(
-            conclave.server.ExitCode.PORT, "No ports are free above " + first + ".");
+        throw new LaunchException(ExitCode.PORT, "No ports are free above " + first + ".");
       }
       if (!taken.contains(port) && isFree(HOST, port)) {
         taken.add(port);
@@ -271,26 +297,26 @@ final class EnsembleLayout {
 
   // --- reading an existing ensemble
 
-  private static List<Member> read(List<Path> homes) throws CommandFailure {
+  private static List<Member> read(List<Path> homes) throws LaunchException {
     List<Member> members = new ArrayList<>();
     for (Path home : homes) {
       Path file = home.resolve("zoo.cfg");
       try {
         members.add(member(home, file, ZooCfg.load(file, Map.of())));
       } catch (ConfigException e) {
-        throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        throw new LaunchException(ExitCode.BAD_INVOCATION, String.valueOf(e.getMessage()), e);
       }
     }
     return List.copyOf(members);
   }
 
-  private static Member member(Path home, Path file, ServerConfig config) throws CommandFailure {
+  private static Member member(Path home, Path file, ServerConfig config) throws LaunchException {
     ServerConfig.Listener clients = config.ports().client();
     ServerConfig.EnsembleServer self =
         config.ensemble().servers().get(config.directories().serverId());
     if (clients == null || self == null || self.id() != id(home)) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
+      throw new LaunchException(
+          ExitCode.BAD_INVOCATION,
           file
               + " is not the configuration of server "
               + id(home)
@@ -310,6 +336,7 @@ final class EnsembleLayout {
         host == null ? HOST : host,
         clients.port(),
         List.copyOf(ports),
+        config.ports().etcd().port(),
         config.ensemble().observer());
   }
 }

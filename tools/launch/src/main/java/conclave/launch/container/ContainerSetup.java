@@ -1,8 +1,9 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
+import conclave.client.ClientOptions;
+import conclave.launch.LaunchException;
 import conclave.protocol.HostPort;
+import conclave.server.ExitCode;
 import conclave.server.FullDisk;
 import conclave.server.ServerFiles;
 import conclave.server.auth.Identities;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +50,7 @@ public final class ContainerSetup {
    * @param properties the JVM's
    */
   public ContainerSetup(Path root, Environment environment, Map<String, String> properties)
-      throws CommandFailure {
+      throws LaunchException {
     this.root = root;
     this.environment = environment;
     this.variables = new Variables(environment.variables());
@@ -58,17 +60,17 @@ public final class ContainerSetup {
   }
 
   /** Writes the files, and returns the server's configuration. */
-  public ServerConfig prepare() throws CommandFailure, InterruptedException {
+  public ServerConfig prepare() throws LaunchException, InterruptedException {
     try {
       String id = variables.get(image.idVariable, "");
       addSuperUser();
       Path mounted = mountedFile();
       return mounted == null ? generate(id) : useMounted(mounted, id);
     } catch (ConfigException e) {
-      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+      throw new LaunchException(ExitCode.BAD_INVOCATION, String.valueOf(e.getMessage()), e);
     } catch (IOException | StorageException e) {
-      throw new CommandFailure(
-          conclave.server.ExitCode.DATA_DIRECTORY,
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
           "The container can't be prepared: "
               + e
               + ". Its data folders must be volumes that its user can write to.",
@@ -81,18 +83,23 @@ public final class ContainerSetup {
     return Map.copyOf(addedProperties);
   }
 
-  /** Does the part of a first start that needs the running server, in the background. */
-  public void finishWhenServing(ServerConfig config) {
+  /**
+   * Does the part of a first start that needs the running server, in the background.
+   *
+   * @param login returns the options with the JVM's SASL login; called only if a session is needed
+   */
+  public void finishWhenServing(ServerConfig config, Callable<ClientOptions> login) {
     ServerConfig.Listener port = config.ports().client();
     if (owners != null && port != null) {
       String host = port.host();
       owners.assign(
           new HostPort(host == null || host.equals("0.0.0.0") ? "127.0.0.1" : host, port.port())
-              .toString());
+              .toString(),
+          login);
     }
   }
 
-  private @Nullable Path mountedFile() throws CommandFailure {
+  private @Nullable Path mountedFile() throws LaunchException {
     return Stream.of(variables.get("ZOO_CONF_DIR", "conf"), "opt/bitnami/zookeeper/conf")
         .map(folder -> root.resolve(folder).resolve("zoo.cfg"))
         .filter(Files::exists)
@@ -101,7 +108,7 @@ public final class ContainerSetup {
   }
 
   private ServerConfig useMounted(Path file, String id)
-      throws CommandFailure, ConfigException, IOException {
+      throws LaunchException, ConfigException, IOException {
     reportUnused(file + " takes precedence");
     ServerConfig config = load(file, id);
     checkFolders(config.directories().dataDir(), config.directories().dataLogDir());
@@ -109,7 +116,7 @@ public final class ContainerSetup {
   }
 
   private ServerConfig generate(String id)
-      throws CommandFailure, ConfigException, IOException, InterruptedException {
+      throws LaunchException, ConfigException, IOException, InterruptedException {
     Map<String, String> settings = image.settings(variables);
     String jaas = image == Image.BITNAMI ? BitnamiUsers.jaas(variables) : "";
     Image layout = folders.inUse(image);
@@ -133,8 +140,8 @@ public final class ContainerSetup {
       }
       if (!new StartupPurge(ServerFiles.options(files), ServerFiles.retainedSnapshots(files))
           .makeRoom(new RealDisk())) {
-        throw new CommandFailure(
-            conclave.server.ExitCode.DATA_DIRECTORY,
+        throw new LaunchException(
+            ExitCode.DATA_DIRECTORY,
             "The container can't be prepared: " + e.getMessage() + ". " + advice.get(),
             e);
       }
@@ -153,7 +160,7 @@ public final class ContainerSetup {
 
   private ServerConfig writeFiles(
       Path dataDir, Map<String, String> settings, String jaas, String id)
-      throws CommandFailure, ConfigException, IOException, InterruptedException {
+      throws LaunchException, ConfigException, IOException, InterruptedException {
     ConfigFolder folder = new ConfigFolder(dataDir);
     addUsers(folder, jaas, !DataFolders.hasData(dataDir) && (id.isEmpty() || id.equals("1")));
     StatefulMember pod = StatefulMember.of(variables);
@@ -173,7 +180,7 @@ public final class ContainerSetup {
   }
 
   private Path folder(Map<String, String> settings, String key, String variable, String byDefault)
-      throws CommandFailure {
+      throws LaunchException {
     Path folder =
         root.resolve(
             Objects.requireNonNullElse(
@@ -182,7 +189,7 @@ public final class ContainerSetup {
     return folder;
   }
 
-  private void checkFolders(Path dataDir, Path logDir) throws CommandFailure, IOException {
+  private void checkFolders(Path dataDir, Path logDir) throws LaunchException, IOException {
     DataFolders.requireWritable(dataDir);
     DataFolders.requireWritable(logDir);
     folders.refuseEmptyBesideData(dataDir, logDir);
@@ -201,7 +208,7 @@ public final class ContainerSetup {
   }
 
   private void addUsers(ConfigFolder folder, String jaas, boolean isFirstStart)
-      throws CommandFailure, IOException {
+      throws LaunchException, IOException {
     if (jaas.isEmpty()) {
       Files.deleteIfExists(folder.file("jaas.conf"));
       return;
@@ -214,7 +221,7 @@ public final class ContainerSetup {
     }
   }
 
-  private void addSuperUser() throws CommandFailure {
+  private void addSuperUser() throws LaunchException {
     String password = variables.get("CONCLAVE_SUPER_PASSWORD", "");
     if (!password.isEmpty()) {
       String key = "DigestAuthenticationProvider.digestAlg";
@@ -227,7 +234,7 @@ public final class ContainerSetup {
     }
   }
 
-  private void reportUnused(String reason) throws CommandFailure {
+  private void reportUnused(String reason) throws LaunchException {
     List<String> unused = variables.unused();
     List<String> unsafe =
         new ArrayList<>(unused.stream().filter(variables::asksForSecurity).toList());
@@ -249,7 +256,7 @@ public final class ContainerSetup {
   }
 
   /** In the other images, an existing {@code myid} precedes the variable, and the default is 1. */
-  private ServerConfig load(Path file, String id) throws CommandFailure, ConfigException {
+  private ServerConfig load(Path file, String id) throws LaunchException, ConfigException {
     if (!id.matches("\\d{0,18}")) {
       throw Variables.invalid(
           image.idVariable + "=" + id + " is not allowed: use this server's number.");

@@ -1,6 +1,7 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
+import conclave.server.ExitCode;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -30,20 +31,20 @@ record DataFolders(Path root) {
   }
 
   /** Refuses folders without snapshots, or without logs, if another known folder has some. */
-  void refuseEmptyBesideData(Path dataDir, Path logDir) throws CommandFailure, IOException {
+  void refuseEmptyBesideData(Path dataDir, Path logDir) throws LaunchException, IOException {
     refuse(dataDir, "snapshot.*", "snapshots", "ZOO_DATA_DIR");
     refuse(logDir, "log.*", "transaction logs", "ZOO_DATA_LOG_DIR");
   }
 
   private void refuse(Path chosen, String glob, String what, String variable)
-      throws CommandFailure, IOException {
+      throws LaunchException, IOException {
     if (has(chosen, glob)) {
       return;
     }
     for (Path other : candidates(chosen)) {
       if (has(other, glob)) {
-        throw new CommandFailure(
-            conclave.server.ExitCode.DATA_DIRECTORY,
+        throw new LaunchException(
+            ExitCode.DATA_DIRECTORY,
             "%s has no %s, but %s has. Set %s=%s to use them, or unmount that folder to start without them."
                 .formatted(chosen, what, other, variable, other));
       }
@@ -78,11 +79,11 @@ record DataFolders(Path root) {
   }
 
   /** Refuses a volume that another user has written, and names that user. */
-  static void requireWritable(Path folder) throws CommandFailure, IOException {
+  static void requireWritable(Path folder) throws LaunchException, IOException {
     for (Path each : List.of(folder, folder.resolve("version-2"))) {
       if (Files.exists(each) && !Files.isWritable(each)) {
-        throw new CommandFailure(
-            conclave.server.ExitCode.DATA_DIRECTORY,
+        throw new LaunchException(
+            ExitCode.DATA_DIRECTORY,
             "%s isn't writable. Mount a volume there, and run the container as its owner (uid %s), or change the owner, or set fsGroup."
                 .formatted(each, Files.getAttribute(each, "unix:uid")));
       }

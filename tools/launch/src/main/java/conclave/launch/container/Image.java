@@ -1,6 +1,6 @@
-package conclave.cli.container;
+package conclave.launch.container;
 
-import conclave.cli.common.CommandFailure;
+import conclave.launch.LaunchException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ enum Image {
   }
 
   /** Many deployments carry leftovers of another image, so the most telling variables decide. */
-  static Image of(Variables variables) throws CommandFailure {
+  static Image of(Variables variables) throws LaunchException {
     if (variables.hasAny("ZOO_SERVERS")) {
       return variables.get("ZOO_SERVERS", "").contains("=") ? OFFICIAL : BITNAMI;
     }
@@ -48,7 +48,7 @@ enum Image {
   }
 
   /** Returns the lines of {@code zoo.cfg} that this image would write, except the folders. */
-  Map<String, String> settings(Variables variables) throws CommandFailure {
+  Map<String, String> settings(Variables variables) throws LaunchException {
     return switch (this) {
       case OFFICIAL -> OfficialSettings.of(variables);
       case BITNAMI -> BitnamiSettings.of(variables);

@@ -1,0 +1,20 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>conclave</groupId>
+    <artifactId>conclave</artifactId>
+    <version>0.4.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>conclave-launch</artifactId>
+  <name>Conclave launch</name>
+  <description>Prepares and starts servers: in a container, or as an ensemble on one machine</description>
+  <properties>
+    <module.name>conclave.launch</module.name>
+  </properties>
+  <dependencies>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,215 @@
+package conclave.launch.ensemble;
+
+import conclave.admin.EnsembleReport;
+import conclave.admin.MemberChanges;
+import conclave.admin.MemberStatus;
+import conclave.admin.target.Target;
+import conclave.client.ConclaveClient;
+import conclave.client.ConclaveException;
+import conclave.launch.LaunchException;
+import conclave.protocol.HostPort;
+import conclave.server.ExitCode;
+import conclave.server.config.ConfigException;
+import conclave.server.config.ServerConfig;
+import conclave.server.config.ZooCfg;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+
+/** Starts, asks and stops the servers of a layout. */
+public final class RunningEnsemble {
+  private static final int ANSWER_MS = 1_000;
+  private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(30);
+
+  private final EnsembleLayout layout;
+  private final TemporarySuperUser superUser = new TemporarySuperUser();
+  private final List<MemberProcess> processes = new ArrayList<>();
+
+  /**
+   * @param mainClass takes the arguments {@code server FILE}
+   */
+  public RunningEnsemble(EnsembleLayout layout, String mainClass) throws LaunchException {
+    this.layout = layout;
+    for (EnsembleLayout.Member member : layout.members()) {
+      try {
+        ServerConfig config = ZooCfg.load(member.config(), Map.of());
+        processes.add(new MemberProcess(member, mainClass, superUser.flags(config)));
+      } catch (ConfigException e) {
+        throw new LaunchException(ExitCode.BAD_INVOCATION, String.valueOf(e.getMessage()), e);
+      }
+    }
+  }
+
+  public EnsembleLayout layout() {
+    return layout;
+  }
+
+  public List<MemberProcess> processes() {
+    return List.copyOf(processes);
+  }
+
+  /** Returns the client ports, and the ports for etcd of this run. */
+  public Target target() {
+    List<URI> etcd =
+        processes.stream()
+            .map(MemberProcess::etcd)
+            .filter(port -> port != null && port.port() != 0)
+            .map(port -> URI.create("http://" + new HostPort(host(port), port.port())))
+            .toList();
+    return Target.of(layout.connectString()).withEtcd(etcd);
+  }
+
+  private static String host(ServerConfig.Listener port) {
+    String bound = Objects.requireNonNullElse(port.host(), "");
+    return bound.matches("[\\[\\]0.:]*") ? "127.0.0.1" : bound;
+  }
+
+  // --- start
+
+  /**
+   * Refuses to start while servers of an earlier, killed command still use the ports and the data.
+   */
+  public void refuseBesideOrphans() throws LaunchException {
+    List<String> pids = new ArrayList<>();
+    for (MemberProcess process : processes) {
+      long pid = process.leftBehind();
+      if (pid >= 0) {
+        pids.add(Long.toString(pid));
+      }
+    }
+    if (!pids.isEmpty()) {
+      throw new LaunchException(
+          ExitCode.PORT,
+          "Servers of an earlier test ensemble are still running in "
+              + layout.directory()
+              + ". For another ensemble, use another --dir. To stop them: kill "
+              + String.join(" ", pids));
+    }
+  }
+
+  /** Starts all servers, without waiting for them. */
+  public void start() throws LaunchException {
+    checkFree();
+    moveOccupiedEtcdPorts();
+    try {
+      for (MemberProcess process : processes) {
+        process.start();
+      }
+    } catch (IOException e) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          "A server can't be started in " + layout.directory() + ": " + e.getMessage() + ".",
+          e);
+    }
+  }
+
+  private void checkFree() throws LaunchException {
+    for (MemberProcess process : processes) {
+      EnsembleLayout.Member member = process.member();
+      for (int port : member.ports()) {
+        if (!EnsembleLayout.isFree(member.host(), port)) {
+          throw new LaunchException(
+              ExitCode.PORT,
+              "Port "
+                  + port
+                  + " of server "
+                  + member.id()
+                  + " is in use. Stop the process that uses it, or change the port in every zoo.cfg below "
+                  + layout.directory()
+                  + ".");
+        }
+      }
+    }
+  }
+
+  /** A server of etcd on this machine must not keep the ensemble from starting. */
+  private void moveOccupiedEtcdPorts() throws LaunchException {
+    Set<Integer> taken = new HashSet<>();
+    layout.members().forEach(member -> taken.addAll(member.ports()));
+    target().etcd().forEach(url -> taken.add(url.getPort()));
+    for (MemberProcess process : processes) {
+      ServerConfig.Listener port = process.etcd();
+      if (port != null && !EnsembleLayout.isFree(host(port), port.port())) {
+        int free = EnsembleLayout.freePorts(port.port(), 1, taken)[0];
+        process.moveEtcdTo(new ServerConfig.Listener(port.host(), free));
+      }
+    }
+  }
+
+  /** Fails with the end of a server's log if that server has ended. */
+  public void requireAllAlive() throws LaunchException {
+    for (MemberProcess process : processes) {
+      if (process.hasDied()) {
+        throw new LaunchException(
+            process.exitCode() == 0 ? ExitCode.UNEXPECTED : process.exitCode(),
+            "Server "
+                + process.member().id()
+                + " "
+                + process.howItEnded()
+                + ". The end of its log, "
+                + EnsembleLayout.shown(process.member().log())
+                + ":\n    "
+                + process.endOfLog());
+      }
+    }
+  }
+
+  /** Lets every client move the leader. Returns false if the servers' own settings prevent it. */
+  public boolean permitMovingTheLeader() {
+    return superUser.openConfig(target());
+  }
+
+  // --- while it runs
+
+  /** Returns the status of the servers, in the order of {@link #processes}. */
+  public EnsembleReport ask() {
+    return EnsembleReport.of(
+        processes.stream()
+            .parallel()
+            .map(
+                process ->
+                    MemberStatus.ask(
+                        process.member().host(), process.member().clientPort(), null, ANSWER_MS))
+            .toList());
+  }
+
+  /** Makes a voter the leader; returns the reason if that fails. */
+  public Optional<String> lead(int id) throws InterruptedException {
+    Target ensemble = target().with(options -> options.withFirstConnectWithinMs(0));
+    try (ConclaveClient client = ensemble.connect().join()) {
+      return new MemberChanges(client, ensemble, progress -> {}).lead(id, HAND_OVER_LIMIT);
+    } catch (ConclaveException | CompletionException e) {
+      return Optional.of("The leader was not moved: " + ConclaveException.causeOf(e).getMessage());
+    }
+  }
+
+  // --- stop
+
+  /** Stops all servers, and waits until they have ended. Returns false if none was running. */
+  public boolean stopAll() {
+    boolean any = processes.stream().anyMatch(MemberProcess::isAlive);
+    processes.forEach(MemberProcess::stop);
+    try {
+      for (MemberProcess process : processes) {
+        process.awaitEnd();
+      }
+    } catch (InterruptedException e) {
+      killAll();
+      Thread.currentThread().interrupt();
+    }
+    return any;
+  }
+
+  /** Kills all servers. Thread-safe. */
+  public void killAll() {
+    processes.forEach(MemberProcess::kill);
+  }
+}
