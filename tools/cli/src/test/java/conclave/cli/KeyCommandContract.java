@@ -96,6 +96,7 @@ abstract class KeyCommandContract {
   }
 
   @Test
+  @Tag("full")
   void anExportOfSeveralPagesImportsInAnyLayout() throws IOException {
     String items =
         IntStream.range(0, 150)
@@ -115,6 +116,7 @@ abstract class KeyCommandContract {
   }
 
   @Test
+  @Tag("full")
   void aRefusedFileHasWrittenNothing() throws IOException {
     etcd().put("r/z", "kept", 0);
     String first = "{'key':'a','data':'%s'},".formatted("v".repeat(200_000));
@@ -133,6 +135,7 @@ abstract class KeyCommandContract {
   }
 
   @Test
+  @Tag("full")
   void aWatchPrintsNewChangesAndOldOnesUntilACompaction() throws Exception {
     var watch =
         CompletableFuture.supplyAsync(

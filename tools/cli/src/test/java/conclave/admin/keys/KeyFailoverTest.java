@@ -88,7 +88,7 @@ class KeyFailoverTest {
   }
 
   @Test
-  void anIdleWatchKeepsItsStream() throws Exception {
+  void aWatchOutlastsItsReadTimeout() throws Exception {
     List<String> seen = new CopyOnWriteArrayList<>();
     KeyWatch.Listener listener =
         new KeyWatch.Listener() {
