@@ -1,5 +1,12 @@
 package conclave.etcd;
 
+import conclave.etcd.auth.ClientIdentity;
+import conclave.etcd.call.RpcMethods;
+import conclave.etcd.grpc.GrpcConnection;
+import conclave.etcd.grpc.PageStream;
+import conclave.etcd.host.EtcdHost;
+import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.json.Gateway;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.http.PageThread;

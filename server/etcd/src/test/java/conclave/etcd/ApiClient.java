@@ -22,13 +22,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Calls methods of the API with grpc-java. */
-final class ApiClient implements AutoCloseable {
+public final class ApiClient implements AutoCloseable {
   private static final long LIMIT_S = 60;
 
   private final ManagedChannel connection;
   private final Channel channel;
 
-  ApiClient(int port) {
+  public ApiClient(int port) {
     connection =
         NettyChannelBuilder.forAddress("127.0.0.1", port)
             .usePlaintext()
@@ -86,11 +86,11 @@ final class ApiClient implements AutoCloseable {
    *
    * @throws io.grpc.StatusRuntimeException if it is refused
    */
-  <R extends Message> R call(String method, Message request, R emptyReply) {
+  public <R extends Message> R call(String method, Message request, R emptyReply) {
     return parse(call(method, request.toByteArray()), emptyReply);
   }
 
-  byte[] call(String method, byte[] request) {
+  public byte[] call(String method, byte[] request) {
     return ClientCalls.blockingUnaryCall(
         channel,
         method(method, MethodDescriptor.MethodType.UNARY),
@@ -107,19 +107,19 @@ final class ApiClient implements AutoCloseable {
     }
   }
 
-  <R extends Message> Stream<R> open(String method, R emptyReply) {
+  public <R extends Message> Stream<R> open(String method, R emptyReply) {
     Stream<R> stream = openPaused(method, emptyReply);
     stream.take(Integer.MAX_VALUE);
     return stream;
   }
 
   /** Opens a call whose replies stay with the server until they are taken. */
-  <R extends Message> Stream<R> openPaused(String method, R emptyReply) {
+  public <R extends Message> Stream<R> openPaused(String method, R emptyReply) {
     return new Stream<>(method, emptyReply);
   }
 
   /** A call with several messages. */
-  final class Stream<R extends Message> extends ClientCall.Listener<byte[]>
+  public final class Stream<R extends Message> extends ClientCall.Listener<byte[]>
       implements AutoCloseable {
     private final LinkedBlockingQueue<Object> replies = new LinkedBlockingQueue<>();
     private final ClientCall<byte[], byte[]> call;
@@ -135,15 +135,15 @@ final class ApiClient implements AutoCloseable {
     }
 
     /** Lets the server send more replies. */
-    void take(int count) {
+    public void take(int count) {
       call.request(count);
     }
 
-    void send(Message request) {
+    public void send(Message request) {
       call.sendMessage(request.toByteArray());
     }
 
-    R next() throws InterruptedException {
+    public R next() throws InterruptedException {
       Object reply = replies.poll(LIMIT_S, TimeUnit.SECONDS);
       if (reply instanceof byte[] bytes) {
         return parse(bytes, emptyReply);
@@ -152,11 +152,11 @@ final class ApiClient implements AutoCloseable {
     }
 
     /** The status with which the server has ended the call. */
-    Status end() throws InterruptedException {
+    public Status end() throws InterruptedException {
       return (Status) replies.poll(LIMIT_S, TimeUnit.SECONDS);
     }
 
-    void halfClose() {
+    public void halfClose() {
       call.halfClose();
     }
 

@@ -3,6 +3,8 @@ package conclave.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import conclave.etcd.auth.RootLogin;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.harness.Etcdctl;
 import io.netty.handler.ssl.ClientAuth;

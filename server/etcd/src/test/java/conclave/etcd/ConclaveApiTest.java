@@ -2,6 +2,7 @@ package conclave.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.etcd.host.EtcdOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AuthEnableRequest;
 import conclave.etcd.wire.AuthEnableResponse;
 import conclave.etcd.wire.AuthStatusResponse;

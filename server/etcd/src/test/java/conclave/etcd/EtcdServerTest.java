@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AlarmResponse;
 import conclave.etcd.wire.CampaignRequest;
 import conclave.etcd.wire.CampaignResponse;

@@ -3,6 +3,7 @@ package conclave.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.PutRequest;
 import conclave.etcd.wire.PutResponse;
 import conclave.etcd.wire.RangeRequest;

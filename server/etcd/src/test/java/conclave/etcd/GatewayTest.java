@@ -3,6 +3,7 @@ package conclave.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.etcd.host.EtcdOptions;
 import conclave.keyspace.Limits;
 import java.io.BufferedReader;
 import java.io.IOException;

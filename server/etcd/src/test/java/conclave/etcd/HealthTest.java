@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AuthRoleAddRequest;
 import conclave.etcd.wire.AuthUserAddRequest;
 import conclave.etcd.wire.AuthUserGrantRoleRequest;

@@ -4,6 +4,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.LeaseKeepAliveRequest;
 import conclave.etcd.wire.LeaseKeepAliveResponse;
 import conclave.etcd.wire.RangeRequest;

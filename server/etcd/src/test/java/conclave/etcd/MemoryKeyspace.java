@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A keyspace in memory, changed by one thread. */
-final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
+public final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   private static final long TICK_MS = 50;
 
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
@@ -50,7 +50,7 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
 
   private volatile Keyspace lagging;
 
-  MemoryKeyspace() {
+  public MemoryKeyspace() {
     thread.scheduleWithFixedDelay(
         () ->
             expiry
@@ -78,7 +78,7 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   }
 
   /** Makes changes of which listeners see only the result. */
-  void executeTogether(Request... requests) {
+  public void executeTogether(Request... requests) {
     ask(() -> {
           for (Request request : requests) {
             keyspace =
@@ -92,7 +92,7 @@ final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
   }
 
   /** Releases the keys until the next change, as a server does that loads another state. */
-  void release() {
+  public void release() {
     ask(() -> {
           listeners.forEach(listener -> listener.accept(keyspace.released()));
           return keyspace;

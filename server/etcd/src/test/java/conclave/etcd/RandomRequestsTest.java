@@ -3,6 +3,7 @@ package conclave.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import conclave.etcd.host.EtcdOptions;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.RandomRequests;
 import conclave.keyspace.Reply;

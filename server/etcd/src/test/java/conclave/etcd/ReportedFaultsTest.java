@@ -4,6 +4,8 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.etcd.auth.TestTokens;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AuthEnableRequest;
 import conclave.etcd.wire.AuthEnableResponse;
 import conclave.etcd.wire.Compare;
@@ -148,7 +150,7 @@ class ReportedFaultsTest {
     lock(1).next();
     ApiClient.Stream<LockResponse> second = lock(2);
     ApiClient.Stream<LockResponse> third = lock(3);
-    byte[] key = LockKeys.key(KEY, 2);
+    byte[] key = (new String(KEY, UTF_8) + "/2").getBytes(UTF_8);
     keyspace.executeTogether(
         new Request.DeleteRange(KeyRange.of(key), false),
         new Request.Put(key, new byte[0], 2, false, false, false),
@@ -211,20 +213,20 @@ class ReportedFaultsTest {
 
   private void enableUsers() {
     for (String user : List.of("root", "alice")) {
-      change(AuthChange.withSecret(Kind.ADD_USER, user, Credentials.NO_PASSWORD));
+      change(AuthChange.withSecret(Kind.ADD_USER, user, TestTokens.NO_PASSWORD));
       change(AuthChange.of(Kind.ADD_ROLE, "", user));
       change(AuthChange.of(Kind.GRANT_ROLE, user, user));
     }
     Permission read = new Permission(Permission.Type.READ, KeyRange.of(KEY));
     change(AuthChange.of(Kind.GRANT_PERMISSION, "alice", read));
-    change(AuthChange.withSecret(Kind.ENABLE, "", Credentials.newSecret()));
+    change(AuthChange.withSecret(Kind.ENABLE, "", TestTokens.newSecret()));
   }
 
   private ApiClient as(String user) {
     Metadata headers = new Metadata();
     headers.put(
         Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
-        Credentials.token(keyspace.applied().auth(), user));
+        TestTokens.of(keyspace.applied().auth(), user));
     return client.with(headers);
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AlarmRequest;
 import conclave.etcd.wire.AuthRoleGrantPermissionRequest;
 import conclave.etcd.wire.Compare;

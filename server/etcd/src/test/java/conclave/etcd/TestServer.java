@@ -2,6 +2,8 @@ package conclave.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import conclave.etcd.host.EtcdHost;
+import conclave.etcd.host.EtcdOptions;
 import conclave.harness.ChildServer;
 import conclave.harness.EtcdCommand;
 import conclave.harness.MemberPorts;
@@ -18,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A server of the API on a free loopback port. */
-interface TestServer extends AutoCloseable {
+public interface TestServer extends AutoCloseable {
 
   int port();
 

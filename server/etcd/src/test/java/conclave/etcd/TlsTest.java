@@ -4,6 +4,8 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.etcd.cluster.ServerMethods;
+import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RangeResponse;
 import io.grpc.netty.GrpcSslContexts;

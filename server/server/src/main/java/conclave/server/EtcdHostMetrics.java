@@ -1,6 +1,6 @@
 package conclave.server;
 
-import conclave.etcd.EtcdMetric;
+import conclave.etcd.metrics.EtcdMetric;
 import conclave.http.PrometheusText;
 import conclave.server.admin.ReplicationMetrics;
 import conclave.server.config.ServerConfig;

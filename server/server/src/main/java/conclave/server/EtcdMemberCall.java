@@ -1,8 +1,8 @@
 package conclave.server;
 
 import conclave.consensus.members.MemberPlan;
-import conclave.etcd.MemberChange;
-import conclave.etcd.MemberChange.Refused;
+import conclave.etcd.host.MemberChange;
+import conclave.etcd.host.MemberChange.Refused;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;

@@ -1,8 +1,8 @@
 package conclave.server;
 
-import conclave.etcd.EtcdHost;
-import conclave.etcd.EtcdOptions;
 import conclave.etcd.EtcdServer;
+import conclave.etcd.host.EtcdHost;
+import conclave.etcd.host.EtcdOptions;
 import conclave.http.HttpPort;
 import conclave.keyspace.KeyspaceService;
 import conclave.protocol.HostPort;

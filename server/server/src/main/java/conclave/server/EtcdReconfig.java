@@ -2,10 +2,10 @@ package conclave.server;
 
 import conclave.consensus.members.MemberProcedure;
 import conclave.consensus.members.MemberStep;
-import conclave.etcd.EtcdHost;
-import conclave.etcd.MemberChange;
-import conclave.etcd.MemberChange.Refused;
-import conclave.etcd.MemberChange.Result;
+import conclave.etcd.host.EtcdHost;
+import conclave.etcd.host.MemberChange;
+import conclave.etcd.host.MemberChange.Refused;
+import conclave.etcd.host.MemberChange.Result;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.consensus.members.MemberProcedure;
 import conclave.consensus.members.MemberStep;
-import conclave.etcd.MemberChange;
-import conclave.etcd.MemberChange.Refused;
+import conclave.etcd.host.MemberChange;
+import conclave.etcd.host.MemberChange.Refused;
 import conclave.protocol.MembershipText;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -166,7 +166,7 @@ final class EveryRead {
   }
 
   private static void addEtcd(SmallServer server, List<Query> all) throws Exception {
-    Field table = Class.forName("conclave.etcd.RpcMethods").getDeclaredField("JSON_PATHS");
+    Field table = Class.forName("conclave.etcd.call.RpcMethods").getDeclaredField("JSON_PATHS");
     table.setAccessible(true);
     ((Map<?, ?>) table.get(null))
         .keySet().stream()

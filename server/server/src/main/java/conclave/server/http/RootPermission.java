@@ -1,6 +1,6 @@
 package conclave.server.http;
 
-import conclave.etcd.RootLogin;
+import conclave.etcd.auth.RootLogin;
 import conclave.http.Page;
 import conclave.http.RequestHead;
 import conclave.keyspace.Auth;

@@ -42,7 +42,7 @@ class MetricsPageTest {
   @Test
   void otherPageListsTheMetricsOfEtcdAndTheJvm() throws Exception {
     Stream<Metric> declared =
-        constants("conclave.etcd.EtcdMetric", "conclave.server.http.JvmMetric");
+        constants("conclave.etcd.metrics.EtcdMetric", "conclave.server.http.JvmMetric");
 
     assertThat(rows(Files.readString(Path.of("../../docs/metrics/other.md"))))
         .containsExactlyInAnyOrderElementsOf(declared.map(MetricsPageTest::row).toList());

@@ -1,0 +1,443 @@
+package conclave.etcd.call;
+
+import com.google.protobuf.Message;
+import conclave.etcd.auth.ClientIdentity;
+import conclave.etcd.metrics.MethodMetrics;
+import conclave.etcd.rpc.CallHandler;
+import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.rpc.LazyMessage;
+import conclave.etcd.rpc.PieceEncoder;
+import conclave.etcd.rpc.ReplyStream;
+import conclave.etcd.rpc.RpcMethod;
+import conclave.http.HttpPort;
+import conclave.keyspace.Refusal;
+import conclave.keyspace.Reply;
+import conclave.keyspace.Request;
+import conclave.keyspace.UnavailableException;
+import conclave.replica.admission.Budget;
+import conclave.replica.admission.CallAccount;
+import conclave.replica.admission.CallTicket;
+import io.netty.channel.ChannelFuture;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A call in progress. It passes the client's messages to the handler of the method, one after the
+ * other. Belongs to the event loop of its connection.
+ */
+public abstract class Call<Q extends Message> implements ReplyStream {
+  private static final Logger LOG = LoggerFactory.getLogger(Call.class);
+
+  /** The memory of a call beside its messages. */
+  private static final long CALL_BYTES = 1_000;
+
+  /** A list of sorted or filtered keys has a reference to each. */
+  private static final int ITEM_BYTES = 4;
+
+  private final RpcMethod<Q> method;
+  private final RpcMethods methods;
+  private final Budget memory;
+  private final ClientIdentity identity;
+  private final ClientAccounts accounts;
+  private final RequestMemory requestMemory;
+  private final long copies;
+  private final MethodMetrics metrics;
+  private final long startNanos = System.nanoTime();
+  private @Nullable CallHandler<Q> handler;
+  private String user = "";
+  private long requestBytes;
+
+  /** Set with {@link #handler}. */
+  private @Nullable CallTicket ticket;
+
+  /**
+   * Whether the replica has the request, so that its memory stays occupied after the call's end.
+   */
+  private boolean isInReplica;
+
+  /** Null unless a large reply is being sent. */
+  private @Nullable ReplyQueue queue;
+
+  private boolean endsWhenDrained;
+  private boolean isExecuted;
+  private boolean isHandlerReady = true;
+  private boolean isDelivering;
+  private boolean hasEnded;
+  private Runnable onEnd = () -> {};
+
+  /**
+   * @param copies how often a reply is in memory while it is sent
+   */
+  protected Call(
+      RpcMethod<Q> method,
+      RpcMethods methods,
+      ClientIdentity identity,
+      ClientAccounts accounts,
+      int copies) {
+    this.method = method;
+    this.methods = methods;
+    this.memory = methods.memory();
+    this.identity = identity;
+    this.copies = copies;
+    this.accounts = accounts;
+    this.requestMemory =
+        new RequestMemory(memory, method.isStreaming() || RpcMethods.isUrgent(method));
+    this.metrics = methods.metrics().of(method);
+    metrics.started.increment();
+  }
+
+  final MethodMetrics metrics() {
+    return metrics;
+  }
+
+  protected final RpcMethod<Q> method() {
+    return method;
+  }
+
+  @Override
+  public final String user() {
+    return user;
+  }
+
+  @Override
+  public final boolean authenticate() {
+    String known = methods.userOf(identity);
+    if (known != null) {
+      user = known;
+    }
+    return known != null;
+  }
+
+  protected final CallTicket ticket() {
+    return Objects.requireNonNull(ticket, "the call isn't open");
+  }
+
+  protected final RequestMemory requestMemory() {
+    return requestMemory;
+  }
+
+  protected final boolean hasEnded() {
+    return hasEnded;
+  }
+
+  // --- requests
+
+  protected final void open() {
+    boolean isTokenValid = authenticate();
+    // Methods that need no user ignore a bad token: a client logs in again with its old one.
+    Refusal denial = methods.denial(method.path(), user);
+    if (denial != null) {
+      end(GrpcStatus.of(isTokenValid ? denial : Refusal.INVALID_TOKEN));
+      return;
+    }
+    ticket = accounts.of(user).newCall();
+    requestMemory.chargeTo(ticket);
+    handler = method.open().apply(this);
+    deliver();
+  }
+
+  @Override
+  public final void proceed() {
+    isHandlerReady = true;
+    releaseRequest();
+    deliver();
+  }
+
+  public final void onWritabilityChanged() {
+    if (!hasEnded && isWritable()) {
+      if (handler != null) {
+        handler.onWritable();
+      }
+      deliver();
+    }
+  }
+
+  /** Passes messages to the handler, as long as it is ready and the client takes replies. */
+  protected final void deliver() {
+    if (isDelivering || handler == null) {
+      return;
+    }
+    isDelivering = true;
+    try {
+      while (isHandlerReady && !hasEnded && isWritable() && deliverNext(handler)) {
+        // The handler may have called for the next message.
+      }
+    } catch (RuntimeException e) {
+      fail(e);
+    } finally {
+      isDelivering = false;
+    }
+  }
+
+  /** Reads and passes the next message, or the end of the messages; returns false without one. */
+  protected abstract boolean deliverNext(CallHandler<Q> to);
+
+  protected final void pass(Q request, CallHandler<Q> to) {
+    metrics.countRequest(request.getSerializedSize());
+    String invalid = InvalidRequests.check(request);
+    if (invalid != null) {
+      end(GrpcStatus.invalid(invalid));
+      return;
+    }
+    long bytes = CALL_BYTES + request.getSerializedSize();
+    if (!requestMemory.take(bytes)) {
+      endForLackOfMemory();
+      return;
+    }
+    requestBytes = bytes;
+    isHandlerReady = false;
+    if (RpcMethods.isUrgent(method)) {
+      ticket().startAtOnce(request.getSerializedSize());
+      handle(request, to);
+    } else {
+      ticket().start(request.getSerializedSize(), () -> handle(request, to));
+    }
+  }
+
+  private void handle(Q request, CallHandler<Q> to) {
+    try {
+      to.onMessage(request);
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+    if (!isInReplica) {
+      ticket().endUpload();
+    }
+  }
+
+  private void fail(RuntimeException cause) {
+    LOG.error("Request failed: method={}", method.path(), cause);
+    end(new GrpcStatus(GrpcStatus.INTERNAL, "internal error"));
+  }
+
+  @Override
+  public final CompletionStage<Reply> execute(Request request) {
+    CompletionStage<Reply> answer =
+        methods.service().execute(new Request.As(user, request), ticket());
+    long bytes = requestBytes;
+    isInReplica = true;
+    countInReplica(bytes);
+    return answer.whenCompleteAsync((reply, failure) -> onExecuted(bytes), eventLoop());
+  }
+
+  private void onExecuted(long bytes) {
+    isInReplica = false;
+    countInReplica(-bytes);
+    ticket().executed();
+    ticket().endUpload();
+    if (hasEnded) {
+      releaseRequest();
+    }
+  }
+
+  /** The replica has received a change of this size, or has answered it if that is negative. */
+  protected void countInReplica(long bytes) {}
+
+  @Override
+  public final boolean addWatcher() {
+    CallAccount account = ticket().account();
+    if (account.hasMaxWatchers() || !accounts.watchers().take(1)) {
+      return false;
+    }
+    account.addWatchers(1);
+    return true;
+  }
+
+  @Override
+  public final void removeWatchers(int count) {
+    accounts.watchers().release(count);
+    ticket().account().addWatchers(-count);
+  }
+
+  private void releaseRequest() {
+    requestMemory.release(requestBytes);
+    requestBytes = 0;
+  }
+
+  protected final void passEnd(CallHandler<Q> to) {
+    isHandlerReady = false;
+    to.onRequestsEnd();
+  }
+
+  // --- replies
+
+  @Override
+  public final void markExecuted() {
+    isExecuted = true;
+    metrics.pendingWrites.increment();
+  }
+
+  @Override
+  public final boolean isWritable() {
+    return queue == null && isTransportWritable();
+  }
+
+  @Override
+  public final boolean withMemory(long bytes, Runnable action) {
+    if (!memory.take(bytes)) {
+      endForLackOfMemory();
+      return false;
+    }
+    try {
+      action.run();
+      return true;
+    } finally {
+      memory.release(bytes);
+    }
+  }
+
+  @Override
+  public final void send(Message reply) {
+    if (hasEnded) {
+      return;
+    }
+    int bytes = reply.getSerializedSize();
+    if (queue != null || bytes >= PieceEncoder.PIECE_BYTES) {
+      // Large values belong to the keyspace.
+      enqueue(List.of(reply).iterator(), Math.min(bytes, PieceEncoder.PIECE_BYTES));
+      return;
+    }
+    metrics.sent.increment();
+    countSent(bytes);
+    if (isTransportWritable()) {
+      write(reply, 0);
+    } else if (memory.take(copies * bytes)) {
+      write(reply, copies * bytes);
+    } else {
+      endForLackOfMemory();
+    }
+  }
+
+  @Override
+  public void send(LazyMessage reply) {
+    enqueue(List.of(reply).iterator(), ITEM_BYTES * reply.itemCount());
+  }
+
+  @Override
+  public final void replyAll(Iterator<? extends Message> replies, long heldBytes) {
+    enqueue(replies, heldBytes);
+    end(GrpcStatus.OK);
+  }
+
+  final void countSent(int bytes) {
+    metrics.sentBytes.add(bytes);
+    ticket().account().sent(bytes);
+  }
+
+  private void enqueue(Iterator<?> replies, long heldBytes) {
+    if (hasEnded || endsWhenDrained) {
+      return;
+    }
+    if (queue == null) {
+      queue = new ReplyQueue(this, methods);
+    }
+    if (!queue.add(replies, heldBytes)) {
+      endForLackOfMemory();
+    }
+  }
+
+  /** The socket has taken all replies of the queue. */
+  final void onDrained() {
+    queue = null;
+    if (endsWhenDrained) {
+      end(GrpcStatus.OK);
+    } else {
+      onWritabilityChanged();
+    }
+  }
+
+  protected abstract boolean isTransportWritable();
+
+  /** Sends a small reply, and releases its reserved memory when the socket has taken it. */
+  protected abstract void write(Message reply, long reservedBytes);
+
+  /** Returns the encoder for a message or a lazy message. */
+  protected abstract PieceEncoder encoder(Object reply);
+
+  /** Sends a piece. The result completes when the socket has taken it. */
+  protected abstract ChannelFuture writePiece(byte[] piece);
+
+  /**
+   * Sends the status.
+   *
+   * @param isTruncated whether the last reply is incomplete
+   */
+  protected abstract void writeEnd(GrpcStatus status, boolean isTruncated);
+
+  protected final ClientAccounts accounts() {
+    return accounts;
+  }
+
+  public final Budget memory() {
+    return memory;
+  }
+
+  // --- end
+
+  @Override
+  public final void end(GrpcStatus status) {
+    if (queue != null && status.isOk()) {
+      endsWhenDrained = true;
+    } else if (!hasEnded) {
+      boolean isTruncated = queue != null && queue.isInMessage();
+      metrics.countEnd(status, System.nanoTime() - startNanos, isExecuted);
+      finish();
+      writeEnd(status, isTruncated);
+    }
+  }
+
+  /** Clients of etcd resume a stream only after the code {@code Unavailable}. */
+  public final void endForLackOfMemory() {
+    GrpcStatus status =
+        GrpcStatus.of(
+            isExecuted
+                ? UnavailableException.Reason.TIMED_OUT
+                : UnavailableException.Reason.TOO_MANY_REQUESTS);
+    end(method.isStreaming() ? new GrpcStatus(GrpcStatus.UNAVAILABLE, status.message()) : status);
+  }
+
+  /**
+   * Ends a stream, so that its client resumes it elsewhere. Other calls have until the deadline.
+   */
+  public final void onStop(HttpPort.Stop phase) {
+    boolean isBusyStream = method.isStreaming() && handler != null && handler.endAfterReplies();
+    if (phase == HttpPort.Stop.DEADLINE || method.isStreaming() && !isBusyStream) {
+      end(GrpcStatus.of(UnavailableException.Reason.STOPPED));
+    }
+  }
+
+  @Override
+  public final void onEnd(Runnable action) {
+    onEnd = action;
+  }
+
+  /** The stream is closed by the client, by the end of the connection, or after the reply. */
+  public final void onClosed() {
+    if (!hasEnded) {
+      metrics.countEnd(GrpcStatus.CANCELLED, System.nanoTime() - startNanos, isExecuted);
+      finish();
+    }
+  }
+
+  /** Must be called once, before the last reply is sent. */
+  protected void finish() {
+    hasEnded = true;
+    if (ticket != null) {
+      ticket.end();
+      if (!isInReplica) {
+        releaseRequest();
+        ticket.endUpload();
+      }
+    }
+    if (queue != null) {
+      queue.close();
+      queue = null;
+    }
+    onEnd.run();
+  }
+}

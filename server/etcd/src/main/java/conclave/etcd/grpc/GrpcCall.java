@@ -1,0 +1,395 @@
+package conclave.etcd.grpc;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import conclave.etcd.auth.ClientIdentity;
+import conclave.etcd.call.Call;
+import conclave.etcd.call.LeaderCheck;
+import conclave.etcd.call.RpcMethods;
+import conclave.etcd.rpc.CallHandler;
+import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.rpc.LazyMessage;
+import conclave.etcd.rpc.PieceEncoder;
+import conclave.etcd.rpc.RpcMethod;
+import conclave.etcd.wire.TxnRequest;
+import conclave.keyspace.Refusal;
+import conclave.keyspace.UnavailableException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of gRPC on a stream of HTTP/2: each message is a zero byte, its length and its bytes, and
+ * the status follows in trailers. Belongs to the event loop of its connection.
+ */
+final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListener {
+  private static final int PREFIX_BYTES = 5;
+
+  /** Up to this size, encoding into an array and copying it is faster than encoding in place. */
+  private static final int SMALL_BYTES = 4_096;
+
+  /** A large request that is silent for this long lets the next one of its tenant begin. */
+  private static final int STALL_MS = 1_000;
+
+  private final GrpcConnection connection;
+  private final Http2Stream stream;
+  private final RpcMethods methods;
+  private ByteBuf input = Unpooled.EMPTY_BUFFER;
+  private int inputBudget;
+  private @Nullable Future<?> inputTimer;
+  private @Nullable Future<?> stallTimer;
+  private long messageCount;
+  private int withheldBytes;
+  private Upload upload = Upload.NONE;
+  private boolean hasAllRequests;
+  private boolean hasSentHeaders;
+  private @Nullable LeaderCheck leaderCheck;
+
+  /** The state of a request that is longer than the call's window. */
+  private enum Upload {
+    NONE,
+    WAITING,
+    PERMITTED
+  }
+
+  GrpcCall(
+      GrpcConnection connection,
+      Http2Stream stream,
+      RpcMethod<Q> method,
+      RpcMethods methods,
+      ClientIdentity identity) {
+    super(method, methods, identity, connection.accounts(), 1);
+    this.connection = connection;
+    this.stream = stream;
+    this.methods = methods;
+  }
+
+  /**
+   * Begins the call.
+   *
+   * @param isLast whether the client sends no message
+   * @param needsLeader whether the call waits for a leader, and ends if there is none for some time
+   */
+  void start(boolean isLast, boolean needsLeader) {
+    hasAllRequests = isLast;
+    if (!needsLeader) {
+      open();
+      return;
+    }
+    LeaderCheck check = new LeaderCheck(methods, this);
+    leaderCheck = check;
+    check.await(
+        () -> {
+          if (method().isStreaming()) {
+            check.repeat();
+          }
+          open();
+        });
+  }
+
+  // --- requests
+
+  @Override
+  public int onData(ByteBuf data, boolean isLast) {
+    hasAllRequests |= isLast;
+    if (hasEnded()) {
+      return data.readableBytes();
+    }
+    int bytes = data.readableBytes();
+    if (input.isReadable() || !isWhole(data)) {
+      if (!requestMemory().take(bytes)) {
+        endForLackOfMemory();
+        return bytes;
+      }
+      inputBudget += bytes;
+      if (inputTimer == null) {
+        startInputTimer();
+      }
+    }
+    input =
+        ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(
+            connection.context().alloc(), input, data.retain());
+    withheldBytes += bytes;
+    deliver();
+    return 0;
+  }
+
+  private void startInputTimer() {
+    long before = messageCount;
+    inputTimer =
+        eventLoop()
+            .schedule(
+                () -> {
+                  if (messageCount == before && !isWhole(input) && upload != Upload.WAITING) {
+                    end(GrpcStatus.of(UnavailableException.Reason.TIMED_OUT));
+                  } else {
+                    startInputTimer();
+                  }
+                },
+                methods.options().requestTimeoutMs(),
+                TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void onRequestsEnd() {
+    hasAllRequests = true;
+    deliver();
+  }
+
+  @Override
+  protected boolean deliverNext(CallHandler<Q> to) {
+    GrpcStatus malformed = checkPrefix();
+    if (malformed == null) {
+      awaitUploadIfLarge();
+    }
+    connection.windows().consume(stream, withheldBytes);
+    withheldBytes = 0;
+    if (malformed != null) {
+      end(malformed);
+      return false;
+    }
+    if (!isWhole(input)) {
+      if (hasAllRequests) {
+        endRequests(to);
+      }
+      return false;
+    }
+    if (!method().isStreaming() && !hasAllRequests) {
+      return false;
+    }
+    Q request = read();
+    if (request == null) {
+      return false;
+    }
+    pass(request, to);
+    return true;
+  }
+
+  /** Leaves the rest of a large request at the client until it has its turn. */
+  private void awaitUploadIfLarge() {
+    if (upload != Upload.NONE
+        || method().isStreaming()
+        || input.readableBytes() < PREFIX_BYTES
+        || PREFIX_BYTES + messageBytes(input) <= RequestWindows.CALL_BYTES) {
+      return;
+    }
+    int bytes = PREFIX_BYTES + (int) messageBytes(input);
+    upload = Upload.WAITING;
+    connection.windows().suspend(stream);
+    ticket().awaitUpload(bytes, () -> permitUpload(bytes));
+  }
+
+  private void permitUpload(int bytes) {
+    if (!hasEnded()) {
+      upload = Upload.PERMITTED;
+      Objects.requireNonNull(inputTimer).cancel(false);
+      startInputTimer();
+      connection.windows().permit(stream, bytes);
+      endTurnIfStalled();
+    }
+  }
+
+  /** The call continues without its turn. The port's memory still limits what it receives. */
+  private void endTurnIfStalled() {
+    int before = input.readableBytes();
+    stallTimer =
+        eventLoop()
+            .schedule(
+                () -> {
+                  if (input.readableBytes() == before) {
+                    ticket().endUpload();
+                  } else {
+                    endTurnIfStalled();
+                  }
+                },
+                STALL_MS,
+                TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  protected void countInReplica(long bytes) {
+    if (upload == Upload.NONE) {
+      connection.windows().countInReplica(bytes);
+    }
+  }
+
+  private void endRequests(CallHandler<Q> to) {
+    if (input.isReadable() || !method().isStreaming()) {
+      end(new GrpcStatus(GrpcStatus.INTERNAL, "unexpected EOF"));
+    } else {
+      passEnd(to);
+    }
+  }
+
+  private static long messageBytes(ByteBuf data) {
+    return data.getUnsignedInt(data.readerIndex() + 1);
+  }
+
+  private static boolean isWhole(ByteBuf data) {
+    return data.readableBytes() >= PREFIX_BYTES
+        && data.readableBytes() >= PREFIX_BYTES + messageBytes(data);
+  }
+
+  private @Nullable GrpcStatus checkPrefix() {
+    if (input.readableBytes() < PREFIX_BYTES) {
+      return null;
+    }
+    if (input.getByte(input.readerIndex()) != 0) {
+      return new GrpcStatus(
+          GrpcStatus.UNIMPLEMENTED, "grpc: Decompressor is not installed for grpc-encoding");
+    }
+    long length = messageBytes(input);
+    int maxLength = methods.options().maxMessageBytes();
+    if (length > maxLength) {
+      return new GrpcStatus(
+          GrpcStatus.RESOURCE_EXHAUSTED,
+          "grpc: received message larger than max (" + length + " vs. " + maxLength + ")");
+    }
+    return !method().isStreaming() && input.readableBytes() > PREFIX_BYTES + length
+        ? new GrpcStatus(GrpcStatus.INTERNAL, "more than one request")
+        : null;
+  }
+
+  /** Reads the next message; returns null if it is malformed, and ends the call. */
+  private @Nullable Q read() {
+    messageCount++;
+    int length = (int) messageBytes(input);
+    input.skipBytes(PREFIX_BYTES);
+    ByteBuf bytes = input.readSlice(length);
+    try {
+      return method().parse(CodedInputStream.newInstance(bytes.nioBuffer()));
+    } catch (InvalidProtocolBufferException e) {
+      end(malformed(String.valueOf(e.getMessage())));
+      return null;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      if (!input.isReadable()) {
+        releaseInput();
+      }
+    }
+  }
+
+  private GrpcStatus malformed(String why) {
+    // Protobuf has no type for this failure.
+    return method().empty() instanceof TxnRequest && why.contains("too many levels of nesting")
+        ? GrpcStatus.of(Refusal.TOO_MANY_OPERATIONS)
+        : new GrpcStatus(GrpcStatus.INTERNAL, "grpc: error unmarshalling request: " + why);
+  }
+
+  private void releaseInput() {
+    input.release();
+    input = Unpooled.EMPTY_BUFFER;
+    requestMemory().release(inputBudget);
+    inputBudget = 0;
+    if (inputTimer != null) {
+      inputTimer.cancel(false);
+      inputTimer = null;
+    }
+    if (stallTimer != null) {
+      stallTimer.cancel(false);
+      stallTimer = null;
+    }
+  }
+
+  // --- replies
+
+  @Override
+  public void send(LazyMessage reply) {
+    if (LazyMessage.sizeBytes(reply) > Integer.MAX_VALUE) {
+      end(
+          new GrpcStatus(
+              GrpcStatus.RESOURCE_EXHAUSTED,
+              "grpc: trying to send message larger than max (2 GiB); use limit or RangeStream"));
+    } else {
+      super.send(reply);
+    }
+  }
+
+  @Override
+  protected void write(Message reply, long reservedBytes) {
+    ChannelFuture sent = writeData(frame(reply, reply.getSerializedSize()));
+    if (reservedBytes > 0) {
+      sent.addListener(done -> memory().release(reservedBytes));
+    }
+  }
+
+  @Override
+  protected PieceEncoder encoder(Object reply) {
+    return new GrpcPieces(reply);
+  }
+
+  @Override
+  protected ChannelFuture writePiece(byte[] piece) {
+    return writeData(Unpooled.wrappedBuffer(piece));
+  }
+
+  private ChannelFuture writeData(ByteBuf data) {
+    if (!hasSentHeaders) {
+      hasSentHeaders = true;
+      connection.write(stream, GrpcHeaders.BEGIN, false);
+    }
+    ChannelPromise sent = connection.context().newPromise();
+    connection.write(stream, data, false, sent);
+    return sent;
+  }
+
+  private ByteBuf frame(Message message, int bytes) {
+    ByteBuf frame = connection.context().alloc().ioBuffer(PREFIX_BYTES + bytes);
+    frame.writeByte(0).writeInt(bytes);
+    if (bytes <= SMALL_BYTES) {
+      return frame.writeBytes(message.toByteArray());
+    }
+    try {
+      CodedOutputStream out = CodedOutputStream.newInstance(frame.nioBuffer(PREFIX_BYTES, bytes));
+      message.writeTo(out);
+      out.flush();
+    } catch (IOException e) {
+      frame.release();
+      throw new UncheckedIOException(e);
+    }
+    return frame.writerIndex(PREFIX_BYTES + bytes);
+  }
+
+  @Override
+  protected void writeEnd(GrpcStatus status, boolean isTruncated) {
+    Http2Headers headers =
+        hasSentHeaders ? GrpcHeaders.trailers(status) : GrpcHeaders.onlyTrailers(status);
+    ChannelFuture end = connection.write(stream, headers, true);
+    if (!hasAllRequests) {
+      connection.closeAfterReplies(stream, end);
+    }
+  }
+
+  @Override
+  protected void finish() {
+    releaseInput();
+    if (leaderCheck != null) {
+      leaderCheck.cancel();
+    }
+    super.finish();
+  }
+
+  @Override
+  protected boolean isTransportWritable() {
+    return connection.isWritable(stream);
+  }
+
+  @Override
+  public EventExecutor eventLoop() {
+    return connection.eventLoop();
+  }
+}

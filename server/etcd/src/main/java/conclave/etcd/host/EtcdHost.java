@@ -1,0 +1,49 @@
+package conclave.etcd.host;
+
+import conclave.http.PrometheusText;
+import conclave.replica.admission.Admission;
+import conclave.replica.admission.ConnectionThrottle;
+import conclave.replica.admission.ServerLimits;
+import conclave.state.ClientQuota;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * What the port needs of its server beside the keys. Any thread may call it; nothing blocks.
+ *
+ * @param metrics writes the metrics of the log, the peers and the process
+ * @param admission has the tenants of all ports
+ * @param quotas returns the current quotas for clients
+ * @param maxRequestBytes limits the large changes in progress
+ */
+public record EtcdHost(
+    Consumer<PrometheusText> metrics,
+    Members members,
+    Admission admission,
+    Supplier<Map<String, ClientQuota>> quotas,
+    long maxRequestBytes) {
+  /** A server without metrics and quotas, whose members are fixed. */
+  public static EtcdHost none() {
+    return new EtcdHost(
+        text -> {},
+        (change, user) ->
+            CompletableFuture.completedStage(new MemberChange.Refused("the members are fixed")),
+        new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0),
+        Map::of,
+        Long.MAX_VALUE);
+  }
+
+  /** Changes the ensemble. */
+  public interface Members {
+    /**
+     * Completes when this server's list of members shows the change, or fails with an {@link
+     * conclave.keyspace.UnavailableException}.
+     *
+     * @param user has the role root
+     */
+    CompletionStage<MemberChange.Result> change(MemberChange change, String user);
+  }
+}

@@ -1,0 +1,120 @@
+package conclave.etcd.keys;
+
+import conclave.etcd.rpc.CallHandler;
+import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.rpc.ReplyStream;
+import conclave.etcd.translation.Responses;
+import conclave.etcd.wire.LeaseKeepAliveRequest;
+import conclave.etcd.wire.LeaseKeepAliveResponse;
+import conclave.keyspace.KeyspaceService;
+import conclave.keyspace.UnavailableException;
+import conclave.replica.admission.Budget;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call of LeaseKeepAlive. A client renews all its leases by one call, and each renewal waits for
+ * a quorum. So many renewals are in flight together, and their replies keep the order of the
+ * requests. Belongs to one event loop.
+ */
+final class KeepAliveStream implements CallHandler<LeaseKeepAliveRequest> {
+  private static final int MAX_IN_FLIGHT = 1_000;
+
+  /** The estimated memory of a renewal in flight. */
+  private static final long RENEWAL_BYTES = 500;
+
+  private final KeyspaceService service;
+
+  private final Budget memory;
+  private final ReplyStream replies;
+  private final ArrayDeque<Renewal> inFlight = new ArrayDeque<>();
+  private boolean hasAllRequests;
+  private boolean isStopping;
+
+  private static final class Renewal {
+    private final LeaseKeepAliveResponse.Builder reply;
+
+    /** Whether it has memory of its own. If not, the next request waits for its reply. */
+    private final boolean isPipelined;
+
+    private boolean isDone;
+
+    Renewal(LeaseKeepAliveResponse.Builder reply, boolean isPipelined) {
+      this.reply = reply;
+      this.isPipelined = isPipelined;
+    }
+  }
+
+  KeepAliveStream(KeyspaceService service, Budget memory, ReplyStream replies) {
+    this.service = service;
+
+    this.memory = memory;
+    this.replies = replies;
+    replies.onEnd(this::end);
+  }
+
+  @Override
+  public void onMessage(LeaseKeepAliveRequest request) {
+    // The header is taken before the renewal, so the client sees no revision after a revocation.
+    LeaseKeepAliveResponse.Builder reply =
+        LeaseKeepAliveResponse.newBuilder()
+            .setHeader(Responses.header(service.status(), service.applied().revision()))
+            .setID(request.getID());
+    Renewal renewal =
+        new Renewal(reply, inFlight.size() < MAX_IN_FLIGHT && memory.take(RENEWAL_BYTES));
+    inFlight.add(renewal);
+    service
+        .keepAlive(request.getID())
+        .whenCompleteAsync(
+            (ttlSeconds, failure) -> onAnswer(renewal, ttlSeconds, failure), replies.eventLoop());
+    if (renewal.isPipelined) {
+      replies.proceed();
+    }
+  }
+
+  private void onAnswer(Renewal renewal, Long ttlSeconds, @Nullable Throwable failure) {
+    if (failure == null) {
+      renewal.reply.setTTL(ttlSeconds);
+      renewal.isDone = true;
+      sendReplies();
+
+    } else {
+      replies.end(GrpcStatus.of(failure));
+    }
+  }
+
+  private void sendReplies() {
+    while (!inFlight.isEmpty() && inFlight.getFirst().isDone) {
+      Renewal renewal = inFlight.removeFirst();
+      replies.send(renewal.reply.build());
+      if (renewal.isPipelined) {
+        memory.release(RENEWAL_BYTES);
+      } else {
+        replies.proceed();
+      }
+    }
+    if (hasAllRequests && inFlight.isEmpty()) {
+      replies.end(GrpcStatus.OK);
+    } else if (isStopping && inFlight.isEmpty()) {
+      replies.end(GrpcStatus.of(UnavailableException.Reason.STOPPED));
+    }
+  }
+
+  @Override
+  public boolean endAfterReplies() {
+    isStopping = true;
+    return !inFlight.isEmpty();
+  }
+
+  @Override
+  public void onRequestsEnd() {
+    hasAllRequests = true;
+    sendReplies();
+  }
+
+  private void end() {
+
+    memory.release(RENEWAL_BYTES * inFlight.stream().filter(each -> each.isPipelined).count());
+    inFlight.clear();
+  }
+}

@@ -1,0 +1,216 @@
+package conclave.etcd.lock;
+
+import com.google.protobuf.Message;
+import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.rpc.ReplyStream;
+import conclave.etcd.watch.KeyWatcher;
+import conclave.etcd.watch.TranslatedEvent;
+import conclave.etcd.watch.WatchHub;
+import conclave.etcd.watch.WatcherOwner;
+import conclave.etcd.wire.WatchCreateRequest;
+import conclave.keyspace.Compare;
+import conclave.keyspace.KeyRange;
+import conclave.keyspace.KeyValue;
+import conclave.keyspace.Keyspace;
+import conclave.keyspace.KeyspaceService;
+import conclave.keyspace.Reply;
+import conclave.keyspace.Request;
+import conclave.keyspace.UnavailableException.Reason;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's place in the queue for a lock or an election, with the keys of etcd's own clients:
+ * each has a key below the name, which belongs to its lease, and the oldest key has its turn.
+ * Belongs to one event loop.
+ */
+final class LockQueueEntry implements WatcherOwner {
+  /** The time to live of a lease that the client leaves to the server. */
+  private static final long TTL_SECONDS = 60;
+
+  private static final WatchCreateRequest ONLY_DELETES =
+      WatchCreateRequest.newBuilder().addFilters(WatchCreateRequest.FilterType.NOPUT).build();
+
+  private final KeyspaceService service;
+  private final EtcdOptions options;
+  private final WatchHub hub;
+  private final ReplyStream replies;
+  private final byte[] name;
+  private final byte[] value;
+  private final BiFunction<LockQueueEntry, Long, Message> answer;
+  private byte[] key = {};
+  private long lease;
+  private long createRevision;
+
+  /** While the client waits: the watchers of the preceding key and of its own. */
+  private List<KeyWatcher> watchers = List.of();
+
+  private boolean isSettled;
+
+  /**
+   * @param answer makes the answer with the revision of its header
+   */
+  LockQueueEntry(
+      KeyspaceService service,
+      EtcdOptions options,
+      WatchHub hub,
+      ReplyStream replies,
+      byte[] name,
+      byte[] value,
+      BiFunction<LockQueueEntry, Long, Message> answer) {
+    this.service = service;
+    this.options = options;
+    this.hub = hub;
+    this.replies = replies;
+    this.name = name;
+    this.value = value;
+    this.answer = answer;
+    hub.open();
+    replies.onEnd(this::end);
+  }
+
+  byte[] key() {
+    return key;
+  }
+
+  long lease() {
+    return lease;
+  }
+
+  long createRevision() {
+    return createRevision;
+  }
+
+  /** Joins the queue with the client's lease, or with a new one if it is 0. */
+  void start(long withLease) {
+    if (withLease != 0) {
+      join(withLease);
+      return;
+    }
+    long chosen = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    replies.await(
+        replies.execute(new Request.LeaseGrant(chosen, TTL_SECONDS)),
+        reply -> {
+          if (!isRefused(reply)) {
+            join(chosen);
+          }
+        });
+  }
+
+  /** Unlike {@link ReplyStream#execute}, also after the call's end: its key must be deleted. */
+  private CompletionStage<Reply> execute(Request request) {
+    return service.execute(new Request.As(replies.user(), request));
+  }
+
+  private boolean isRefused(Reply reply) {
+    if (reply instanceof Reply.Refused refused) {
+      replies.end(GrpcStatus.of(refused.refusal()));
+      return true;
+    }
+    return false;
+  }
+
+  private void join(long withLease) {
+    lease = withLease;
+    key = LockKeys.key(name, lease);
+    Request.Put put = new Request.Put(key, value, lease, false, false, false);
+    Request.Range get = Request.Range.of(KeyRange.of(key));
+    Compare isNew = Compare.number(key, Compare.Target.CREATE, Compare.Result.EQUAL, 0);
+    replies.await(
+        replies.execute(new Request.Txn(List.of(isNew), List.of(put), List.of(get))),
+        reply -> {
+          if (isRefused(reply)) {
+            return;
+          }
+          Reply.Txn txn = (Reply.Txn) reply;
+          if (txn.succeeded()) {
+            createRevision = txn.revision();
+            check();
+          } else {
+            KeyValue existing = ((Reply.Range) txn.replies().get(0)).kvs().get(0);
+            createRevision = existing.createRevision();
+            if (Arrays.equals(existing.value(), value)) {
+              check();
+            } else {
+              replies.await(execute(put), changed -> check());
+            }
+          }
+        });
+  }
+
+  /** Answers the client if it is the first, or waits for the one before it. */
+  private void check() {
+    if (isSettled) {
+      leave();
+      return;
+    }
+    Keyspace keyspace = hub.update();
+    if (keyspace.isReleased()) {
+      replies.end(GrpcStatus.of(Reason.NO_LEADER));
+      return;
+    }
+    KeyValue own = find(keyspace, Request.Range.of(KeyRange.of(key)));
+    // A key that was deleted and created again has a later place in the queue.
+    if (own == null || own.createRevision() != createRevision) {
+      replies.end(new GrpcStatus(GrpcStatus.UNKNOWN, "mutex: session is expired"));
+      return;
+    }
+    KeyValue before = find(keyspace, LockKeys.lastBefore(name, createRevision));
+    if (before == null) {
+      isSettled = true;
+      replies.reply(answer.apply(this, keyspace.revision()));
+      return;
+    }
+    watchers = List.of(watcher(before.key(), keyspace), watcher(key, keyspace));
+    watchers.forEach(hub::add);
+  }
+
+  private KeyWatcher watcher(byte[] watched, Keyspace after) {
+    return new KeyWatcher(this, 0, KeyRange.of(watched), after.revision() + 1, ONLY_DELETES);
+  }
+
+  /** Returns false if the client wasn't waiting. */
+  private boolean stopWaiting() {
+    boolean wasWaiting = !watchers.isEmpty();
+    watchers.forEach(hub::remove);
+    watchers = List.of();
+    return wasWaiting;
+  }
+
+  private @Nullable KeyValue find(Keyspace keyspace, Request.Range request) {
+    return keyspace.read(request, options.keyspace()) instanceof Reply.Range range
+            && !range.kvs().isEmpty()
+        ? range.kvs().get(0)
+        : null;
+  }
+
+  @Override
+  public void deliver(KeyWatcher watcher, List<TranslatedEvent> events, long nextRevision) {
+    suspend(watcher, nextRevision);
+  }
+
+  @Override
+  public void suspend(KeyWatcher watcher, long nextRevision) {
+    if (stopWaiting()) {
+      replies.eventLoop().execute(this::check);
+    }
+  }
+
+  /** The call has ended: a client that still waits leaves the queue. */
+  private void end() {
+    if (stopWaiting()) {
+      leave();
+    }
+    isSettled = true;
+    hub.close();
+  }
+
+  private void leave() {
+    execute(LockKeys.deleteIfCreatedAt(key, createRevision));
+  }
+}
