@@ -11,6 +11,15 @@ public final class MemberReset {
   private MemberReset() {}
 
   /**
+   * Fails as {@link #run} does if the member runs.
+   *
+   * @throws conclave.storage.StorageException if its directories are locked
+   */
+  public static void checkStopped(ServerConfig config) {
+    Storage.open(PartFactory.storageOptions(config), new RealDisk()).close();
+  }
+
+  /**
    * See {@link Storage#reset}.
    *
    * @throws conclave.storage.StorageException if the member runs, or its files can't be moved

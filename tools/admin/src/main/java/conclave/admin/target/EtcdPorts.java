@@ -125,19 +125,27 @@ final class EtcdPorts {
   }
 
   private Optional<Contact> contactAnnounced(Announcement said) {
+    Optional<Contact> contact =
+        Queries.first(
+            said.etcdCandidates(),
+            url ->
+                contact(target.endpoint(url))
+                    .filter(found -> said.etcdClusterId().equals(found.clusterId())));
+    if (contact.isEmpty()) {
+      obstacles.add(said.reached() + obstacle(said));
+    }
+    return contact;
+  }
+
+  private static String obstacle(Announcement said) {
     List<URI> candidates = said.etcdCandidates();
     if (!said.namesPorts()) {
-      obstacles.add(
-          said.reached()
-              + " is older than 0.4.0, and doesn't name its port for etcd; give that port instead");
-    } else if (candidates.isEmpty()) {
-      obstacles.add(said.reached() + " has no port for etcd's clients; set etcdClientPort");
+      return " is older than 0.4.0, and doesn't name its port for etcd; give that port instead";
     }
-    return Queries.first(
-        candidates,
-        url ->
-            contact(target.endpoint(url))
-                .filter(found -> said.etcdClusterId().equals(found.clusterId())));
+    return candidates.isEmpty()
+        ? " has no port for etcd's clients; set etcdClientPort"
+        : " has its port for etcd at %s, which can't be reached from here; check its address and TLS"
+            .formatted(candidates.get(candidates.size() - 1));
   }
 
   private static void requireCluster(HttpEndpoint port, @Nullable String clusterId)

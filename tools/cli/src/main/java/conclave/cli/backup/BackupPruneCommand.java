@@ -1,5 +1,7 @@
 package conclave.cli.backup;
 
+import conclave.recipes.json.Json;
+import java.util.List;
 import conclave.admin.text.Moment;
 import conclave.admin.text.Sizes;
 import conclave.backup.repository.BackupFile;
@@ -28,11 +30,29 @@ final class BackupPruneCommand extends RepositoryCommand {
   @Option(names = "--dry-run", description = "Only list the files.")
   boolean dryRun;
 
+  @Option(names = "--json", description = "Print one JSON object with the files.")
+  boolean json;
+
   @Override
   int run(Repository repository) throws IOException, CommandFailure {
     long nowMs = System.currentTimeMillis();
     long cutoffMs = nowMs - BackupCommand.retention(keep).toMillis();
     Pruning.Plan plan = Pruning.plan(repository, cutoffMs, nowMs);
+    if (!dryRun) {
+      Pruning.execute(repository, plan);
+    }
+    long bytes = plan.expired().stream().mapToLong(BackupFile::storedBytes).sum();
+    if (json) {
+      print(
+          Json.line(
+              Json.object(
+                  "dryRun", dryRun,
+                  "keptCopies", plan.bases().stream().map(BackupFile::name).toList(),
+                  "expired", plan.expired().stream().map(BackupFile::name).toList(),
+                  "unlisted", List.copyOf(plan.leftovers()),
+                  "bytes", bytes)));
+      return ExitCode.DONE;
+    }
     plan.bases()
         .forEach(
             base ->
@@ -40,15 +60,13 @@ final class BackupPruneCommand extends RepositoryCommand {
     if (dryRun) {
       plan.expired().forEach(file -> print("delete " + file.name()));
       plan.leftovers().forEach(name -> print("delete " + name + ": not in the index"));
-    } else {
-      Pruning.execute(repository, plan);
     }
     print(
         "%s %s expired files (%s) and %s unlisted ones."
             .formatted(
                 dryRun ? "Would delete" : "Deleted",
                 plan.expired().size(),
-                Sizes.text(plan.expired().stream().mapToLong(BackupFile::storedBytes).sum()),
+                Sizes.text(bytes),
                 plan.leftovers().size()));
     return ExitCode.DONE;
   }

@@ -1,5 +1,7 @@
 package conclave.cli.backup;
 
+import conclave.recipes.json.Json;
+import picocli.CommandLine.Option;
 import conclave.backup.repository.Repository;
 import conclave.backup.repository.Verification;
 import conclave.cli.common.ExitCode;
@@ -13,13 +15,25 @@ import picocli.CommandLine.Command;
         "Checks all checksums and digests. It needs the heap of a server. The exit code is 1 after a problem.",
     footer = "  conclave backup verify /backup/zk")
 final class BackupVerifyCommand extends RepositoryCommand {
+  @Option(names = "--json", description = "Print the result as JSON.")
+  boolean json;
+
   @Override
   int run(Repository repository) throws IOException {
     Verification.Result result = Verification.of(repository);
-    result.problems().forEach(RepositoryCommand::print);
-    print(
-        "Files: %s. Replayed transactions: %s. Problems: %s."
-            .formatted(result.files(), result.transactions(), result.problems().size()));
+    if (json) {
+      print(
+          Json.line(
+              Json.object(
+                  "files", result.files(),
+                  "transactions", result.transactions(),
+                  "problems", result.problems())));
+    } else {
+      result.problems().forEach(RepositoryCommand::print);
+      print(
+          "Files: %s. Replayed transactions: %s. Problems: %s."
+              .formatted(result.files(), result.transactions(), result.problems().size()));
+    }
     return result.problems().isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
   }
 }

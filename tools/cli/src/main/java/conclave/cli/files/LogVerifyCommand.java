@@ -1,5 +1,7 @@
 package conclave.cli.files;
 
+import conclave.recipes.json.Json;
+import picocli.CommandLine.Option;
 import conclave.admin.text.Sizes;
 import conclave.cli.common.ExitCode;
 import conclave.protocol.MalformedRecordException;
@@ -27,7 +29,10 @@ final class LogVerifyCommand extends FileCommand {
       description = "Log files in chronological order, or a data directory.")
   List<Path> files = new ArrayList<>();
 
-  private int problems;
+  @Option(names = "--json", description = "Print one JSON object for each file.")
+  boolean json;
+
+  private final List<String> problems = new ArrayList<>();
 
   /** The last transaction so far; -1 before the first one. */
   private long lastZxid = -1;
@@ -40,15 +45,16 @@ final class LogVerifyCommand extends FileCommand {
         verify(all.get(i), log, i == all.size() - 1);
       }
     }
-    if (problems > 0) {
+    if (!problems.isEmpty()) {
       warn(
-          Texts.count(problems, "problem")
+          Texts.count(problems.size(), "problem")
               + ". \"conclave log recover FILE\" copies the intact part into a new file.");
     }
-    return problems == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+    return problems.isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
   }
 
   private void verify(Path file, LogFile log, boolean last) throws IOException {
+    int earlierProblems = problems.size();
     long entries = 0;
     long firstZxid = -1;
     LogItem item = log.next();
@@ -68,6 +74,18 @@ final class LogVerifyCommand extends FileCommand {
         }
       }
       item = log.next();
+    }
+    if (json) {
+      print(
+          Json.line(
+              Json.object(
+                  "file", file.toString(),
+                  "transactions", entries,
+                  "firstZxid", entries == 0 ? null : Texts.hex(firstZxid),
+                  "lastZxid", entries == 0 ? null : Texts.hex(lastZxid),
+                  "bytes", item.offset(),
+                  "problems", problems.subList(earlierProblems, problems.size()))));
+      return;
     }
     print(
         file
@@ -123,7 +141,7 @@ final class LogVerifyCommand extends FileCommand {
   }
 
   private void problem(String what) {
-    problems++;
+    problems.add(what);
     warn(what);
   }
 

@@ -1,5 +1,6 @@
 package conclave.cli.files;
 
+import conclave.recipes.json.Json;
 import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -49,6 +50,9 @@ public final class PurgeCommand extends FileCommand {
   @Option(names = "--dry-run", description = "Only print what would be deleted.")
   boolean dryRun;
 
+  @Option(names = "--json", description = "Print one JSON object with the files.")
+  boolean json;
+
   @Override
   int run() throws IOException, CommandFailure {
     if (count < FEWEST) {
@@ -61,10 +65,17 @@ public final class PurgeCommand extends FileCommand {
     long bytes = 0;
     for (Path file : files) {
       bytes += Files.size(file);
-      print((dryRun ? "would delete " : "deleting ") + file);
+      if (!json) {
+        print((dryRun ? "would delete " : "deleting ") + file);
+      }
     }
     if (!dryRun && !files.isEmpty()) {
       found.purge(count);
+    }
+    if (json) {
+      List<String> names = files.stream().map(Path::toString).toList();
+      print(Json.line(Json.object("dryRun", dryRun, "files", names, "bytes", bytes)));
+      return ExitCode.DONE;
     }
     print(
         files.isEmpty()

@@ -1,5 +1,6 @@
 package conclave.cli.files;
 
+import java.util.stream.Stream;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.server.MemberReset;
@@ -38,10 +39,20 @@ public final class ResetMemberCommand extends FileCommand {
               + "that the running members lack are lost for the ensemble.")
   boolean mayVote;
 
+  @Option(names = "--dry-run", description = "Only print which files would be moved.")
+  boolean dryRun;
+
   @Override
   int run() throws IOException, CommandFailure {
     ServerConfig config = configuration();
     checkExists(config.directories().dataDir());
+    if (dryRun) {
+      MemberReset.checkStopped(config);
+      Stream.of(config.directories().dataDir(), config.directories().dataLogDir())
+          .distinct()
+          .forEach(each -> print("Would move the files in " + each.resolve("version-2") + " aside."));
+      return ExitCode.DONE;
+    }
     List<Path> places = MemberReset.run(config, mayVote);
     print(
         places.isEmpty()

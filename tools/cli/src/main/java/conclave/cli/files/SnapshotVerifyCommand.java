@@ -1,5 +1,8 @@
 package conclave.cli.files;
 
+import conclave.recipes.json.Json;
+import picocli.CommandLine.Option;
+import java.util.Map;
 import conclave.cli.common.ExitCode;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
@@ -39,6 +42,9 @@ final class SnapshotVerifyCommand extends FileCommand {
   @Parameters(arity = "1..*", paramLabel = "FILE", description = "Snapshots, or a data directory.")
   List<Path> files = new ArrayList<>();
 
+  @Option(names = "--json", description = "Print one JSON object for each file.")
+  boolean json;
+
   @Override
   int run() throws IOException {
     int bad = 0;
@@ -67,17 +73,12 @@ final class SnapshotVerifyCommand extends FileCommand {
   private boolean areGoodKeys(Path file) {
     try {
       Keyspace keyspace = KeyFiles.read(disk(), file);
-      print(
-          file
-              + ": "
-              + Texts.count(keyspace.keyCount(), "key")
-              + ", revision "
-              + keyspace.revision()
-              + ", intact");
-      return true;
+      return intact(
+          file,
+          Texts.count(keyspace.keyCount(), "key") + ", revision " + keyspace.revision(),
+          Json.object("keys", keyspace.keyCount(), "revision", keyspace.revision()));
     } catch (IOException e) {
-      warn(e.getMessage() + ". Servers skip it and start with an older file.");
-      return false;
+      return damaged(file, e.getMessage() + ". Servers skip it and start with an older file.");
     }
   }
 
@@ -91,38 +92,50 @@ final class SnapshotVerifyCommand extends FileCommand {
       SnapshotFile.open(disk(), file).read(counts);
       backup = Backup.read(disk(), file, restoreFor(file, counts));
     } catch (DamagedException e) {
-      warn(
+      return damaged(
+          file,
           e.getMessage()
               + " (after "
               + Texts.count(counts.nodes, "znode")
               + "). Servers skip it and start with an older snapshot.");
-      return false;
     }
-    String keys = "";
+    Integer keys = null;
     try {
       ReplicatedKeys restored = backup.restorableState().keys();
       if (restored.keyspace() != Keyspace.EMPTY) {
-        keys = ", " + Texts.count(restored.keyspace().keyCount(), "key");
+        keys = restored.keyspace().keyCount();
       }
     } catch (DamagedException refusal) {
       // A start takes the zxid from the name, and the keys from another file.
       if (SnapshotFile.zxidInName(file) < 0 || (backup.lacksKeys() && !isBesideKeys(file))) {
-        warn(sentence(String.valueOf(refusal.getMessage())));
-        return false;
+        return damaged(file, sentence(String.valueOf(refusal.getMessage())));
       }
       if (isArgument) {
         warn(file + " is usable only in a data directory; /commands/restore refuses it.");
       }
     }
-    print(
-        file
-            + ": "
-            + Texts.count(counts.nodes, "znode")
+    return intact(
+        file,
+        Texts.count(counts.nodes, "znode")
             + ", "
             + Texts.count(counts.sessions, "session")
-            + keys
-            + ", intact");
+            + (keys == null ? "" : ", " + Texts.count(keys, "key")),
+        Json.object("znodes", counts.nodes, "sessions", counts.sessions, "keys", keys));
+  }
+
+  private boolean intact(Path file, String content, Map<String, @Nullable Object> fields) {
+    Map<String, @Nullable Object> object = Json.object("file", file.toString(), "intact", true);
+    object.putAll(fields);
+    print(json ? Json.line(object) : file + ": " + content + ", intact");
     return true;
+  }
+
+  private boolean damaged(Path file, String problem) {
+    warn(problem);
+    if (json) {
+      print(Json.line(Json.object("file", file.toString(), "intact", false, "problem", problem)));
+    }
+    return false;
   }
 
   /** Loads the tree as a restore does, if it fits into this command's heap. */

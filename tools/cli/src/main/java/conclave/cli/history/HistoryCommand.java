@@ -1,5 +1,6 @@
 package conclave.cli.history;
 
+import conclave.recipes.json.Json;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -44,6 +45,9 @@ public final class HistoryCommand implements Callable<Integer> {
   @Option(names = "-v", description = "Print the complete data.")
   boolean verbose;
 
+  @Option(names = "--json", description = "Print one JSON object for each change.")
+  boolean json;
+
   @Mixin SourceOptions source = new SourceOptions();
   @Mixin KeyOptions keys = new KeyOptions();
 
@@ -61,10 +65,10 @@ public final class HistoryCommand implements Callable<Integer> {
     try {
       if (range == null) {
         Predicate<String> selected = selection(SourceOptions.path(typed));
-        Changes.ofZnodes(source.open(), selected, new Printer<>(out, text::of));
+        Changes.ofZnodes(source.open(), selected, new Printer<>(out, text::of, ChangeJson::of));
       } else {
         Changes.ofKeys(
-            source.open(), range, new Printer<>(out, (session, event) -> text.of(event)));
+            source.open(), range, new Printer<>(out, (session, event) -> text.of(event), ChangeJson::of));
       }
     } finally {
       out.flush();
@@ -86,16 +90,18 @@ public final class HistoryCommand implements Callable<Integer> {
   private final class Printer<T> implements Changes.Listener<T> {
     private final PrintStream out;
     private final BiFunction<Long, T, String> text;
+    private final BiFunction<TxnHeader, T, Object> object;
 
-    Printer(PrintStream out, BiFunction<Long, T, String> text) {
+    Printer(PrintStream out, BiFunction<Long, T, String> text, BiFunction<TxnHeader, T, Object> object) {
       this.out = out;
+      this.object = object;
       this.text = text;
     }
 
     @Override
     public void changed(TxnHeader header, T change) {
       out.println(
-          String.join(
+          json ? Json.line(object.apply(header, change)) : String.join(
               "  ",
               Zxid.hex(header.zxid()),
               Moment.text(header.timeMs()),
