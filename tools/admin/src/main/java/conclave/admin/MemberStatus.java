@@ -106,6 +106,11 @@ public record MemberStatus(
         MemberIdentity.UNKNOWN);
   }
 
+  /** Returns the zxid in a response to {@code srvr}; 0 without one. */
+  public static long zxidIn(String answer) {
+    return parse("", answer).zxid();
+  }
+
   private static String problem(String answer) {
     if (answer.contains("not currently serving")) {
       return NOT_SERVING;

@@ -3,21 +3,17 @@ package conclave.cli;
 import static java.util.Objects.requireNonNullElse;
 
 import conclave.admin.target.Target;
-import conclave.cli.common.ClientSasl;
-import conclave.cli.common.ClientTls;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.history.SourceOptions;
-import conclave.cli.shell.OneCommand;
-import conclave.client.ClientOptions;
-import conclave.client.ConnectString;
-import conclave.client.TlsOptions;
 import conclave.console.Console;
 import conclave.console.ConsoleOptions;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.web.JsonEndpoint;
 import conclave.history.Archive;
+import conclave.protocol.HostPort;
 import conclave.server.Signals;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ConsoleSettings;
@@ -25,20 +21,18 @@ import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,9 +55,8 @@ final class ConsoleCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "HOSTS",
-      description =
-          "All servers. Default: $CONCLAVE_SERVER, else " + OneCommand.DEFAULT_SERVERS + ".")
-  String hosts = requireNonNullElse(System.getenv("CONCLAVE_SERVER"), "");
+      description = "The servers, as for --server. The console finds the other members from them.")
+  @Nullable String hosts;
 
   @Option(names = "--port", paramLabel = "PORT", description = "The console's port. Default: 2180.")
   int port = Consoles.DEFAULT_PORT;
@@ -94,13 +87,14 @@ final class ConsoleCommand implements Callable<Integer> {
       names = "--admin",
       paramLabel = "PORT|URLS|off",
       description =
-          "The AdminServers: their port, or a URL for each server, separated by commas. Default: 8080.")
-  String admin = "8080";
+          "The AdminServers: their port, or a URL for each server, separated by commas. Default: what each server names, else 8080.")
+  @Nullable String admin;
 
   @Option(
       names = "--etcd",
       paramLabel = "URL",
-      description = "A server's port for clients of etcd. Default: none.")
+      description =
+          "A member's port for clients of etcd, which enables keys. Other members stand in for it.")
   @Nullable String etcd;
 
   @Option(
@@ -122,6 +116,7 @@ final class ConsoleCommand implements Callable<Integer> {
   @Nullable Path clientAuthorities;
 
   @Mixin SourceOptions source = new SourceOptions();
+  @Mixin TargetOptions connection = new TargetOptions();
 
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
@@ -139,15 +134,11 @@ final class ConsoleCommand implements Callable<Integer> {
   Console open() throws CommandFailure {
     try {
       ServerConfig config = settings();
-      ClientOptions client = ClientSasl.addTo(ClientTls.addTo(ClientOptions.defaults()));
-      Backend backend =
-          Consoles.backend(hosts.isBlank() ? OneCommand.DEFAULT_SERVERS : hosts, client, config);
-      List<Member> members =
-          members(ConnectString.parse(backend.servers()).servers(), client.tls());
-      Target keys =
-          etcd == null
-              ? null
-              : Target.of(backend.servers(), client).withEtcd(List.of(ConsoleSettings.url(etcd)));
+      Target target = connection.target(hosts);
+      Backend backend = Consoles.backend(target.servers(), target.options(), config);
+      List<Member> members = members(target);
+      List<URI> ports = etcd == null ? target.etcd() : List.of(ConsoleSettings.url(etcd));
+      Target keys = ports.isEmpty() ? null : target.withoutCredentials().withEtcd(ports);
       Archive archive = source.isGiven() ? source.open() : null;
       return Consoles.open(
           config, bound -> new ConsoleOptions(bound, backend, () -> members, keys, archive));
@@ -164,7 +155,7 @@ final class ConsoleCommand implements Callable<Integer> {
   }
 
   /** Reads the options as a server's settings, so that both have the same checks and key stores. */
-  private ServerConfig settings() throws ConfigException {
+  private ServerConfig settings() throws ConfigException, CommandFailure {
     Map<String, String> settings =
         new LinkedHashMap<>(
             Map.of("dataDir", "unused", "clientPort", "0", "client.certReload", "true"));
@@ -184,42 +175,48 @@ final class ConsoleCommand implements Callable<Integer> {
     set.accept("ssl.keyStore.location", keyStore);
     set.accept("ssl.keyStore.passwordPath", passwordFile);
     set.accept("ssl.trustStore.location", clientAuthorities);
-    return ZooCfg.withoutFile(
-        settings,
-        Stream.of("jute.maxbuffer", "zookeeper.DigestAuthenticationProvider.digestAlg")
-            .filter(System.getProperties()::containsKey)
-            .collect(Collectors.toMap(name -> name, System::getProperty)));
+    Map<String, String> properties = new HashMap<>();
+    for (String name :
+        List.of("jute.maxbuffer", "zookeeper.DigestAuthenticationProvider.digestAlg")) {
+      String value = connection.property(name);
+      if (value != null) {
+        properties.put(name, value);
+      }
+    }
+    return ZooCfg.withoutFile(settings, properties);
   }
 
-  private List<Member> members(List<InetSocketAddress> servers, @Nullable TlsOptions tls) {
+  private List<Member> members(Target target) {
+    List<HostPort> servers = target.listed();
     if (servers.isEmpty()) {
       throw new IllegalArgumentException(
           "List the servers; the console doesn't look up srv: names");
     }
     return IntStream.range(0, servers.size())
-        .mapToObj(i -> new Member(servers.get(i), commands(servers, i, tls)))
+        .mapToObj(i -> new Member(servers.get(i), commands(target, i), admin == null))
         .toList();
   }
 
-  private @Nullable JsonEndpoint commands(
-      List<InetSocketAddress> servers, int index, @Nullable TlsOptions tls) {
-    String host = servers.get(index).getHostString();
-    if (admin.equals("off")) {
+  private @Nullable JsonEndpoint commands(Target target, int index) {
+    List<HostPort> servers = target.listed();
+    String host = servers.get(index).host();
+    String given = requireNonNullElse(admin, "8080");
+    if (given.equals("off")) {
       return null;
     }
-    if (admin.matches("\\d{1,5}") && Integer.parseInt(admin) <= 65_535) {
+    if (given.matches("\\d{1,5}") && Integer.parseInt(given) <= 65_535) {
       // One port can't belong to several servers on a host.
-      boolean sharesHost =
-          servers.stream().filter(each -> each.getHostString().equals(host)).count() > 1;
+      boolean sharesHost = servers.stream().filter(each -> each.host().equals(host)).count() > 1;
       return sharesHost
           ? null
-          : Consoles.endpoint(host, Integer.parseInt(admin), "/commands", null);
+          : Consoles.endpoint(host, Integer.parseInt(given), "/commands", null);
     }
-    String[] urls = admin.split(",", -1);
+    String[] urls = given.split(",", -1);
     if (urls.length != servers.size()) {
       throw new IllegalArgumentException("--admin needs a port, off, or one URL for each server");
     }
     URI url = ConsoleSettings.url(urls[index]);
-    return new JsonEndpoint(url.getPath().length() > 1 ? url : url.resolve("/commands"), tls);
+    return new JsonEndpoint(
+        target.endpoint(url.getPath().length() > 1 ? url : url.resolve("/commands")));
   }
 }

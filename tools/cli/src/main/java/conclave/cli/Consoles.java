@@ -1,5 +1,7 @@
 package conclave.cli;
 
+import conclave.admin.target.Hosts;
+import conclave.admin.target.HttpEndpoint;
 import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
@@ -61,12 +63,14 @@ final class Consoles {
 
   static Backend backend(String servers, ClientOptions client, ServerConfig config) {
     return new Backend(
-        servers, client, config.security().digestAlgorithm(), config.limits().juteMaxBufferBytes());
+        Target.of(servers, client),
+        config.security().digestAlgorithm(),
+        config.limits().juteMaxBufferBytes());
   }
 
   /** Returns the address that a port is bound to, or {@code otherwise} if it is bound to all. */
   static String host(@Nullable String bound, String otherwise) {
-    return bound == null || bound.matches("[\\[\\]0.:]*") ? otherwise : bound;
+    return bound == null || Hosts.isWildcard(bound) ? otherwise : bound;
   }
 
   static String address(String host, int port) {
@@ -75,7 +79,8 @@ final class Consoles {
 
   static JsonEndpoint endpoint(String host, int port, String path, @Nullable TlsOptions tls) {
     return new JsonEndpoint(
-        URI.create((tls == null ? "http://" : "https://") + address(host, port) + path), tls);
+        new HttpEndpoint(
+            URI.create((tls == null ? "http://" : "https://") + address(host, port) + path), tls));
   }
 
   /** Returns a target that begins with one port for etcd. */

@@ -143,7 +143,7 @@ final class ServerConsole {
             > 1;
     return new Member(
         client == null || clientTls != null
-            ? InetSocketAddress.createUnresolved(host, self().address().getPort())
+            ? InetSocketAddress.createUnresolved(host, self().address().port())
             : InetSocketAddress.createUnresolved(Consoles.host(client.host(), host), client.port()),
         sharesHost ? null : admin(host));
   }

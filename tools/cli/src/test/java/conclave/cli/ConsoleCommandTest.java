@@ -156,10 +156,10 @@ class ConsoleCommandTest {
       assertThat(call("GET", "/acls/bobs", "")).contains("\"bob\"").doesNotContain("x509");
 
       assertThat(call("GET", "/keys", "")).contains("names");
-      JsonEndpoint etcd = Consoles.endpoint("127.0.0.1", etcdPort, "/v3/auth", tls);
-      etcd.post("/user/add", "", Map.of("name", "root", "password", "r"), CallMemory.unlimited());
-      etcd.post("/user/grant", "", Map.of("user", "root", "role", "root"), CallMemory.unlimited());
-      etcd.post("/enable", "", Map.of(), CallMemory.unlimited());
+      RawEtcd etcd = new RawEtcd(Consoles.endpoint("127.0.0.1", etcdPort, "", tls).port());
+      etcd.call("auth/user/add", "name", "root", "password", "r");
+      etcd.call("auth/user/grant", "user", "root", "role", "root");
+      etcd.call("auth/enable");
       assertThat(call("GET", "/keys", "")).contains("unauthenticated");
     }
   }

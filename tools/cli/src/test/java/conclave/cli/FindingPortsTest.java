@@ -39,7 +39,8 @@ class FindingPortsTest {
       List<Integer> all =
           ensemble.etcdEndpoints().stream().map(url -> URI.create(url).getPort()).toList();
       ThreeMembers.put(ensemble.etcdEndpoint(1));
-      Target second = Target.of("127.0.0.1:" + hung.getLocalPort() + "," + ensemble.connectString(2));
+      Target second =
+          Target.of("127.0.0.1:" + hung.getLocalPort() + "," + ensemble.connectString(2));
       Await.until("all members are advertised", () -> ports(second).containsAll(all));
 
       assertThat(ports(second)).hasSize(3).startsWith(all.get(1));
@@ -57,10 +58,14 @@ class FindingPortsTest {
   void anAdvertisedPortOfAnotherClusterIsNotUsed() {
     try (TestServer foreign = TestServer.start(WITH_ETCD);
         TestServer server =
-            TestServer.start(WITH_ETCD[0], WITH_ETCD[1], "etcdAdvertisedClientUrl=" + url(foreign))) {
+            TestServer.start(
+                WITH_ETCD[0], WITH_ETCD[1], "etcdAdvertisedClientUrl=" + url(foreign))) {
       List<HttpEndpoint> found = Target.of(url(server)).etcdPorts();
-      assertThat(found).map(port -> port.url().toString()).containsExactly(url(server), url(foreign));
-      assertThatThrownBy(() -> found.get(1).post("/v3/kv/put", Map.of(), "{}".getBytes(UTF_8), 60_000))
+      assertThat(found)
+          .map(port -> port.url().toString())
+          .containsExactly(url(server), url(foreign));
+      assertThatThrownBy(
+              () -> found.get(1).post("/v3/kv/put", Map.of(), "{}".getBytes(UTF_8), 60_000))
           .isInstanceOf(ConnectException.class)
           .hasMessageContaining("another cluster");
 
@@ -73,7 +78,7 @@ class FindingPortsTest {
   void theServersDoNotStandInForAnEtcdOnAnotherHost() throws Exception {
     try (TestServer server = TestServer.start(WITH_ETCD);
         ClosedPort closed = new ClosedPort()) {
-      URI elsewhere = URI.create("http://127.0.0.2:" + closed.port());
+      URI elsewhere = URI.create("http://" + closed.address().replace("127.0.0.1", "127.0.0.2"));
       assertThat(Target.of(server.connectString()).withEtcd(List.of(elsewhere)).etcdPorts())
           .map(HttpEndpoint::url)
           .containsExactly(elsewhere);

@@ -1,17 +1,22 @@
 package conclave.cli;
 
+import conclave.admin.target.HttpEndpoint;
+import conclave.cli.common.TargetOptions;
 import conclave.harness.Await;
 import conclave.harness.Certificates;
 import conclave.harness.ChildProcess;
 import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
+import conclave.recipes.json.Json;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import picocli.CommandLine;
 
 /**
  * Three server processes whose ports for clients require TLS with a certificate, and whose sessions
@@ -109,6 +114,26 @@ final class SecureEnsemble implements AutoCloseable {
   private void awaitReady(int id) throws Exception {
     HealthCommand probe = HealthCommand.withoutParser(new String[] {host(id) + ":" + adminPort});
     Await.until("server " + id + " is ready", 120_000, () -> probe.call() == 0);
+  }
+
+  /** Enables etcd's users, with one that has the role root. */
+  void requireEtcdLogin(String user, String password) throws Exception {
+    String[] tls = {"--cacert=" + authority, "--cert=" + keyAndCertificate, "-S", address(2)};
+    HttpEndpoint etcd =
+        CommandLine.populateCommand(new TargetOptions(), tls).target().etcdPorts().get(0);
+    call(etcd, "user/add", Json.object("name", user, "password", password));
+    call(etcd, "role/add", Json.object("name", "root"));
+    call(etcd, "user/grant", Json.object("user", user, "role", "root"));
+    call(etcd, "enable", Json.object());
+  }
+
+  private static void call(HttpEndpoint etcd, String method, Object request) throws IOException {
+    byte[] body = Json.line(request).getBytes(StandardCharsets.UTF_8);
+    try (HttpEndpoint.Response response = etcd.post("/v3/auth/" + method, Map.of(), body, 60_000)) {
+      if (response.status() != 200) {
+        throw new IOException(method + ": " + response.json());
+      }
+    }
   }
 
   static String host(int id) {

@@ -36,7 +36,7 @@ record LoginApi(ConsoleOptions options, Visitors visitors, Gateway gateway) {
   private Page info(Call call) {
     return Replies.object(
         "servers",
-        options.backend().servers(),
+        options.backend().own().servers(),
         "readOnly",
         options.port().isReadOnly(),
         "hasKeys",

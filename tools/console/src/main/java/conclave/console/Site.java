@@ -51,9 +51,9 @@ final class Site implements AutoCloseable {
     guard =
         new OriginGuard(
             port.scheme(), port.address().getHostString(), port.origins(), port.corsOrigins());
-    visitors = new Visitors(options.backend());
     router = new Router(workers, memory, options.heap(), port.isReadOnly());
-    Members members = new Members(options.members(), options.backend().client(), workers.probes());
+    Members members = new Members(options.members(), options.backend().own(), workers.probes());
+    visitors = new Visitors(options.backend(), members::servers);
     sampler = new Sampler(members);
     Gateway gateway = new Gateway(options.etcd(), visitors);
     Administrators administrators = new Administrators(visitors, gateway::isRoot);
@@ -75,7 +75,7 @@ final class Site implements AutoCloseable {
     new LeaseApi(gateway).addTo(router);
     new ClientsApi(administrators, members).addTo(router);
     Past past = new Past(options.archive(), administrators, gateway, workers.replays());
-    new HistoryApi(past).addTo(router);
+    new HistoryApi(past, members::lastZxid).addTo(router);
     new UndoApi(past).addTo(router);
     new KeyUndoApi(past).addTo(router);
     sampler.addTo(router);

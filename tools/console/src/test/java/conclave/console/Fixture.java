@@ -3,11 +3,11 @@ package conclave.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.target.HttpEndpoint;
 import conclave.admin.target.Target;
 import conclave.client.ConclaveClient;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
-import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
 import conclave.history.Archive;
@@ -56,11 +56,11 @@ final class Fixture implements AutoCloseable {
   }
 
   static JsonEndpoint endpoint(int port, String path) {
-    return new JsonEndpoint(URI.create("http://127.0.0.1:" + port + path), null);
+    return new JsonEndpoint(new HttpEndpoint(URI.create("http://127.0.0.1:" + port + path), null));
   }
 
   static Target keysAt(JsonEndpoint etcd) {
-    return Target.of(etcd.url().toString()).withEtcd(List.of(etcd.url()));
+    return Target.of(etcd.port().toString()).withEtcd(List.of(etcd.port().url()));
   }
 
   static String base64(String text) {
@@ -69,10 +69,13 @@ final class Fixture implements AutoCloseable {
 
   static Fields call(JsonEndpoint etcd, String method, Object... namesAndValues)
       throws IOException {
-    JsonEndpoint.Answer answer =
-        etcd.post("/v3/" + method, "none", Json.object(namesAndValues), CallMemory.unlimited());
-    assertThat(answer.status()).as(answer.toString()).isEqualTo(200);
-    return answer.json();
+    byte[] body = Json.line(Json.object(namesAndValues)).getBytes(UTF_8);
+    try (HttpEndpoint.Response response =
+        etcd.port().post("/v3/" + method, Map.of(), body, 60_000)) {
+      Map<?, ?> answer = response.json();
+      assertThat(response.status()).as(answer.toString()).isEqualTo(200);
+      return new Fields(answer);
+    }
   }
 
   ConclaveClient connect() {

@@ -3,9 +3,11 @@ package conclave.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.console.access.Backend;
+import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
 import conclave.harness.Await;
 import conclave.harness.Directories;
+import conclave.protocol.HostPort;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +47,12 @@ class HistoryTest {
             new ConsoleOptions(
                 ConsoleOptions.Port.onLoopback(0),
                 Backend.of(fixture.server.connectString()),
-                List::of,
+                () ->
+                    List.of(
+                        new Member(
+                            new HostPort("127.0.0.1", fixture.server.server().clientPort()),
+                            null,
+                            false)),
                 null,
                 new BoundedArchive(copy, copy)))) {
       assertThat(new Api(stale.url(), Map.of()).get("history/late").ok().text())

@@ -37,7 +37,7 @@ final class ThreeServers implements AutoCloseable {
               "syncLimit=15",
               "autopurge.purgeInterval=1",
               "admin.serverPort=" + adminPort,
-              "etcdClientPort=" + (id == 1 ? etcd.url().getPort() : 0)));
+              "etcdClientPort=" + (id == 1 ? etcd.port().url().getPort() : 0)));
       server.writeMyId(id);
       Servers.start(server, Servers.class.getName(), settings);
       servers.add(server);

@@ -20,7 +20,7 @@ public final class Queries {
   }
 
   /** Returns the first answer that arrives, and doesn't wait for the other servers. */
-  static <S, A> Optional<A> first(Collection<S> servers, Function<S, Optional<A>> query) {
+  public static <S, A> Optional<A> first(Collection<S> servers, Function<S, Optional<A>> query) {
     CompletableFuture<Optional<A>> first = new CompletableFuture<>();
     CompletableFuture<?>[] all =
         servers.stream()

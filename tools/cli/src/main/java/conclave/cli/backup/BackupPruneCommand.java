@@ -1,7 +1,5 @@
 package conclave.cli.backup;
 
-import conclave.recipes.json.Json;
-import java.util.List;
 import conclave.admin.text.Moment;
 import conclave.admin.text.Sizes;
 import conclave.backup.repository.BackupFile;
@@ -9,7 +7,9 @@ import conclave.backup.repository.Pruning;
 import conclave.backup.repository.Repository;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.recipes.json.Json;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -1,12 +1,12 @@
 package conclave.cli.backup;
 
-import conclave.recipes.json.Json;
-import picocli.CommandLine.Option;
 import conclave.backup.repository.Repository;
 import conclave.backup.repository.Verification;
 import conclave.cli.common.ExitCode;
+import conclave.recipes.json.Json;
 import java.io.IOException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 @Command(
     name = "verify",

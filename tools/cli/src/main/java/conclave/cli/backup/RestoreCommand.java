@@ -67,6 +67,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private static final Set<String> FOR_IMPORT =
       Set.of(
           "--into",
+          "--server",
           "--auth",
           "--auth-file",
           "--cacert",
@@ -136,7 +137,7 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private int restore() throws CommandFailure, HistoryException {
-    if (into != null) {
+    if (into != null || ensemble.typedServers() != null) {
       return importInto(into);
     }
     if (configFile == null) {
@@ -178,7 +179,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private int importInto(String hosts) throws CommandFailure, HistoryException {
+  private int importInto(@Nullable String hosts) throws CommandFailure, HistoryException {
     for (OptionSpec option : givenOptions()) {
       if (!FOR_IMPORT.contains(option.longestName())) {
         throw new CommandFailure(

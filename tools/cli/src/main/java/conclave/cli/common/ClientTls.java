@@ -1,6 +1,5 @@
 package conclave.cli.common;
 
-import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.protocol.FileText;
 import conclave.server.auth.CommandTls;
@@ -21,17 +20,6 @@ public final class ClientTls {
   private static final String SECURE = "zookeeper.client.secure";
 
   private ClientTls() {}
-
-  /** TEMPORARY */
-  public static @Nullable TlsOptions fromSystemProperties() throws CommandFailure {
-    return read(Profile.of("", System.getProperties()));
-  }
-
-  /** TEMPORARY */
-  public static ClientOptions addTo(ClientOptions options) throws CommandFailure {
-    TlsOptions tls = fromSystemProperties();
-    return tls == null ? options : options.withTls(tls);
-  }
 
   static boolean isSetting(Object property) {
     return property.equals(SECURE) || property.toString().startsWith(PREFIX);

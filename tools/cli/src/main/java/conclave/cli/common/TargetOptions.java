@@ -74,11 +74,6 @@ public final class TargetOptions {
     return servers;
   }
 
-  /** TEMPORARY */
-  public CredentialOptions credentials() {
-    return credentials;
-  }
-
   /** Whether an option, a profile or a variable names servers. */
   public boolean namesServers() throws CommandFailure {
     return given().servers() != null;

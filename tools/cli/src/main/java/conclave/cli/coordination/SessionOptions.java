@@ -6,7 +6,6 @@ import conclave.cli.common.DurationOption;
 import conclave.cli.common.Explain;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
-import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import java.time.Duration;
@@ -57,18 +56,8 @@ public final class SessionOptions {
   }
 
   /** TEMPORARY */
-  public ClientOptions clientOptions() throws CommandFailure {
-    return target().options();
-  }
-
-  /** TEMPORARY */
   public ConclaveClient connect(String hosts) throws CommandFailure {
     return TargetOptions.connect(target().at(hosts));
-  }
-
-  /** TEMPORARY */
-  public conclave.cli.common.CredentialOptions credentials() {
-    return connection.credentials();
   }
 
   /** Converts the failure of a future to a message for the user. */

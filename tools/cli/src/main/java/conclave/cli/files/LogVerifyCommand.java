@@ -1,10 +1,9 @@
 package conclave.cli.files;
 
-import conclave.recipes.json.Json;
-import picocli.CommandLine.Option;
 import conclave.admin.text.Sizes;
 import conclave.cli.common.ExitCode;
 import conclave.protocol.MalformedRecordException;
+import conclave.recipes.json.Json;
 import conclave.storage.log.LogFile;
 import conclave.storage.log.LogItem;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -79,12 +79,18 @@ final class LogVerifyCommand extends FileCommand {
       print(
           Json.line(
               Json.object(
-                  "file", file.toString(),
-                  "transactions", entries,
-                  "firstZxid", entries == 0 ? null : Texts.hex(firstZxid),
-                  "lastZxid", entries == 0 ? null : Texts.hex(lastZxid),
-                  "bytes", item.offset(),
-                  "problems", problems.subList(earlierProblems, problems.size()))));
+                  "file",
+                  file.toString(),
+                  "transactions",
+                  entries,
+                  "firstZxid",
+                  entries == 0 ? null : Texts.hex(firstZxid),
+                  "lastZxid",
+                  entries == 0 ? null : Texts.hex(lastZxid),
+                  "bytes",
+                  item.offset(),
+                  "problems",
+                  problems.subList(earlierProblems, problems.size()))));
       return;
     }
     print(

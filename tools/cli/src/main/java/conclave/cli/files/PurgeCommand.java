@@ -1,9 +1,9 @@
 package conclave.cli.files;
 
-import conclave.recipes.json.Json;
 import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.recipes.json.Json;
 import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;

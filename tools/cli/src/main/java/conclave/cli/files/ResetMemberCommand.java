@@ -1,6 +1,5 @@
 package conclave.cli.files;
 
-import java.util.stream.Stream;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.server.MemberReset;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -50,7 +50,8 @@ public final class ResetMemberCommand extends FileCommand {
       MemberReset.checkStopped(config);
       Stream.of(config.directories().dataDir(), config.directories().dataLogDir())
           .distinct()
-          .forEach(each -> print("Would move the files in " + each.resolve("version-2") + " aside."));
+          .forEach(
+              each -> print("Would move the files in " + each.resolve("version-2") + " aside."));
       return ExitCode.DONE;
     }
     List<Path> places = MemberReset.run(config, mayVote);

@@ -1,11 +1,9 @@
 package conclave.cli.files;
 
-import conclave.recipes.json.Json;
-import picocli.CommandLine.Option;
-import java.util.Map;
 import conclave.cli.common.ExitCode;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
+import conclave.recipes.json.Json;
 import conclave.state.Notices;
 import conclave.state.ReplicatedKeys;
 import conclave.state.Restore;
@@ -22,9 +20,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(

@@ -13,7 +13,9 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Describes a change for programs. {@code before} and {@code after} are null for what is absent. */
+/**
+ * Describes a change for programs. {@code before} and {@code after} are null for what is absent.
+ */
 final class ChangeJson {
   private ChangeJson() {}
 

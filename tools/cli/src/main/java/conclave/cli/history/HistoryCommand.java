@@ -1,6 +1,5 @@
 package conclave.cli.history;
 
-import conclave.recipes.json.Json;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -14,6 +13,7 @@ import conclave.keyspace.KeyRange;
 import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
+import conclave.recipes.json.Json;
 import java.io.PrintStream;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
@@ -68,7 +68,9 @@ public final class HistoryCommand implements Callable<Integer> {
         Changes.ofZnodes(source.open(), selected, new Printer<>(out, text::of, ChangeJson::of));
       } else {
         Changes.ofKeys(
-            source.open(), range, new Printer<>(out, (session, event) -> text.of(event), ChangeJson::of));
+            source.open(),
+            range,
+            new Printer<>(out, (session, event) -> text.of(event), ChangeJson::of));
       }
     } finally {
       out.flush();
@@ -92,7 +94,10 @@ public final class HistoryCommand implements Callable<Integer> {
     private final BiFunction<Long, T, String> text;
     private final BiFunction<TxnHeader, T, Object> object;
 
-    Printer(PrintStream out, BiFunction<Long, T, String> text, BiFunction<TxnHeader, T, Object> object) {
+    Printer(
+        PrintStream out,
+        BiFunction<Long, T, String> text,
+        BiFunction<TxnHeader, T, Object> object) {
       this.out = out;
       this.object = object;
       this.text = text;
@@ -101,11 +106,13 @@ public final class HistoryCommand implements Callable<Integer> {
     @Override
     public void changed(TxnHeader header, T change) {
       out.println(
-          json ? Json.line(object.apply(header, change)) : String.join(
-              "  ",
-              Zxid.hex(header.zxid()),
-              Moment.text(header.timeMs()),
-              text.apply(header.clientId(), change)));
+          json
+              ? Json.line(object.apply(header, change))
+              : String.join(
+                  "  ",
+                  Zxid.hex(header.zxid()),
+                  Moment.text(header.timeMs()),
+                  text.apply(header.clientId(), change)));
       hasPrinted = true;
     }
 

@@ -50,16 +50,21 @@ public final class PastRead {
     return new Node(state.data(path), stat);
   }
 
-  /** Returns the value of a key, or each key of a prefix followed by its value, as etcdctl does. */
-  public List<byte[]> keysAndValues(String typed) throws CommandFailure {
+  /** Returns the keys at the moment, at least one. */
+  public List<KeyValue> keys(String typed) throws CommandFailure {
     KeyRange range = Objects.requireNonNull(keys.range(typed));
     List<KeyValue> found =
         HistoryFailure.explained(() -> KeyUndo.keysIn(state().keys().keyspace(), range));
     if (found.isEmpty()) {
       throw new CommandFailure(ExitCode.REFUSED, "No such key existed at that moment: " + typed);
     }
+    return found;
+  }
+
+  /** Returns the value of a key, or each key of a prefix followed by its value, as etcdctl does. */
+  public List<byte[]> keysAndValues(String typed) throws CommandFailure {
     List<byte[]> lines = new ArrayList<>();
-    for (KeyValue each : found) {
+    for (KeyValue each : keys(typed)) {
       if (keys.prefix) {
         lines.add(each.key());
       }

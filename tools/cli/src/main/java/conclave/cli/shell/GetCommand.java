@@ -2,6 +2,7 @@ package conclave.cli.shell;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.keys.KeyJson;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DataText;
 import conclave.cli.common.ExitCode;
@@ -10,6 +11,7 @@ import conclave.cli.common.StatText;
 import conclave.cli.history.PastRead;
 import conclave.client.Node;
 import conclave.client.Watched;
+import conclave.keyspace.KeyValue;
 import conclave.recipes.json.Json;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -67,6 +69,12 @@ final class GetCommand implements ShellCommand {
     }
     if (!past.isOfKeys()) {
       printNode(shell, past.znode(typed));
+      return;
+    }
+    if (shell.json()) {
+      for (KeyValue key : past.keys(typed)) {
+        shell.printJson(KeyJson.of(key, true));
+      }
       return;
     }
     List<byte[]> lines = past.keysAndValues(typed);

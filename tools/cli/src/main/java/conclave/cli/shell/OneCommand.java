@@ -21,8 +21,6 @@ import picocli.CommandLine.Spec;
 /** Runs a single shell command in its own session, for commands such as {@code conclave get}. */
 @Command
 public final class OneCommand implements Callable<Integer> {
-  public static final String DEFAULT_SERVERS = "localhost:2181";
-
   private static final String READ_ONLY = "--read-only";
 
   @Mixin TargetOptions connection = new TargetOptions();

@@ -2,6 +2,7 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.SaslOptions;
@@ -16,6 +17,7 @@ import conclave.protocol.Id;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Opens sessions with a visitor's credentials. */
@@ -23,14 +25,17 @@ final class Connector {
   private static final int FIRST_CONNECT_MS = 5_000;
 
   private final Backend backend;
+  private final Supplier<String> servers;
 
-  Connector(Backend backend) {
+  Connector(Backend backend, Supplier<String> servers) {
+    this.servers = servers;
     this.backend = backend;
   }
 
   CompletableFuture<GuardedClient> connect(
       Credentials credentials, UnaryOperator<ClientOptions> settings) {
-    return ConclaveClient.connect(backend.servers(), settings.apply(options(credentials)))
+    return Target.of(servers.get(), settings.apply(options(credentials)))
+        .connect()
         .handle(
             (client, failure) -> {
               if (failure != null) {
@@ -43,7 +48,9 @@ final class Connector {
   private ClientOptions options(Credentials credentials) {
     ClientOptions options =
         backend
-            .client()
+            .own()
+            .withoutCredentials()
+            .options()
             .withFirstConnectWithinMs(FIRST_CONNECT_MS)
             .withRequestTimeoutMs(Limits.REQUEST_MS);
     Account digest = credentials.in(Scheme.DIGEST);
@@ -86,7 +93,8 @@ final class Connector {
     if (!backend.isAuthenticated()) {
       return completedFuture(true);
     }
-    return ConclaveClient.connect(backend.servers(), options(Credentials.NONE))
+    return Target.of(servers.get(), options(Credentials.NONE))
+        .connect()
         .thenCompose(plain -> plain.whoAmI().whenComplete((ids, failure) -> plain.closeAsync()))
         .handle((ids, failure) -> failure == null && !hasSuper(ids));
   }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Finds the credentials, the session and the client for a request. Thread-safe. */
 public final class Visitors implements AutoCloseable {
@@ -28,8 +29,11 @@ public final class Visitors implements AutoCloseable {
   private final Map<String, HttpSession> sessions = new ConcurrentHashMap<>();
   private final Semaphore freeSessions = new Semaphore(Limits.SESSIONS);
 
-  public Visitors(Backend backend) {
-    connector = new Connector(backend);
+  /**
+   * @param servers returns the connection string for the next session
+   */
+  public Visitors(Backend backend, Supplier<String> servers) {
+    connector = new Connector(backend, servers);
     pool = new ClientPool(connector);
   }
 

@@ -1,12 +1,8 @@
 package conclave.console.ensemble;
 
-import conclave.console.web.CallMemory;
-import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
-import io.netty.util.NetUtil;
-import java.io.IOException;
+import conclave.protocol.HostPort;
 import java.net.InetSocketAddress;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,24 +10,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address its client port
  * @param commands its AdminServer, including {@code /commands}; null without one
+ * @param asksAdminServer whether an AdminServer that the server names replaces {@code commands}
  */
-public record Member(InetSocketAddress address, @Nullable JsonEndpoint commands) {
+public record Member(HostPort address, @Nullable JsonEndpoint commands, boolean asksAdminServer) {
   static final int TIMEOUT_MS = 2_000;
+
+  public Member(InetSocketAddress address, @Nullable JsonEndpoint commands) {
+    this(new HostPort(address.getHostString(), address.getPort()), commands, false);
+  }
 
   /** Returns {@code host:port}. */
   public String name() {
-    return NetUtil.toSocketAddressString(address.getHostString(), address.getPort());
-  }
-
-  /** Runs a command of the AdminServer; empty if it is missing or fails. Blocks. */
-  Optional<Fields> command(String name, CallMemory memory) {
-    try {
-      return commands == null
-          ? Optional.empty()
-          : Optional.of(commands.get("/" + name, TIMEOUT_MS, memory).json())
-              .filter(answer -> answer.has("command") && !answer.has("error"));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return address.toString();
   }
 }

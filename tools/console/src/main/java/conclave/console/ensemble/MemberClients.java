@@ -52,8 +52,8 @@ record MemberClients(Members members, Member member, CallMemory memory) {
   }
 
   Optional<List<Connection>> connections() {
-    return member
-        .command("connections", memory)
+    return members
+        .command(member, "connections", memory)
         .map(
             answer ->
                 Stream.of("connections", "secure_connections")
@@ -107,8 +107,8 @@ record MemberClients(Members members, Member member, CallMemory memory) {
       String command, String field, String word) {
     CallMemory listing = memory.part();
     try {
-      return member
-          .command(command, listing)
+      return members
+          .command(member, command, listing)
           .map(answer -> pathsBySession(answer.object(field)))
           .or(() -> members.word(member, word).map(MemberClients::pathsBySession));
     } catch (Problem noMemory) {
@@ -141,7 +141,11 @@ record MemberClients(Members members, Member member, CallMemory memory) {
 
   /** Returns the totals of each tenant on this member. ZooKeeper has none. */
   List<?> tenants() {
-    return member.command("tenants", memory).orElse(Fields.NONE).objects("tenants").stream()
+    return members
+        .command(member, "tenants", memory)
+        .orElse(Fields.NONE)
+        .objects("tenants")
+        .stream()
         .limit(Limits.PAGE_ITEMS)
         .map(
             each ->

@@ -125,8 +125,9 @@ public final class Sampler implements AutoCloseable {
         || !probe.commits()
         || !roles.equals(probedRoles)
         || !probe.needsLogin() && ++samples % SAMPLES_PER_PROBE == 0) {
-      probe = EnsembleReport.probe(servers, members.client(), Member.TIMEOUT_MS);
+      probe = EnsembleReport.probe(servers, members.target().options(), Member.TIMEOUT_MS);
       probedRoles = roles;
+      members.complete(probe);
     }
     return EnsembleReport.of(servers, probe);
   }
@@ -135,16 +136,16 @@ public final class Sampler implements AutoCloseable {
   private MemberStatus status(Member member) {
     MemberStatus status =
         MemberStatus.ask(
-            member.address().getHostString(),
-            member.address().getPort(),
-            members.client().tls(),
+            member.address().host(),
+            member.address().port(),
+            members.target().options().tls(),
             Member.TIMEOUT_MS);
     if (status.problem() != null || status.monitored("packets_received") >= 0) {
       return status;
     }
     Map<String, String> metrics = new HashMap<>(status.monitored());
-    member
-        .command("monitor", CallMemory.unlimited())
+    members
+        .command(member, "monitor", CallMemory.unlimited())
         .ifPresent(
             answer ->
                 answer

@@ -81,6 +81,10 @@ final class ChangePage<T> implements Changes.Listener<T> {
     notes.add(description);
   }
 
+  void note(String text) {
+    notes.add(text);
+  }
+
   Page page(Predicate<T> isVisible, Function<Entry<T>, Object> json) {
     List<Object> changes =
         newestFirst.stream().filter(entry -> isVisible.test(entry.change())).map(json).toList();

@@ -20,13 +20,18 @@ import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
 import conclave.recipes.json.Json;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the changes of znodes and keys, newest first. */
-public record HistoryApi(Past past) {
+/**
+ * Lists the changes of znodes and keys, newest first.
+ *
+ * @param ensembleZxid returns the ensemble's last zxid, or 0; it blocks
+ */
+public record HistoryApi(Past past, LongSupplier ensembleZxid) {
   public void addTo(Router router) {
-    past.add(router, "readHistory", HistoryApi::ofZnodes);
+    past.add(router, "readHistory", this::ofZnodes);
     past.add(router, "readKeyHistory", (call, archive, client) -> ofKeys(call, archive));
   }
 
@@ -35,21 +40,22 @@ public record HistoryApi(Past past) {
         call.limit(), call.query().has("after") ? call.query().text("after") : null, size);
   }
 
-  private static Page ofZnodes(Call call, Archive archive, GuardedClient client)
-      throws HistoryException {
+  private Page ofZnodes(Call call, Archive archive, GuardedClient client) throws HistoryException {
     String top = call.path();
     boolean isRecursive = call.isSet("recursive");
     Identities ids = client.identities().join();
     ChangePage<Changes.OfZnode> changes =
         newPage(call, change -> length(change.before().data()) + length(change.after().data()));
     AclHistory acls = new AclHistory(ids, changes);
+    ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
     Changes.ofZnodes(
-        archive,
+        reach,
         path ->
             !path.equals(Paths.KEYS)
                 && (path.equals(top)
                     || isRecursive && Subtree.contains(top, path) && !path.equals(Paths.ZOOKEEPER)),
         acls);
+    reach.shortfall().ifPresent(changes::note);
     return changes.page(
         change -> acls.wasReadable(change) && AclHistory.isReadableNow(client, change.path()),
         entry ->
@@ -65,7 +71,9 @@ public record HistoryApi(Past past) {
   private Page ofKeys(Call call, Archive archive) throws HistoryException {
     ChangePage<Event> changes =
         newPage(call, event -> length(event.kv().value()) + length(previous(event)));
-    Changes.ofKeys(archive, past.keys(call), changes);
+    ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
+    Changes.ofKeys(reach, past.keys(call), changes);
+    reach.shortfall().ifPresent(changes::note);
     return changes.page(
         event -> true,
         entry -> {
