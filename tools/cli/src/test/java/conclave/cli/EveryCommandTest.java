@@ -81,7 +81,7 @@ class EveryCommandTest {
           entry("key import", this::importKeys),
           entry("lock", () -> says(0, "", "/lock", "true")),
           entry("elect", () -> says(0, "", "/election", "true")),
-          entry("barrier", () -> says(0, "", "/barrier", 1)),
+          entry("barrier", () -> says(0, "", "-n", 1, "/barrier")),
           entry("nameservice", this::nameService),
           entry("backup create", () -> says(0, "", dir.resolve("repository"))),
           entry("backup follow", this::followBackup),
@@ -92,7 +92,6 @@ class EveryCommandTest {
   @BeforeAll
   static void start(@TempDir Path home) throws Exception {
     ensemble = new SecureEnsemble(home);
-    ensemble.requireEtcdLogin("root", "secret");
     String pem = Files.readString(ensemble.keyAndCertificate);
     int split = pem.indexOf("-----BEGIN CERTIFICATE");
     options =

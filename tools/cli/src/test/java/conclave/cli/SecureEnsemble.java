@@ -20,7 +20,7 @@ import picocli.CommandLine;
 
 /**
  * Three server processes whose ports for clients require TLS with a certificate, and whose sessions
- * require a SASL login. Each has its own loopback address. The first one is down.
+ * require a SASL login. Keys need etcd's user root. Each has its own loopback address. The first one is down.
  */
 final class SecureEnsemble implements AutoCloseable {
   private static final String ADDRESSES = "ip:127.0.0.1,ip:127.0.0.2,ip:127.0.0.3";
@@ -66,6 +66,7 @@ final class SecureEnsemble implements AutoCloseable {
       for (int id = 1; id <= 3; id++) {
         awaitReady(id);
       }
+      requireEtcdLogin();
       processes.get(0).stop();
       awaitReady(2);
       awaitReady(3);
@@ -116,24 +117,13 @@ final class SecureEnsemble implements AutoCloseable {
     Await.until("server " + id + " is ready", 120_000, () -> probe.call() == 0);
   }
 
-  /** Enables etcd's users, with one that has the role root. */
-  void requireEtcdLogin(String user, String password) throws Exception {
+  /** The first write of keys needs all voters. */
+  private void requireEtcdLogin() throws Exception {
     String[] tls = {"--cacert=" + authority, "--cert=" + keyAndCertificate, "-S", address(2)};
-    HttpEndpoint etcd =
-        CommandLine.populateCommand(new TargetOptions(), tls).target().etcdPorts().get(0);
-    call(etcd, "user/add", Json.object("name", user, "password", password));
-    call(etcd, "role/add", Json.object("name", "root"));
-    call(etcd, "user/grant", Json.object("user", user, "role", "root"));
-    call(etcd, "enable", Json.object());
-  }
-
-  private static void call(HttpEndpoint etcd, String method, Object request) throws IOException {
-    byte[] body = Json.line(request).getBytes(StandardCharsets.UTF_8);
-    try (HttpEndpoint.Response response = etcd.post("/v3/auth/" + method, Map.of(), body, 60_000)) {
-      if (response.status() != 200) {
-        throw new IOException(method + ": " + response.json());
-      }
-    }
+    RawEtcd etcd = new RawEtcd(CommandLine.populateCommand(new TargetOptions(), tls).target().etcdPorts().get(0));
+    etcd.call("auth/user/add", "name", "root", "password", "secret");
+    etcd.call("auth/user/grant", "user", "root", "role", "root");
+    etcd.call("auth/enable");
   }
 
   static String host(int id) {

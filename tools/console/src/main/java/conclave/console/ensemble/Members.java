@@ -53,12 +53,16 @@ public final class Members {
         .collect(Collectors.joining(","));
   }
 
-  /** Adds the members of a probe's configuration, and drops those that have left. Blocks. */
-  void complete(EnsembleProbe probe) {
+  /**
+   * Adds the members of a probe's configuration, and drops those that have left. Blocks.
+   *
+   * @return whether the members have changed
+   */
+  boolean complete(EnsembleProbe probe) {
     MembershipText config = probe.config();
     List<Member> given = listed.get();
     if (config == null || given.isEmpty()) {
-      return;
+      return false;
     }
     SortedMap<Long, Member> next = new TreeMap<>(found);
     next.keySet().retainAll(config.members().keySet());
@@ -69,7 +73,9 @@ public final class Members {
           .forEach(
               (id, member) -> next.put(id, new Member(member.address(), null, asksAdminServer)));
     }
+    boolean hasChanged = !next.equals(found);
     found = next;
+    return hasChanged;
   }
 
   /** Returns the last zxid of the member that answers first; 0 if none serves. Blocks. */

@@ -127,7 +127,9 @@ public final class Sampler implements AutoCloseable {
         || !probe.needsLogin() && ++samples % SAMPLES_PER_PROBE == 0) {
       probe = EnsembleReport.probe(servers, members.target().options(), Member.TIMEOUT_MS);
       probedRoles = roles;
-      members.complete(probe);
+      if (members.complete(probe)) {
+        servers = members.ask(this::status);
+      }
     }
     return EnsembleReport.of(servers, probe);
   }
