@@ -40,6 +40,12 @@ class ArchitectureTest {
     "conclave.replica.."
   };
 
+  /** The benchmarks are left out, because they compare clients. */
+  private static final String[] TOOLS =
+      Stream.of("admin", "backup", "cli", "console", "history", "launch")
+          .map(ArchitectureTest::in)
+          .toArray(String[]::new);
+
   /** The table of docs/architecture.md: the modules that each module may use. */
   private static final Map<String, List<String>> ALLOWED =
       Map.ofEntries(
@@ -164,6 +170,36 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAPackage("conclave.storage.simulated..")
         .check(classes);
+  }
+
+  /** So all tools know the same rules for TLS, logins and members that are down. */
+  @Test
+  void onlyTheTargetOpensTheConnectionsOfTools() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(TOOLS)
+        .and()
+        .resideOutsideOfPackage("conclave.admin.target")
+        .should()
+        .accessTargetWhere(describe("a connection is opened", ArchitectureTest::opensConnection))
+        .check(classes);
+  }
+
+  private static boolean opensConnection(JavaAccess<?> access) {
+    String name = access.getTarget().getName();
+    return switch (access.getTargetOwner().getName()) {
+      case "conclave.client.ConclaveClient", "conclave.client.BlockingClient" ->
+          name.equals("connect");
+      case "java.net.URL" -> name.startsWith("open");
+      case "java.net.Socket",
+          "java.net.http.HttpClient",
+          "java.nio.channels.SocketChannel",
+          "javax.net.SocketFactory",
+          "javax.net.ssl.SSLSocketFactory",
+          "io.netty.bootstrap.Bootstrap" ->
+          true;
+      default -> false;
+    };
   }
 
   @Test

@@ -1,15 +1,12 @@
 package conclave.cli;
 
-import conclave.admin.target.HttpEndpoint;
 import conclave.cli.common.TargetOptions;
 import conclave.harness.Await;
 import conclave.harness.Certificates;
 import conclave.harness.ChildProcess;
 import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
-import conclave.recipes.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +17,8 @@ import picocli.CommandLine;
 
 /**
  * Three server processes whose ports for clients require TLS with a certificate, and whose sessions
- * require a SASL login. Keys need etcd's user root. Each has its own loopback address. The first one is down.
+ * require a SASL login. Keys need etcd's user root. Each has its own loopback address. The first
+ * one is down.
  */
 final class SecureEnsemble implements AutoCloseable {
   private static final String ADDRESSES = "ip:127.0.0.1,ip:127.0.0.2,ip:127.0.0.3";
@@ -120,7 +118,9 @@ final class SecureEnsemble implements AutoCloseable {
   /** The first write of keys needs all voters. */
   private void requireEtcdLogin() throws Exception {
     String[] tls = {"--cacert=" + authority, "--cert=" + keyAndCertificate, "-S", address(2)};
-    RawEtcd etcd = new RawEtcd(CommandLine.populateCommand(new TargetOptions(), tls).target().etcdPorts().get(0));
+    RawEtcd etcd =
+        new RawEtcd(
+            CommandLine.populateCommand(new TargetOptions(), tls).target().etcdPorts().get(0));
     etcd.call("auth/user/add", "name", "root", "password", "secret");
     etcd.call("auth/user/grant", "user", "root", "role", "root");
     etcd.call("auth/enable");
