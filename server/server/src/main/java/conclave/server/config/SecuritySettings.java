@@ -47,7 +47,8 @@ final class SecuritySettings {
         new Kerberos(
             options.property("kerberos.removeHostFromPrincipal").lenient().flag(false),
             options.property("kerberos.removeRealmFromPrincipal").lenient().flag(false),
-            authToLocal(options.property("security.auth_to_local"))));
+            authToLocal(options.property("security.auth_to_local"))),
+        Protection.read(options));
   }
 
   private static AuthToLocal authToLocal(Setting rules) {

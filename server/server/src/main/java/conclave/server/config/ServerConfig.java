@@ -435,7 +435,42 @@ public record ServerConfig(
       boolean sessionRequireClientSaslAuth,
       SortedSet<String> enforcedAuthSchemes,
       Set<String> ensembleAuthNames,
-      Kerberos kerberos) {}
+      Kerberos kerberos,
+      Protection protection) {
+    /** Without the settings {@code protect.*}. */
+    public Security(
+        SortedSet<String> authSchemes,
+        String digestAlgorithm,
+        @Nullable String superDigest,
+        @Nullable String x509SuperUser,
+        String saslSection,
+        boolean saslWanted,
+        Set<String> saslSuperUsers,
+        @Nullable Secret saslSuperPassword,
+        @Nullable String letAnySaslUserDo,
+        boolean allowSaslFailedClients,
+        boolean sessionRequireClientSaslAuth,
+        SortedSet<String> enforcedAuthSchemes,
+        Set<String> ensembleAuthNames,
+        Kerberos kerberos) {
+      this(
+          authSchemes,
+          digestAlgorithm,
+          superDigest,
+          x509SuperUser,
+          saslSection,
+          saslWanted,
+          saslSuperUsers,
+          saslSuperPassword,
+          letAnySaslUserDo,
+          allowSaslFailedClients,
+          sessionRequireClientSaslAuth,
+          enforcedAuthSchemes,
+          ensembleAuthNames,
+          kerberos,
+          Protection.NONE);
+    }
+  }
 
   /** The mapping of Kerberos principals to names. */
   public record Kerberos(

@@ -1,0 +1,24 @@
+package conclave.server.config;
+
+/**
+ * The settings {@code protect.*}, which close what ZooKeeper and etcd leave open.
+ *
+ * @param root only administrators change the root, its list of children, and {@code /zookeeper}
+ * @param subtrees a znode is closed to clients that may not read one of its ancestors
+ * @param snapshots only administrators take and restore snapshots through the AdminServer
+ * @param commands only administrators use the AdminServer's commands; probes stay open
+ * @param keys etcd's port needs a user with permissions, also before {@code auth enable}
+ */
+public record Protection(
+    boolean root, boolean subtrees, boolean snapshots, boolean commands, boolean keys) {
+  public static final Protection NONE = new Protection(false, false, false, false, false);
+
+  static Protection read(SettingLookup options) {
+    return new Protection(
+        options.inFile("protect.root").flag(false),
+        options.inFile("protect.subtrees").flag(false),
+        options.inFile("protect.snapshots").flag(false),
+        options.inFile("protect.commands").flag(false),
+        options.inFile("protect.keys").flag(false));
+  }
+}
