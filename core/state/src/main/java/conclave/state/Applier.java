@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +31,15 @@ final class Applier {
   private final Quotas quotas;
   private final ReplicatedKeys keys;
   private final Stats stats;
+  private final Function<String, List<List<Acl>>> aclsAbove;
   private WatchTable[] watches = {};
 
-  Applier(Tree tree, Sessions sessions, Quotas quotas, ReplicatedKeys keys) {
+  Applier(Tree tree, Sessions sessions, Quotas quotas, ReplicatedKeys keys, Ancestors ancestors) {
     this.tree = tree;
     this.sessions = sessions;
     this.quotas = quotas;
     this.keys = keys;
+    this.aclsAbove = ancestors::acls;
     this.stats = new Stats(tree);
   }
 
@@ -309,7 +312,7 @@ final class Applier {
   }
 
   private void fire(EventType type, String path, long zxid, List<Acl> acl, EventSink events) {
-    ZnodeChange change = new ZnodeChange(type, path, zxid, acl);
+    ZnodeChange change = new ZnodeChange(type, path, zxid, acl, aclsAbove);
     for (WatchTable table : watches) {
       table.fire(change, events);
     }

@@ -106,7 +106,7 @@ final class KeeperWrites {
       return new Txn.Error(ErrorCode.BAD_ARGUMENTS);
     }
     PendingZnode parent = overlay.find(Paths.parent(top));
-    if (parent != null && !preparer.permits(parent, Acl.DELETE, caller)) {
+    if (parent != null && !preparer.permitsDeletingFrom(parent, caller)) {
       return new Txn.Error(ErrorCode.NO_AUTH);
     }
     if (overlay.find(top) == null) {
@@ -131,7 +131,9 @@ final class KeeperWrites {
     removalBytes += bytesToDelete(subtree.get(0));
     for (int i = 0; i < subtree.size(); i++) {
       PendingZnode node = subtree.get(i);
-      if (!preparer.permits(node, Acl.DELETE, caller) || AclRules.isReserved(node.acl)) {
+      if (!preparer.permits(node, Acl.DELETE, caller)
+          || preparer.hidesChildren(node, caller)
+          || AclRules.isReserved(node.acl)) {
         return ErrorCode.NO_AUTH;
       }
       long leastBytes = removalBytes + bytesToDelete(node) * node.children;

@@ -97,11 +97,11 @@ final class Listings {
    * Filtered and limited lists can be short, so the limit for replies doesn't bound a multiRead
    * that repeats them. Writes would wait for it.
    */
-  boolean examinesTooMuch(Request.MultiRead request) {
+  boolean examinesTooMuch(Request.MultiRead request, Predicate<Request> isReached) {
     long znodes = 0;
     for (Request part : request.ops()) {
       Znode parent = part.usesExtension() ? tree.find(((Request.OfPath) part).path()) : null;
-      if (parent != null) {
+      if (parent != null && isReached.test(part)) {
         znodes +=
             part instanceof Request.ListRecursive ? parent.descendants() : parent.childCount();
       }

@@ -78,6 +78,16 @@ final class Overlay {
     return read;
   }
 
+  /** Whether no change of a znode is in flight. */
+  boolean isEmpty() {
+    return byPath.isEmpty();
+  }
+
+  /** The newest in-flight version of a znode, which may be its deletion; null without one. */
+  @Nullable PendingZnode inFlight(String path) {
+    return byPath.get(path);
+  }
+
   /** The children of a znode, sorted by path. */
   Collection<PendingZnode> childrenOf(PendingZnode parent) {
     if (parent.children == 0) {

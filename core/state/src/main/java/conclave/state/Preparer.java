@@ -14,6 +14,7 @@ import conclave.state.TreeLimit.Growth;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class Preparer {
   private final StateConfig config;
   private final Tree tree;
   private final Overlay overlay;
+  private final Ancestors ancestors;
   private final Sessions sessions;
   private final Quotas quotas;
   private final Notices notices;
@@ -46,6 +48,7 @@ final class Preparer {
     this.tree = tree;
     this.notices = notices;
     this.overlay = overlay;
+    this.ancestors = new Ancestors(config, tree);
     this.sessions = sessions;
     this.quotas = quotas;
     this.memory = memory;
@@ -69,7 +72,10 @@ final class Preparer {
       case CREATE_SESSION -> createSession((Request.CreateSession) request, caller, zxid);
       case CLOSE_SESSION -> closeSession(caller, zxid);
       case DELETE_CONTAINER -> deleteContainer((Request.DeleteContainer) request, zxid);
-      case SET_ACL -> setAcl((Request.SetAcl) request, caller, zxid);
+      case SET_ACL ->
+          reaches(request, caller)
+              ? setAcl((Request.SetAcl) request, caller, zxid)
+              : unreached(caller);
       // Only ensembles support reconfig.
       case RECONFIG -> reconfig(caller, zxid, timeMs, () -> refuse(ErrorCode.UNIMPLEMENTED));
       // Valid only inside a multi.
@@ -84,6 +90,9 @@ final class Preparer {
 
   /** An operation that is valid alone and inside a multi. */
   Txn operation(Request request, Caller caller, long zxid, long timeMs) {
+    if (!reaches(request, caller)) {
+      return unreached(caller);
+    }
     return switch (request.op()) {
       case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL ->
           create((Request.Create) request, caller, zxid, timeMs);
@@ -148,6 +157,11 @@ final class Preparer {
     PendingZnode parent = overlay.find(Paths.parent(path));
     if (parent == null) {
       return refuse(ErrorCode.NO_NODE);
+    }
+    if (isDenied(parent, caller)) {
+      // Applications create each znode of their path at startup, and tolerate only NODE_EXISTS.
+      boolean exists = !mode.isSequential() && overlay.find(path) != null;
+      return refuse(exists ? ErrorCode.NODE_EXISTS : ErrorCode.NO_AUTH);
     }
     if (!permits(parent, Acl.CREATE, caller)) {
       return refuse(ErrorCode.NO_AUTH);
@@ -280,7 +294,7 @@ final class Preparer {
     if (parent == null) {
       return refuse(ErrorCode.NO_NODE);
     }
-    if (!permits(parent, Acl.DELETE, caller)) {
+    if (!permitsDeletingFrom(parent, caller)) {
       return refuse(ErrorCode.NO_AUTH);
     }
     PendingZnode node = overlay.find(path);
@@ -347,7 +361,9 @@ final class Preparer {
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
-    if (!permits(node, Acl.WRITE, caller) || changesLineage(request, node)) {
+    if (!permits(node, Acl.WRITE, caller)
+        || isDenied(node, caller)
+        || changesLineage(request, node)) {
       return refuse(ErrorCode.NO_AUTH);
     }
     long moreBytes = (long) length(request.data()) - Math.max(0, node.dataLength);
@@ -435,7 +451,8 @@ final class Preparer {
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
-    if (!permits(node, Acl.ADMIN, caller)) {
+    if (!permits(node, Acl.ADMIN, caller)
+        || config.protection().reservesAcl(path) && !isAdministrator(caller)) {
       return refuse(ErrorCode.NO_AUTH);
     }
     if (!matches(request.version(), node.aversion)) {
@@ -583,7 +600,7 @@ final class Preparer {
     overlay.begin();
     ErrorCode error = checkSession(caller);
     PendingZnode node = overlay.find(Paths.CONFIG);
-    return error != ErrorCode.OK || node != null && permits(node, Acl.WRITE, caller)
+    return error != ErrorCode.OK || node != null && mayChangeMembers(node, caller)
         ? error
         : ErrorCode.NO_AUTH;
   }
@@ -609,11 +626,49 @@ final class Preparer {
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);
     }
-    if (!permits(node, Acl.WRITE, caller)) {
+    if (!mayChangeMembers(node, caller)) {
       return refuse(ErrorCode.NO_AUTH);
     }
     setData(node, set.data(), set.version(), zxid, timeMs);
     return set;
+  }
+
+  // --- permissions
+
+  private boolean reaches(Request request, Caller caller) {
+    return !ancestors.isEnabled()
+        || !(request instanceof Request.OfPath of)
+        || ancestors.willAdmit(of.path(), caller.ids(), overlay);
+  }
+
+  private Txn unreached(Caller caller) {
+    ErrorCode error = checkSession(caller);
+    return refuse(error == ErrorCode.OK ? ErrorCode.NO_AUTH : error);
+  }
+
+  /** Whether {@code protect.subtrees} hides the children of a znode from the caller. */
+  boolean hidesChildren(PendingZnode node, Caller caller) {
+    return ancestors.isEnabled() && node.children > 0 && !permits(node, Acl.READ, caller);
+  }
+
+  /** Whether {@code protect.root} forbids the caller to change a znode's data and children. */
+  private boolean isDenied(PendingZnode node, Caller caller) {
+    return config.protection().reserves(node.path) && !isAdministrator(caller);
+  }
+
+  private boolean isAdministrator(Caller caller) {
+    PendingZnode root = Objects.requireNonNull(overlay.find(Paths.ROOT));
+    return Administrators.include(caller.ids(), root.acl, config.authSchemes());
+  }
+
+  private boolean mayChangeMembers(PendingZnode configuration, Caller caller) {
+    return config.protection().root()
+        ? isAdministrator(caller)
+        : permits(configuration, Acl.WRITE, caller);
+  }
+
+  boolean permitsDeletingFrom(PendingZnode parent, Caller caller) {
+    return permits(parent, Acl.DELETE, caller) && !isDenied(parent, caller);
   }
 
   boolean permits(PendingZnode node, int perm, Caller caller) {

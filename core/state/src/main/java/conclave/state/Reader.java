@@ -11,6 +11,7 @@ import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ final class Reader {
   private final StateConfig config;
   private final Tree tree;
   private final Stats stats;
+  private final Ancestors ancestors;
   private final Listings listings;
   private final Supplier<Set<KeeperFlag>> keeperFlags;
 
@@ -36,12 +38,16 @@ final class Reader {
     this.config = config;
     this.tree = tree;
     this.stats = new Stats(tree);
+    this.ancestors = new Ancestors(config, tree);
     this.listings = new Listings(tree, (node, caller) -> permits(node, Acl.READ, caller));
   }
 
   ErrorCode read(Request request, Caller caller, JuteWriter out) {
     if (request instanceof Request.Unreadable) {
       return ErrorCode.MARSHALLING_ERROR;
+    }
+    if (!reaches(request, caller)) {
+      return ErrorCode.NO_AUTH;
     }
     return switch (request.op()) {
       case EXISTS -> exists(((Request.Exists) request).path(), caller, out);
@@ -60,9 +66,12 @@ final class Reader {
 
   /** Estimates the memory that {@link #capture} allocates. */
   long captureBytes(Request request, Caller caller) {
+    if (!reaches(request, caller)) {
+      return 0;
+    }
     if (request instanceof Request.MultiRead multi) {
       long bytes = 0;
-      if (check(multi) == ErrorCode.OK) {
+      if (check(multi, caller) == ErrorCode.OK) {
         for (Request part : multi.ops()) {
           bytes += PART_HEADER_BYTES + ReplySection.BYTES + captureBytes(part, caller);
         }
@@ -102,6 +111,9 @@ final class Reader {
   private ErrorCode capture(Request request, Caller caller, CapturedReply out) {
     if (request instanceof Request.Unreadable) {
       return ErrorCode.MARSHALLING_ERROR;
+    }
+    if (!reaches(request, caller)) {
+      return ErrorCode.NO_AUTH;
     }
     return switch (request.op()) {
       case EXISTS, GET_DATA -> captureZnode((Request.OfPath) request, caller, out);
@@ -234,24 +246,32 @@ final class Reader {
   private ErrorCode getEphemerals(String prefix, Caller caller, CapturedReply out) {
     String wanted = prefix.isBlank() || prefix.strip().equals("/") ? "" : prefix;
     ZnodeSet owned = tree.ephemeralsOf(caller.sessionId());
+    Znode[] nodes = owned == null ? new Znode[0] : owned.toArray();
+    if (ancestors.isEnabled()) {
+      nodes =
+          Arrays.stream(nodes)
+              .filter(node -> ancestors.admit(node.path(), caller.ids()))
+              .toArray(Znode[]::new);
+    }
     out.add(
         new ReplySection.FullPaths(
-            owned == null ? new Znode[0] : owned.toArray(),
-            node -> wanted.isEmpty() || node.path().startsWith(wanted)));
+            nodes, node -> wanted.isEmpty() || node.path().startsWith(wanted)));
     return ErrorCode.OK;
   }
 
-  private ErrorCode check(Request.MultiRead request) {
+  private ErrorCode check(Request.MultiRead request, Caller caller) {
     for (Request op : request.ops()) {
       if (!op.op().isAllowedInMultiRead()) {
         return ErrorCode.MARSHALLING_ERROR;
       }
     }
-    return listings.examinesTooMuch(request) ? ErrorCode.BAD_ARGUMENTS : ErrorCode.OK;
+    return listings.examinesTooMuch(request, part -> reaches(part, caller))
+        ? ErrorCode.BAD_ARGUMENTS
+        : ErrorCode.OK;
   }
 
   private ErrorCode multiRead(Request.MultiRead request, Caller caller, CapturedReply reply) {
-    ErrorCode refusal = check(request);
+    ErrorCode refusal = check(request, caller);
     if (refusal != ErrorCode.OK) {
       return refusal;
     }
@@ -275,6 +295,12 @@ final class Reader {
     }
     MultiHeader.writeEnd(out);
     return ErrorCode.OK;
+  }
+
+  private boolean reaches(Request request, Caller caller) {
+    return !ancestors.isEnabled()
+        || !(request instanceof Request.OfPath of)
+        || ancestors.admit(of.path(), caller.ids());
   }
 
   private boolean permits(Znode node, int perm, Caller caller) {

@@ -15,6 +15,7 @@ package conclave.state;
  *     may be local sessions of another member
  * @param authSchemes the schemes that are valid in ACLs
  * @param limits bounds for single requests and sessions
+ * @param protection the rules in addition to ACLs
  */
 public record StateConfig(
     boolean extendedTypesEnabled,
@@ -25,12 +26,51 @@ public record StateConfig(
     boolean reconfigEnabled,
     boolean localSessionsEnabled,
     AuthSchemes authSchemes,
-    StateLimits limits) {
+    StateLimits limits,
+    TreeProtection protection) {
 
   /** ZooKeeper's defaults. */
   public static final StateConfig DEFAULT =
       new StateConfig(
           false, false, false, true, true, false, false, AuthSchemes.DEFAULT, StateLimits.DEFAULT);
+
+  /** Without the settings {@code protect.*}. */
+  public StateConfig(
+      boolean extendedTypesEnabled,
+      boolean enforceQuota,
+      boolean skipAcl,
+      boolean closeSessionPaths,
+      boolean digestEnabled,
+      boolean reconfigEnabled,
+      boolean localSessionsEnabled,
+      AuthSchemes authSchemes,
+      StateLimits limits) {
+    this(
+        extendedTypesEnabled,
+        enforceQuota,
+        skipAcl,
+        closeSessionPaths,
+        digestEnabled,
+        reconfigEnabled,
+        localSessionsEnabled,
+        authSchemes,
+        limits,
+        TreeProtection.NONE);
+  }
+
+  public StateConfig withProtection(TreeProtection value) {
+    return new StateConfig(
+        extendedTypesEnabled,
+        enforceQuota,
+        skipAcl,
+        closeSessionPaths,
+        digestEnabled,
+        reconfigEnabled,
+        localSessionsEnabled,
+        authSchemes,
+        limits,
+        value);
+  }
 
   public StateConfig withExtendedTypes(boolean value) {
     return new StateConfig(
@@ -42,7 +82,8 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withEnforceQuota(boolean value) {
@@ -55,7 +96,8 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withSkipAcl(boolean value) {
@@ -68,7 +110,8 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withCloseSessionPaths(boolean value) {
@@ -81,7 +124,8 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withDigest(boolean value) {
@@ -94,7 +138,8 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withReconfig(boolean value) {
@@ -107,7 +152,8 @@ public record StateConfig(
         value,
         localSessionsEnabled,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withAuthSchemes(AuthSchemes value) {
@@ -120,7 +166,8 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         value,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withLocalSessions(boolean value) {
@@ -133,7 +180,8 @@ public record StateConfig(
         reconfigEnabled,
         value,
         authSchemes,
-        limits);
+        limits,
+        protection);
   }
 
   public StateConfig withLimits(StateLimits value) {
@@ -146,6 +194,7 @@ public record StateConfig(
         reconfigEnabled,
         localSessionsEnabled,
         authSchemes,
-        value);
+        value,
+        protection);
   }
 }

@@ -5,6 +5,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.EphemeralOwner;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.EventType;
+import conclave.protocol.Id;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.KeeperFlag;
 import conclave.protocol.LoggedTxn;
@@ -39,6 +40,7 @@ public final class StateMachine {
   private final Sessions sessions;
   private final Quotas quotas;
   private final Overlay overlay;
+  private final Ancestors ancestors;
   private final Preparer preparer;
   private final ReplicatedKeys keys;
   private final Applier applier;
@@ -95,9 +97,10 @@ public final class StateMachine {
     this.quotas = new Quotas(tree, notices);
     this.overlay = new Overlay(tree, config.digestEnabled());
     TreeLimit memory = new TreeLimit(config.limits(), tree, overlay, this::keyspace, notices);
+    this.ancestors = new Ancestors(config, tree);
     this.preparer = new Preparer(config, tree, overlay, sessions, quotas, memory, notices);
     this.keys = new ReplicatedKeys(config.limits(), tree, preparer, this::logged);
-    this.applier = new Applier(tree, sessions, quotas, keys);
+    this.applier = new Applier(tree, sessions, quotas, keys, ancestors);
     this.reader = new Reader(config, tree, this::keeperFlags);
     this.stats = new Stats(tree);
     this.lastAppliedZxid = zxid;
@@ -396,7 +399,7 @@ public final class StateMachine {
   /**
    * Restores the watches of a reconnected client. Changes that it missed cause an event
    * immediately; the other watches are added to {@code table}. Persistent watches are added without
-   * events for missed changes.
+   * events for missed changes. So are all watches on paths that the client doesn't reach.
    */
   public void setWatches(
       Request.SetWatches request, Watcher watcher, WatchTable table, EventSink events) {
@@ -408,7 +411,9 @@ public final class StateMachine {
     long bytesBefore = table.bytes();
     for (String path : request.data()) {
       Znode node = tree.find(path);
-      if (node == null) {
+      if (!reaches(path, watcher.ids())) {
+        table.add(path, watcher, WatchTable.Mode.DATA);
+      } else if (node == null) {
         notifyWatcher(EventType.NODE_DELETED, path, List.of(), watcher, events);
       } else if (Content.mzxid(node.content, node.czxid) > seen) {
         notifyWatcher(EventType.NODE_DATA_CHANGED, path, tree.acl(node), watcher, events);
@@ -418,7 +423,7 @@ public final class StateMachine {
     }
     for (String path : request.exist()) {
       Znode node = tree.find(path);
-      if (node != null) {
+      if (node != null && reaches(path, watcher.ids())) {
         notifyWatcher(EventType.NODE_CREATED, path, tree.acl(node), watcher, events);
       } else {
         table.add(path, watcher, WatchTable.Mode.DATA);
@@ -426,7 +431,9 @@ public final class StateMachine {
     }
     for (String path : request.child()) {
       Znode node = tree.find(path);
-      if (node == null) {
+      if (!reaches(path, watcher.ids())) {
+        table.add(path, watcher, WatchTable.Mode.CHILD);
+      } else if (node == null) {
         notifyWatcher(EventType.NODE_DELETED, path, List.of(), watcher, events);
       } else if (node.pzxid() > seen) {
         notifyWatcher(EventType.NODE_CHILDREN_CHANGED, path, tree.acl(node), watcher, events);
@@ -449,6 +456,16 @@ public final class StateMachine {
   }
 
   // --- readers
+
+  /** Whether no ancestor closes the path to these ids ({@code protect.subtrees}). */
+  public boolean reaches(String path, List<Id> ids) {
+    return ancestors.admit(path, ids);
+  }
+
+  /** Whether the ids are those of one of the {@link Administrators}. */
+  public boolean isAdministrator(List<Id> ids) {
+    return Administrators.include(ids, tree.acl(tree.root()), config.authSchemes());
+  }
 
   /**
    * Writes the reply to a read of the tree. The caller sets the watches.

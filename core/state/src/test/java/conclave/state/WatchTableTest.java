@@ -171,7 +171,8 @@ class WatchTableTest {
       }
       for (int p = 0; p < 40; p += 3) {
         table.fire(
-            new ZnodeChange(EventType.NODE_DELETED, "/p" + p, 1, Acl.OPEN), (event, watcher) -> {});
+            new ZnodeChange(EventType.NODE_DELETED, "/p" + p, 1, Acl.OPEN, path -> List.of()),
+            (event, watcher) -> {});
       }
     }
     watchers.forEach(table::remove);

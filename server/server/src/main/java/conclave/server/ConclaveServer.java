@@ -15,10 +15,10 @@ import conclave.server.auth.Identities;
 import conclave.server.auth.SaslLogin;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerIds;
+import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminProbes;
 import conclave.server.http.AdminRestore;
 import conclave.server.http.AdminSnapshot;
-import conclave.server.http.RootPermission;
 import conclave.server.loop.Clock;
 import conclave.server.loop.FatalErrorHandler;
 import conclave.server.loop.ReplicaLoop;
@@ -248,15 +248,18 @@ public final class ConclaveServer implements AutoCloseable {
   private void openHttpPorts(
       ServerConfig config, FourLetterWords words, Identities identities, ReplicaLoop.Parts parts)
       throws IOException {
-    RootPermission permission = new RootPermission(tree, identities, config.features().skipAcl());
+    AdminAccess access =
+        new AdminAccess(
+            tree, identities, config.security().protection(), config.features().skipAcl(), audit);
     http.openAdmin(
         config,
         loops,
         status,
         words,
+        access,
         new AdminProbes(status.health(), status),
-        new AdminSnapshot(config.adminServer(), permission, replica, parts),
-        new AdminRestore(config, permission, replica, parts));
+        new AdminSnapshot(config.adminServer(), access, replica, parts),
+        new AdminRestore(config, access, replica, parts));
     status.boundAdmin(http.adminPort());
     http.openMetrics(config, loops, status);
   }

@@ -7,6 +7,7 @@ import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
 import conclave.server.config.ServerConfig;
+import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminCommands;
 import conclave.server.http.AdminProbes;
 import conclave.server.http.AdminRestore;
@@ -85,6 +86,7 @@ final class HttpPorts implements AutoCloseable {
       IoLoops loops,
       ServerView view,
       FourLetterWords words,
+      AdminAccess access,
       AdminProbes probes,
       AdminSnapshot snapshot,
       AdminRestore restore)
@@ -93,10 +95,11 @@ final class HttpPorts implements AutoCloseable {
     if (!settings.enabled()) {
       return;
     }
-    AdminCommands commands = new AdminCommands(view, words, textOf(config.file()));
+    AdminCommands commands = new AdminCommands(view, words, access, textOf(config.file()));
     HttpLimits limits = HttpLimits.DEFAULT.withIdleTimeoutMs(settings.idleTimeoutMs());
     HttpPort.Options options = new HttpPort.Options(limits, encryption(config));
-    AdminSite site = new AdminSite(settings.commandUrl(), commands, probes, snapshot, restore);
+    AdminSite site =
+        new AdminSite(settings.commandUrl(), access, commands, probes, snapshot, restore);
     closers.push(site::close);
     try {
       adminPort =
@@ -106,6 +109,12 @@ final class HttpPorts implements AutoCloseable {
               site.routes(),
               options);
       LOG.info("AdminServer: port {}, {}", adminPort, settings.commandUrl());
+      if (!config.security().protection().coversSnapshots()
+          && (settings.snapshotEnabled() || settings.restoreEnabled())) {
+        LOG.warn(
+            "While / is open to all, any client of port {} can copy or replace all data with a made-up password. Set protect.snapshots=true.",
+            adminPort);
+      }
     } catch (BindException e) {
       // As in ZooKeeper, a member of an ensemble starts without it, because the others need its
       // vote.
@@ -133,15 +142,24 @@ final class HttpPorts implements AutoCloseable {
     }
   }
 
-  /** The admin port uses the certificate for connections between servers, as in ZooKeeper. */
+  /**
+   * The admin port uses the stores for connections between servers, as in ZooKeeper. With {@code
+   * protect.commands} it uses those for clients, whose authority signs an administrator's
+   * certificate.
+   */
   private HttpPort.@Nullable Tls encryption(ServerConfig config) throws IOException {
     ServerConfig.AdminServer settings = config.adminServer();
-    if (!settings.portUnification() && !settings.forceHttps()) {
+    boolean isForClients = config.security().protection().sharesWithAdminServer(config.clientTls());
+    if (!isForClients && !settings.portUnification() && !settings.forceHttps()) {
       return null;
     }
     ServerConfig.ClientAuth clientAuth =
-        settings.needClientAuth() ? ServerConfig.ClientAuth.NEED : ServerConfig.ClientAuth.NONE;
-    ClientTls tls = new ClientTls(config.ensemble().security().tls().forPeople(clientAuth));
+        settings.needClientAuth()
+            ? ServerConfig.ClientAuth.NEED
+            : isForClients ? ServerConfig.ClientAuth.WANT : ServerConfig.ClientAuth.NONE;
+    ServerConfig.Tls stores =
+        isForClients ? config.clientTls() : config.ensemble().security().tls();
+    ClientTls tls = new ClientTls(stores.forPeople(clientAuth));
     closers.push(tls::close);
     adminTls = tls;
     return settings.forceHttps()

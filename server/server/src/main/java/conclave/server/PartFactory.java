@@ -8,6 +8,7 @@ import conclave.server.admin.ServerMetrics;
 import conclave.server.admin.Summary;
 import conclave.server.config.AdmissionSettings;
 import conclave.server.config.HeapShares;
+import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.Clock;
 import conclave.server.loop.FatalErrorHandler;
@@ -21,6 +22,7 @@ import conclave.state.AuthSchemes;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
 import conclave.state.StateLimits;
+import conclave.state.TreeProtection;
 import conclave.storage.Compression;
 import conclave.storage.StorageOptions;
 import conclave.storage.marks.EpochFiles;
@@ -219,6 +221,7 @@ final class PartFactory {
 
   private static StateConfig stateConfig(ServerConfig config, MemoryBudget memory) {
     ServerConfig.Features features = config.features();
+    Protection protection = config.security().protection();
     return new StateConfig(
         features.extendedTypesEnabled(),
         features.enforceQuota(),
@@ -228,7 +231,9 @@ final class PartFactory {
         config.ensemble().reconfigEnabled(),
         config.ensemble().isDistributed() && features.localSessionsEnabled(),
         new AuthSchemes(config.security().authSchemes(), config.security().letAnySaslUserDo()),
-        stateLimits(config, memory));
+        stateLimits(config, memory),
+        // Without the second rule, any client could add itself to the ACL of an open root.
+        new TreeProtection(protection.root(), protection.coversSnapshots(), protection.subtrees()));
   }
 
   private static StateLimits stateLimits(ServerConfig config, MemoryBudget memory) {

@@ -135,7 +135,10 @@ final class ServerStatus implements ServerView {
   /** Takes the AdminServer's port, or -1 if it has none. */
   void boundAdmin(int port) {
     ServerConfig.AdminServer admin = config.adminServer();
-    String scheme = admin.forceHttps() ? "https://" : "http://";
+    boolean isHttps =
+        admin.forceHttps()
+            || config.security().protection().sharesWithAdminServer(config.clientTls());
+    String scheme = isHttps ? "https://" : "http://";
     adminUrl = port < 0 ? null : scheme + new HostPort(admin.address(), port) + admin.commandUrl();
   }
 

@@ -3,12 +3,16 @@ package conclave.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import conclave.harness.Certificates;
+import conclave.harness.LogLines;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import conclave.server.auth.Identities;
 import conclave.server.auth.TlsException;
 import java.io.IOException;
 import java.net.URI;
@@ -26,6 +30,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(300)
 class AdminTlsTest {
+  private static final String SUPER_DIGEST =
+      "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
+
   @TempDir static Path certificates;
   private static Path serverKeys;
   private static Path operatorKeys;
@@ -136,6 +144,95 @@ class AdminTlsTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(keys == null ? null : mine.getKeyManagers(), trust.getTrustManagers(), null);
     return context;
+  }
+
+  private static int status(String url, @Nullable Path keys, String... authorizations)
+      throws Exception {
+    HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url));
+    Stream.of(authorizations).forEach(each -> request.header("Authorization", each));
+    if (url.endsWith("/restore")) {
+      request.POST(HttpRequest.BodyPublishers.noBody());
+    }
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .sslContext(context(keys))
+        .build()
+        .send(request.build(), HttpResponse.BodyHandlers.discarding())
+        .statusCode();
+  }
+
+  @Test
+  void protectedSnapshotsRefuseAMadeUpPasswordAndAreAudited() throws Exception {
+    try (LogLines log = new LogLines(Level.INFO)) {
+      int port = start("protect.snapshots=true", "audit.enable=true", SUPER_DIGEST);
+      String commands = "http://127.0.0.1:" + port + "/commands/";
+      for (String command : List.of("snapshot", "restore")) {
+        assertThat(status(commands + command, null)).isEqualTo(401);
+        assertThat(status(commands + command, null, "digest made:up")).isEqualTo(403);
+        assertThat(status(commands + command, null, "ip")).isEqualTo(403);
+      }
+      assertThat(status(commands + "snapshot", null, "digest super:secret")).isEqualTo(200);
+      assertThat(status(commands + "restore", null, "digest super:secret")).isEqualTo(400);
+      assertThat(status(commands + "srst", null)).isEqualTo(200);
+      assertThat(status(commands + "stmk?traceMask=x", null)).isEqualTo(200);
+      assertThat(log.messages())
+          .noneMatch(line -> line.contains("protect.snapshots"))
+          .contains(
+              "user=127.0.0.1,made\tip=127.0.0.1\toperation=snapshot\tresult=failure",
+              "user=127.0.0.1,made\tip=127.0.0.1\toperation=restore\tresult=failure",
+              "user=127.0.0.1,,super\tip=127.0.0.1\toperation=snapshot\tresult=success",
+              "user=127.0.0.1,,super\tip=127.0.0.1\toperation=restore\tresult=failure",
+              "user=127.0.0.1\tip=127.0.0.1\toperation=stat_reset\tresult=success",
+              "user=127.0.0.1\tip=127.0.0.1\toperation=set_trace_mask\tresult=failure");
+    }
+  }
+
+  @Test
+  void aClientCannotMakeItselfAnAdministrator() throws Exception {
+    int port = start("protect.snapshots=true", SUPER_DIGEST);
+    Acl ann = new Acl(Acl.ALL, new Id("digest", Identities.digest("SHA1", "ann:secret")));
+    try (RawClient client = RawClient.connect(server.clientPort())) {
+      assertThat(client.call(new Request.SetAcl("/", List.of(ann), -1)).error())
+          .isEqualTo(ErrorCode.NO_AUTH.code());
+    }
+    setRootAcl(ann);
+    String snapshot = "http://127.0.0.1:" + port + "/commands/snapshot";
+    assertThat(status(snapshot, null, "digest ann:secret")).isEqualTo(200);
+  }
+
+  @Test
+  void unprotectedSnapshotsAreReportedAtTheStart() throws Exception {
+    try (LogLines log = new LogLines()) {
+      start();
+      assertThat(log.messages()).anyMatch(line -> line.contains("protect.snapshots=true"));
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void protectedCommandsTakeTheClientsAuthorityAndLeaveProbesOpen() throws Exception {
+    Path trust =
+        Certificates.trusting(dir.resolve("clients.p12"), "PKCS12", operatorKeys, strangerKeys);
+    int port =
+        start(
+            "protect.commands=true",
+            SUPER_DIGEST,
+            "X509AuthenticationProvider.superUser=CN=operator",
+            "ssl.keyStore.location=" + serverKeys,
+            "ssl.keyStore.password=" + Certificates.PASSWORD,
+            "ssl.trustStore.location=" + trust,
+            "ssl.trustStore.password=" + Certificates.PASSWORD);
+    String http = "http://127.0.0.1:" + port;
+    String https = "https://127.0.0.1:" + port;
+    for (String page : List.of("/commands", "/commands/dump", "/commands/snapshot")) {
+      assertThat(status(http + page, null)).isEqualTo(401);
+      assertThat(status(https + page, strangerKeys)).isEqualTo(403);
+      assertThat(status(https + page, operatorKeys)).isEqualTo(200);
+    }
+    assertThat(status(https + "/commands/dump", null, "digest made:up")).isEqualTo(403);
+    assertThat(status(https + "/commands/dump", null, "digest super:secret")).isEqualTo(200);
+    assertThat(status(http + "/live", null)).isEqualTo(200);
+    assertThat(status(http + "/ready", null)).isEqualTo(200);
   }
 
   @Test

@@ -39,7 +39,7 @@ class PageExamplesTest {
    */
   @Test
   void accessControlExamplesWork() throws IOException {
-    List<String> lines = code(Path.of("../../docs/security.md"), "ACLs");
+    List<String> lines = code(Path.of("../../docs/security/acls.md"), "ACLs");
     assertThat(lines.get(0)).startsWith("$ conclave shell ");
     String script = String.join("\n", lines.subList(1, lines.size())) + "\n";
 

@@ -1,6 +1,5 @@
 package conclave.replica.session;
 
-import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.JuteReader;
@@ -18,7 +17,6 @@ import conclave.replica.Submission;
 import conclave.replica.admission.Tenant;
 import conclave.replica.admission.WaitReason;
 import conclave.replica.admission.Waiter;
-import conclave.state.AclRules;
 import conclave.state.Caller;
 import conclave.state.CapturedReply;
 import conclave.state.ClientQuota;
@@ -289,6 +287,7 @@ public class ClientSession implements Client, Waiter {
 
   // --- authentication
 
+  @Override
   public List<Id> ids() {
     return ids;
   }
@@ -341,13 +340,13 @@ public class ClientSession implements Client, Waiter {
     }
   }
 
-  /** A watch has fired. The event leaves if the client has READ permission for the znode. */
+  /** A watch has fired. The event leaves if the client may read the znode. */
   void notify(WatchEvent event) {
     SessionSettings settings = loop.settings();
     if (isServing()
         && (loop.isForAll(event)
             || settings.skipAcl()
-            || AclRules.permits(event.acl(), Acl.READ, ids, settings.schemes()))) {
+            || event.isVisibleTo(ids, settings.schemes()))) {
       byte[] frame = loop.frameOf(event);
       tenant().sent(frame.length, loop.nowNanos());
       if (isSendingPieces()) {

@@ -243,7 +243,11 @@ final class Reads {
 
   /** Returns false if the reply must be captured instead. */
   private boolean tryReply(ClientSession session, int xid, Request request, StateMachine state) {
-    if (request instanceof Request.AddWatch add) {
+    if ((request instanceof Request.AddWatch || request instanceof Request.Watches)
+        && !state.reaches(((Request.OfPath) request).path(), session.ids())) {
+      // Even checkWatches reveals a change, because a one-time watch is gone after it.
+      reply(session, xid, ErrorCode.NO_AUTH, Reply.NOTHING);
+    } else if (request instanceof Request.AddWatch add) {
       ErrorCode error = addWatch(session, add);
       reply(session, xid, error, error == ErrorCode.OK ? new Reply.OfNumber(0) : Reply.NOTHING);
     } else if (request instanceof Request.Watches watches) {

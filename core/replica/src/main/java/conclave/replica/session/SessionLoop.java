@@ -1,6 +1,5 @@
 package conclave.replica.session;
 
-import conclave.protocol.Acl;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
@@ -18,7 +17,6 @@ import conclave.replica.admission.LoopAdmission;
 import conclave.replica.admission.TenantRules;
 import conclave.replica.admission.Tenants;
 import conclave.replica.admission.WatchLimit;
-import conclave.state.AclRules;
 import conclave.state.Caller;
 import conclave.state.ClientQuota;
 import conclave.state.StateMachine;
@@ -277,7 +275,7 @@ public abstract class SessionLoop {
     if (event != lastEvent) {
       lastEvent = event;
       lastEventFrame = encode(event);
-      lastEventIsForAll = AclRules.permits(event.acl(), Acl.READ, List.of());
+      lastEventIsForAll = event.isVisibleTo(List.of(), settings().schemes());
     }
   }
 

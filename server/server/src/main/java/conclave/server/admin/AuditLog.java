@@ -55,6 +55,13 @@ public final class AuditLog {
     }
   }
 
+  /** Logs a command of the AdminServer, which has no session. */
+  public void adminCommand(String users, String address, String command, boolean done) {
+    write(
+        done ? SUCCESS : FAILURE,
+        field("user", users) + field("ip", address) + field("operation", command));
+  }
+
   private String byServer(String operation) {
     return field("user", serverUser) + field("operation", operation);
   }

@@ -5,6 +5,7 @@ import conclave.protocol.Zxid;
 import conclave.replica.LogPosition;
 import conclave.replica.identity.Conflict;
 import conclave.server.config.FourLetterWordNames;
+import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.state.Lineage;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -234,7 +236,21 @@ public final class FourLetterWords {
       out.append("Leader timeout: syncLimit\n");
     }
     view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
-    return out + otherPorts(view);
+    return out + "Protects: " + protections(view.config()) + "\n" + otherPorts(view);
+  }
+
+  /** Names the settings {@code protect.*} that are in effect. */
+  private static String protections(ServerConfig config) {
+    Protection protection = config.security().protection();
+    return Stream.of(
+            protection.root() ? "root" : null,
+            protection.subtrees() && !config.features().skipAcl() ? "subtrees" : null,
+            protection.coversSnapshots() ? "snapshots" : null,
+            protection.commands() ? "commands" : null,
+            protection.keys() ? "keys" : null)
+        .filter(Objects::nonNull)
+        .reduce((names, name) -> names + "," + name)
+        .orElse("none");
   }
 
   /** Lets the tools find all ports of a server from its client port. */

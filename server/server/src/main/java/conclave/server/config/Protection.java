@@ -13,6 +13,16 @@ public record Protection(
     boolean root, boolean subtrees, boolean snapshots, boolean commands, boolean keys) {
   public static final Protection NONE = new Protection(false, false, false, false, false);
 
+  /** Whether snapshots need an administrator, by their own setting or as one of the commands. */
+  public boolean coversSnapshots() {
+    return snapshots || commands;
+  }
+
+  /** Whether the AdminServer has TLS with the stores of the client port, beside plain HTTP. */
+  public boolean sharesWithAdminServer(ServerConfig.Tls clientTls) {
+    return commands && clientTls.keyStore().location() != null;
+  }
+
   static Protection read(SettingLookup options) {
     return new Protection(
         options.inFile("protect.root").flag(false),

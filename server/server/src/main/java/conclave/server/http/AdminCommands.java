@@ -1,7 +1,9 @@
 package conclave.server.http;
 
 import conclave.http.Exchange;
+import conclave.http.Page;
 import conclave.http.PageThread;
+import conclave.http.RequestHead;
 import conclave.keyspace.MappedList;
 import conclave.protocol.Zxid;
 import conclave.replica.admission.TenantUsage;
@@ -40,7 +42,16 @@ import org.jspecify.annotations.Nullable;
  * answer ends with the command's name and its error, or null.
  */
 public final class AdminCommands {
+  /** The commands that change the server, and so have an audit line. */
+  private static final Set<String> CHANGING =
+      Set.of(
+          "connection_stat_reset",
+          "observer_connection_stat_reset",
+          "set_trace_mask",
+          "stat_reset");
+
   private final ServerView view;
+  private final AdminAccess access;
   private final FourLetterWords words;
   private final @Nullable String initialConfiguration;
   private final Map<String, Command> byName = new TreeMap<>();
@@ -67,8 +78,12 @@ public final class AdminCommands {
    * @param initialConfiguration the text of the configuration file; null without one
    */
   public AdminCommands(
-      ServerView view, FourLetterWords words, @Nullable String initialConfiguration) {
+      ServerView view,
+      FourLetterWords words,
+      AdminAccess access,
+      @Nullable String initialConfiguration) {
     this.view = view;
+    this.access = access;
     this.words = words;
     this.initialConfiguration =
         initialConfiguration == null ? null : Secrets.hideInFile(initialConfiguration);
@@ -88,22 +103,35 @@ public final class AdminCommands {
   /** Runs the command of that name on a thread, and answers with its result. */
   void run(String name, Exchange exchange, PageThread thread) {
     Command command = byName.get(name);
-    if (command == null) {
+    Page refusal = access.refusalOfCommand(name, exchange.request());
+    if (refusal != null) {
+      if (command != null) {
+        audit(command, exchange.request(), false);
+      }
+      exchange.respond(refusal);
+    } else if (command == null) {
       exchange.respond(AdminSite.answer(200, name, "Unknown command: " + name));
     } else if (command.needsServing() && !view.isServing()) {
       exchange.respond(AdminSite.answer(200, name, FourLetterWords.NOT_SERVING));
     } else {
       new ReportResponse(exchange, AdminSite.JSON, why -> AdminSite.answer(503, name, why))
-          .start(report(command, exchange.request().parameters()), view, thread);
+          .start(report(command, exchange.request()), view, thread);
     }
   }
 
-  private Report report(Command command, Map<String, String> parameters) {
+  private void audit(Command command, RequestHead request, boolean done) {
+    if (CHANGING.contains(command.name())) {
+      access.record(command.name(), request, done);
+    }
+  }
+
+  private Report report(Command command, RequestHead request) {
     return new Report(
         command.listed().memoryBytes(view),
         retention -> {
           Map<String, @Nullable Object> members = new LinkedHashMap<>();
-          command.capture().run(members, parameters, retention);
+          command.capture().run(members, request.parameters(), retention);
+          audit(command, request, members.get("error") == null);
           members.put("command", command.name());
           members.putIfAbsent("error", null);
           return new Json(members);

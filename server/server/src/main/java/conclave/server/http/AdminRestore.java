@@ -62,7 +62,7 @@ public final class AdminRestore {
   private static final long MOST_TREE_BYTES = Runtime.getRuntime().maxMemory() / 5 * 4;
 
   private final ServerConfig config;
-  private final RootPermission permission;
+  private final AdminAccess access;
   private final ReplicaLoop replica;
   private final ReplicaLoop.Parts parts;
   private final Recorder recorder;
@@ -71,12 +71,9 @@ public final class AdminRestore {
   private long doneMs;
 
   public AdminRestore(
-      ServerConfig config,
-      RootPermission permission,
-      ReplicaLoop replica,
-      ReplicaLoop.Parts parts) {
+      ServerConfig config, AdminAccess access, ReplicaLoop replica, ReplicaLoop.Parts parts) {
     this.config = config;
-    this.permission = permission;
+    this.access = access;
     this.replica = replica;
     this.parts = parts;
     this.recorder = parts.metrics().newRecorder();
@@ -84,7 +81,15 @@ public final class AdminRestore {
 
   /** Accepts or refuses the body of a request. */
   UploadDecision receive(RequestHead request) {
-    Page refusal = permission.refusalForAllData(COMMAND, request);
+    UploadDecision decision = decide(request);
+    if (decision instanceof Page) {
+      access.record(COMMAND, request, false);
+    }
+    return decision;
+  }
+
+  private UploadDecision decide(RequestHead request) {
+    Page refusal = access.refusalForAllData(COMMAND, request);
     if (refusal != null) {
       return refusal;
     }
@@ -170,6 +175,14 @@ public final class AdminRestore {
 
     @Override
     public @Nullable Page take(ByteBuf piece, boolean isLast) {
+      Page answer = store(piece, isLast);
+      if (answer != null) {
+        access.record(COMMAND, request, answer.status() == 200);
+      }
+      return answer;
+    }
+
+    private @Nullable Page store(ByteBuf piece, boolean isLast) {
       if (intake.length() + piece.readableBytes() > mostBytes) {
         return tooLarge(mostBytes);
       }
@@ -188,7 +201,7 @@ public final class AdminRestore {
         return refused(400, "Send the snapshot as the body of the request");
       }
       // The permission may have been withdrawn during the upload.
-      Page refusal = permission.refusalForAllData(COMMAND, request);
+      Page refusal = access.refusalForAllData(COMMAND, request);
       if (refusal != null) {
         return refusal;
       }

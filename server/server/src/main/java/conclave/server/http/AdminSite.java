@@ -3,6 +3,7 @@ package conclave.server.http;
 import conclave.http.Exchange;
 import conclave.http.Page;
 import conclave.http.PageThread;
+import conclave.http.RequestHead;
 import conclave.http.Routes;
 import conclave.server.admin.DaemonThreads;
 import java.util.LinkedHashMap;
@@ -25,6 +26,7 @@ public final class AdminSite implements AutoCloseable {
   private final PageThread snapshots =
       new PageThread(DaemonThreads.named("conclave-admin-snapshot"));
   private final String commandUrl;
+  private final AdminAccess access;
   private final AdminCommands commands;
   private final AdminProbes probes;
   private final AdminSnapshot snapshot;
@@ -35,11 +37,13 @@ public final class AdminSite implements AutoCloseable {
    */
   public AdminSite(
       String commandUrl,
+      AdminAccess access,
       AdminCommands commands,
       AdminProbes probes,
       AdminSnapshot snapshot,
       AdminRestore restore) {
     this.commandUrl = commandUrl;
+    this.access = access;
     this.commands = commands;
     this.probes = probes;
     this.snapshot = snapshot;
@@ -51,7 +55,7 @@ public final class AdminSite implements AutoCloseable {
         .forbid(request -> request.method().equals("TRACE"), Page.FORBIDDEN)
         .upload(command(AdminRestore.NAMES::contains), snapshots, restore::receive)
         .add(Routes.GET, command(AdminSnapshot.NAMES::contains), snapshots.running(snapshot::show))
-        .add(Routes.READ, command(String::isEmpty), small.running(request -> listing()))
+        .add(Routes.READ, command(String::isEmpty), small.running(this::listing))
         .add(Routes.READ, AdminProbes::isProbe, probes::serve)
         .add(Routes.READ, command(commands::isListing), exchange -> run(exchange, listings))
         .add(Routes.READ, command(name -> true), exchange -> run(exchange, small));
@@ -84,7 +88,11 @@ public final class AdminSite implements AutoCloseable {
         : path.startsWith(commandUrl + "/") ? path.substring(commandUrl.length() + 1) : null;
   }
 
-  private Page listing() {
+  private Page listing(RequestHead request) {
+    Page refusal = access.refusalOfCommand("", request);
+    if (refusal != null) {
+      return refusal;
+    }
     StringBuilder html = new StringBuilder();
     for (String name : commands.names()) {
       html.append("<a href=\"%s/%s\">%s</a>\n<br/>\n".formatted(escape(commandUrl), name, name));

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The AdminServer's command {@code snapshot}: writes a snapshot and, unless {@code
  * streaming=false}, sends the file. The file includes the keys of the etcd API, unless {@code
- * keys=false}. It needs {@link RootPermission}, and its rate is limited.
+ * keys=false}. {@link AdminAccess} permits it, and its rate is limited.
  *
  * <p>Used only on the thread for snapshots.
  */
@@ -37,7 +37,7 @@ public final class AdminSnapshot {
   static final List<String> NAMES = List.of(COMMAND, "snap");
 
   private final AdminServer settings;
-  private final RootPermission permission;
+  private final AdminAccess access;
   private final ReplicaLoop replica;
   private final Recorder recorder;
   private final Clock clock;
@@ -46,12 +46,9 @@ public final class AdminSnapshot {
   private long takenMs;
 
   public AdminSnapshot(
-      AdminServer settings,
-      RootPermission permission,
-      ReplicaLoop replica,
-      ReplicaLoop.Parts parts) {
+      AdminServer settings, AdminAccess access, ReplicaLoop replica, ReplicaLoop.Parts parts) {
     this.settings = settings;
-    this.permission = permission;
+    this.access = access;
     this.replica = replica;
     this.recorder = parts.metrics().newRecorder();
     this.clock = parts.clock();
@@ -59,14 +56,18 @@ public final class AdminSnapshot {
   }
 
   Page show(RequestHead request) {
+    Page answer = answer(request);
+    access.record(COMMAND, request, answer.status() == 200);
+    return answer;
+  }
+
+  private Page answer(RequestHead request) {
     if (!settings.snapshotEnabled()) {
       return refused(503, "snapshot is disabled (admin.snapshot.enabled=false)");
     }
     boolean streaming = !"false".equalsIgnoreCase(request.parameters().get("streaming"));
     Page refusal =
-        streaming
-            ? permission.refusalForAllData(COMMAND, request)
-            : permission.refusal(COMMAND, request);
+        streaming ? access.refusalForAllData(COMMAND, request) : access.refusal(COMMAND, request);
     if (refusal != null) {
       return refusal;
     }
@@ -104,7 +105,7 @@ public final class AdminSnapshot {
     try {
       Path file = replica.takeSnapshot().join();
       // etcd's users may have been enabled meanwhile.
-      Page refusal = streaming ? permission.refusalForAllData(COMMAND, request) : null;
+      Page refusal = streaming ? access.refusalForAllData(COMMAND, request) : null;
       if (refusal != null) {
         return refusal;
       }

@@ -7,31 +7,68 @@ import conclave.keyspace.Auth;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
+import conclave.server.admin.AuditLog;
 import conclave.server.auth.Identities;
+import conclave.server.config.Protection;
 import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
+import conclave.state.Administrators;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Permits commands only to clients that have every permission on the root znode.
+ * Decides which clients may run the AdminServer's commands, and writes their audit lines.
  *
- * @param skipAcl {@code skipACL}: authenticated clients may do anything
+ * @param skipAcl {@code skipACL}: every authenticated client may use unprotected snapshots
+ * @param audit null if changes aren't logged
  */
-public record RootPermission(SharedTree tree, Identities identities, boolean skipAcl) {
-  private static final List<Integer> ALL =
-      List.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN);
+public record AdminAccess(
+    SharedTree tree,
+    Identities identities,
+    Protection protection,
+    boolean skipAcl,
+    @Nullable AuditLog audit) {
   private static final Pattern DIGEST = Pattern.compile("(?i:digest) +([^:]+):(.*)");
   private static final int MOST_PASSWORDS = 4;
 
-  /** The answer to a client that may not run the command; null for a client that may. */
-  @Nullable Page refusal(String command, RequestHead request) {
+  /** The answer to a client that may not run an ordinary command; null for a client that may. */
+  @Nullable Page refusalOfCommand(String command, RequestHead request) {
+    return protection.commands() ? refusalUnlessAdministrator(command, request) : null;
+  }
+
+  /** Logs a command that changes or copies something, whether it was done or refused. */
+  void record(String command, RequestHead request, boolean done) {
+    if (audit != null) {
+      List<Id> ids = Objects.requireNonNullElse(provenIds(request), connectionIds(request));
+      audit.adminCommand(identities.names(ids), request.client().getHostAddress(), command, done);
+    }
+  }
+
+  private @Nullable Page refusalUnlessAdministrator(String command, RequestHead request) {
     List<Id> ids = provenIds(request);
-    if (ids == null) {
+    if (ids != null && (AclRules.isSuper(ids) || tree.look(state -> state.isAdministrator(ids)))) {
+      return null;
+    }
+    boolean isAnonymous = request.authorizations().isEmpty() && request.certificate() == null;
+    return AdminSite.answer(
+        ids == null || isAnonymous ? 401 : 403,
+        command,
+        "This command is for administrators (protect.%s). Use an administrator's certificate, or send the header Authorization: digest user:password"
+            .formatted(protection.commands() ? "commands" : "snapshots"));
+  }
+
+  /** The answer to a client that may not take a snapshot; null for a client that may. */
+  @Nullable Page refusal(String command, RequestHead request) {
+    if (protection.coversSnapshots()) {
+      return refusalUnlessAdministrator(command, request);
+    }
+    List<Id> ids = provenIds(request);
+    if (ids == null || request.authorizations().isEmpty()) {
       return AdminSite.answer(
           401,
           command,
@@ -51,7 +88,7 @@ public record RootPermission(SharedTree tree, Identities identities, boolean ski
   @Nullable Page refusalForAllData(String command, RequestHead request) {
     Page refusal = refusal(command, request);
     Auth auth = tree.look(state -> state.keys().keyspace().auth());
-    if (refusal != null || !auth.isEnabled()) {
+    if (refusal != null || !(auth.isEnabled() || protection.keys())) {
       return refusal;
     }
     List<Id> ids = provenIds(request);
@@ -74,14 +111,11 @@ public record RootPermission(SharedTree tree, Identities identities, boolean ski
   }
 
   /**
-   * The client's ids; null if its credentials are missing or wrong. As on the client port, all ids
-   * of the connection count; ZooKeeper uses only one for a request.
+   * The client's ids; null if its credentials are wrong. As on the client port, all ids of the
+   * connection count; ZooKeeper uses only one for a request.
    */
   private @Nullable List<Id> provenIds(RequestHead request) {
-    List<Id> ids = identities.ofAddress(request.client());
-    if (request.certificate() != null) {
-      ids = identities.withCertificate(ids, request.certificate());
-    }
+    List<Id> ids = connectionIds(request);
     for (String header : request.authorizations()) {
       String[] parts = header.strip().split(" ", 2);
       String scheme = parts[0].toLowerCase(Locale.ROOT);
@@ -93,13 +127,18 @@ public record RootPermission(SharedTree tree, Identities identities, boolean ski
       }
       ids = proven;
     }
-    return request.authorizations().isEmpty() ? null : ids;
+    return ids;
+  }
+
+  private List<Id> connectionIds(RequestHead request) {
+    List<Id> ids = identities.ofAddress(request.client());
+    return request.certificate() == null
+        ? ids
+        : identities.withCertificate(ids, request.certificate());
   }
 
   private boolean hasAllPermissions(List<Id> ids) {
     List<Acl> acl = tree.look(state -> state.acl(Paths.ROOT));
-    return acl == null
-        || ALL.stream()
-            .allMatch(permission -> AclRules.permits(acl, permission, ids, identities.schemes()));
+    return acl == null || Administrators.haveAllPermissions(ids, acl, identities.schemes());
   }
 }

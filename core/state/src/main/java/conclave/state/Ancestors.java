@@ -1,0 +1,85 @@
+package conclave.state;
+
+import conclave.protocol.Acl;
+import conclave.protocol.Id;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The rule of {@code protect.subtrees}: a client reaches a path only if it may read each existing
+ * ancestor below the root. The result doesn't depend on what is below a closed ancestor, so a
+ * refusal reveals nothing about it. Stateless.
+ */
+final class Ancestors {
+  private final Tree tree;
+  private final AuthSchemes schemes;
+  private final boolean isEnabled;
+
+  Ancestors(StateConfig config, Tree tree) {
+    this.tree = tree;
+    this.schemes = config.authSchemes();
+    this.isEnabled = config.protection().subtrees() && !config.skipAcl();
+  }
+
+  boolean isEnabled() {
+    return isEnabled;
+  }
+
+  /** Whether the ids reach a path in the applied tree. */
+  boolean admit(String path, List<Id> ids) {
+    return !isEnabled || permitReading(acls(path), ids, schemes);
+  }
+
+  /** Like {@link #admit}, after all in-flight changes. Writer only. */
+  boolean willAdmit(String path, List<Id> ids, Overlay overlay) {
+    if (!isEnabled || overlay.isEmpty()) {
+      return admit(path, ids);
+    }
+    Znode applied = tree.root();
+    for (int from = 1, to = path.indexOf('/', 1); to >= 0; to = path.indexOf('/', from)) {
+      applied = applied == null ? null : applied.child(path, from, to, Znode.hash(path, from, to));
+      PendingZnode pending = overlay.inFlight(path.substring(0, to));
+      List<Acl> acl =
+          pending != null
+              ? pending.exists ? pending.acl : null
+              : applied == null ? null : tree.acl(applied);
+      if (acl == null) {
+        return true;
+      }
+      if (!AclRules.permits(acl, Acl.READ, ids, schemes)) {
+        return false;
+      }
+      from = to + 1;
+    }
+    return true;
+  }
+
+  /** Returns the ACLs that guard a path, without the open ones; none while the rule is off. */
+  List<List<Acl>> acls(String path) {
+    if (!isEnabled) {
+      return List.of();
+    }
+    List<List<Acl>> acls = new ArrayList<>(2);
+    Znode node = tree.root();
+    for (int from = 1, to = path.indexOf('/', 1); to >= 0; to = path.indexOf('/', from)) {
+      node = node.child(path, from, to, Znode.hash(path, from, to));
+      if (node == null) {
+        break;
+      }
+      if (node.acl() != AclTable.OPEN) {
+        acls.add(tree.acl(node));
+      }
+      from = to + 1;
+    }
+    return acls;
+  }
+
+  static boolean permitReading(List<List<Acl>> acls, List<Id> ids, AuthSchemes schemes) {
+    for (int i = 0; i < acls.size(); i++) {
+      if (!AclRules.permits(acls.get(i), Acl.READ, ids, schemes)) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
