@@ -66,6 +66,18 @@
                 <configuration>
                   <outputDirectory>${dist.directory}/lib</outputDirectory>
                   <includeScope>runtime</includeScope>
+                  <excludeGroupIds>org.bouncycastle</excludeGroupIds>
+                </configuration>
+              </execution>
+              <!-- Netty would load Bouncy Castle if a server had it on its class path. -->
+              <execution>
+                <id>certificates</id>
+                <phase>package</phase>
+                <goals><goal>copy-dependencies</goal></goals>
+                <configuration>
+                  <outputDirectory>${dist.directory}/lib/certificates</outputDirectory>
+                  <includeScope>runtime</includeScope>
+                  <includeGroupIds>org.bouncycastle</includeGroupIds>
                 </configuration>
               </execution>
             </executions>

@@ -9,12 +9,13 @@
   </parent>
   <artifactId>conclave-launch</artifactId>
   <name>Conclave launch</name>
-  <description>Prepares and starts servers: in a container, or as an ensemble on one machine</description>
+  <description>Prepares and starts servers: in a container, on one machine, or with certificates</description>
   <properties>
     <module.name>conclave.launch</module.name>
   </properties>
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
   </dependencies>
 </project>

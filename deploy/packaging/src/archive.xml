@@ -56,6 +56,14 @@
       <outputDirectory>lib</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
+      <excludes><exclude>org.bouncycastle:*</exclude></excludes>
+    </dependencySet>
+    <!-- Netty would load Bouncy Castle if a server had it on its class path. -->
+    <dependencySet>
+      <outputDirectory>lib/certificates</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes><include>org.bouncycastle:*</include></includes>
     </dependencySet>
   </dependencySets>
 </assembly>

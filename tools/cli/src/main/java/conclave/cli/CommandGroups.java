@@ -18,6 +18,7 @@ enum CommandGroups {
       "console",
       "member",
       "failover"),
+  SECURITY("Secure an ensemble", "init", "cert"),
   ZNODES(
       "Read and write znodes and keys",
       "get",

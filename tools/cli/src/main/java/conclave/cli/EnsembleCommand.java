@@ -1,5 +1,7 @@
 package conclave.cli;
 
+import conclave.client.ClientOptions;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
@@ -57,6 +59,7 @@ import picocli.CommandLine.Option;
       "",
       "@|bold Examples:|@",
       "  conclave ensemble",
+      "  conclave ensemble --secure --dir secure",
       "  conclave ensemble --size 5 --observers 1 --dir /tmp/five",
       "  conclave status localhost:2181,localhost:2182,localhost:2183   # in another terminal"
     })
@@ -89,14 +92,22 @@ final class EnsembleCommand implements Callable<Integer> {
               + "and etcd's at PORT+300. Default: the first free ports from 2181, 2888, 3888 and 2379 up.")
   @Nullable Integer basePort;
 
+  @Option(
+      names = {"--secure"},
+      description = "Create it as \"conclave init\" does, with certificates and D/admin.profile.")
+  boolean isSecure;
+
   @Override
   public Integer call() throws CommandFailure {
     PrintStream out = StandardOutput.open(true);
     check(out);
     try {
       EnsembleLayout layout =
-          EnsembleLayout.open(directory, new EnsembleLayout.Wish(size, observers, basePort));
-      RunningEnsemble running = new RunningEnsemble(layout, Main.class.getName());
+          EnsembleLayout.open(directory, new EnsembleLayout.Wish(size, observers, basePort, isSecure));
+      Path profile = layout.profile();
+      ClientOptions options =
+          profile == null ? ClientOptions.defaults() : TargetOptions.ofProfile(profile, null).options();
+      RunningEnsemble running = new RunningEnsemble(layout, Main.class.getName(), options);
       running.refuseBesideOrphans();
       return run(running, out);
     } catch (LaunchException e) {

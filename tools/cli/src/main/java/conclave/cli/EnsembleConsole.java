@@ -29,7 +29,7 @@ final class EnsembleConsole {
             new Member(
                 InetSocketAddress.createUnresolved(member.host(), member.clientPort()),
                 admin.enabled() && admin.portGiven()
-                    ? Consoles.endpoint(member.host(), admin.port(), admin.commandUrl(), null)
+                    ? Consoles.endpoint(member.host(), admin.port(), admin.commandUrl(), ensemble.options().tls())
                     : null));
       }
       return open(layout, ensemble, members);
@@ -51,7 +51,7 @@ final class EnsembleConsole {
             port ->
                 new ConsoleOptions(
                     port,
-                    Consoles.backend(layout.connectString(), ClientOptions.defaults(), first),
+                    Consoles.backend(layout.connectString(), ensemble.options(), first),
                     () -> members,
                     ensemble.etcd().isEmpty() ? null : ensemble,
                     new BoundedArchive(

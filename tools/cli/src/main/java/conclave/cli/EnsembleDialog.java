@@ -1,5 +1,6 @@
 package conclave.cli;
 
+import java.nio.file.Path;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberStatus;
 import conclave.cli.common.CommandFailure;
@@ -124,7 +125,15 @@ final class EnsembleDialog {
     out.println();
     line("connect", layout.connectString());
     line("etcd", etcdEndpoints());
-    line("look", "bin/conclave status " + layout.connectString());
+    Path profile = layout.profile();
+    if (profile == null) {
+      line("look", "bin/conclave status " + layout.connectString());
+    } else {
+      String directory = EnsembleLayout.shown(layout.directory());
+      line("look", "bin/conclave status --security --profile " + EnsembleLayout.shown(profile));
+      line("add", "bin/conclave cert client app --path /app --prefix app/ --dir " + directory);
+      line("log in", "at the console as super, with the password in " + directory + "/admin/password");
+    }
     line("logs", layout.logs());
     line("type", "status, kill N, stop N, start N, lead N, quit");
     line("stop", "Ctrl-C, or kill " + ProcessHandle.current().pid());

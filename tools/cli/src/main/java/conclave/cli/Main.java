@@ -1,5 +1,7 @@
 package conclave.cli;
 
+import conclave.cli.secure.InitCommand;
+import conclave.cli.secure.CertCommand;
 import conclave.cli.backup.BackupCommand;
 import conclave.cli.backup.RestoreCommand;
 import conclave.cli.common.CommandFailure;
@@ -270,6 +272,8 @@ public final class Main {
     commands.put("server", ServerCommand::new);
     commands.put("container", ContainerCommand::new);
     commands.put("ensemble", EnsembleCommand::new);
+    commands.put("init", InitCommand::new);
+    commands.put("cert", CertCommand::new);
     commands.put("status", StatusCommand::new);
     commands.put("health", HealthCommand::new);
     commands.put("console", ConsoleCommand::new);

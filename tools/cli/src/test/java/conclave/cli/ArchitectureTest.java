@@ -97,7 +97,7 @@ class ArchitectureTest {
                   "http",
                   "admin",
                   "history")),
-          Map.entry("launch", List.of("protocol", "storage", "server", "client", "admin")),
+          Map.entry("launch", List.of("protocol", "storage", "server", "client", "recipes", "admin")),
           Map.entry("harness", List.of("protocol")),
           Map.entry("client", List.of("protocol")),
           Map.entry("admin", List.of("protocol", "keyspace", "consensus", "client", "recipes")),
@@ -200,6 +200,18 @@ class ArchitectureTest {
           true;
       default -> false;
     };
+  }
+
+  /** It is on the class path only of the commands that create certificates. */
+  @Test
+  void onlyTheAuthorityUsesBouncyCastle() {
+    noClasses()
+        .that()
+        .haveNameNotMatching("conclave.launch.secure.Authority.*")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("org.bouncycastle..")
+        .check(classes);
   }
 
   @Test

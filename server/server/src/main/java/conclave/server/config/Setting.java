@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param place precedes the name in a message: {@code zoo.cfg:3: } or {@code -D}
  * @param numbers the syntax of whole numbers
  * @param isLenient whether an invalid value is only a warning
+ * @param base where a relative path begins; null for the working directory
  */
 record Setting(
     String place,
@@ -25,7 +26,8 @@ record Setting(
     Numbers numbers,
     boolean isLenient,
     List<String> problems,
-    List<String> warnings) {
+    List<String> warnings,
+    @Nullable Path base) {
 
   /**
    * ZooKeeper parses the file's own settings with {@code Integer.parseInt}, but properties with
@@ -41,7 +43,7 @@ record Setting(
   }
 
   Setting decimal() {
-    return new Setting(place, name, text, Numbers.DECIMAL, isLenient, problems, warnings);
+    return new Setting(place, name, text, Numbers.DECIMAL, isLenient, problems, warnings, base);
   }
 
   /**
@@ -49,7 +51,7 @@ record Setting(
    * number, false to a flag. The same applies here, with a warning.
    */
   Setting lenient() {
-    return new Setting(place, name, text, numbers, true, problems, warnings);
+    return new Setting(place, name, text, numbers, true, problems, warnings, base);
   }
 
   /**
@@ -214,7 +216,7 @@ record Setting(
       return null;
     }
     try {
-      return Path.of(text);
+      return base == null ? Path.of(text) : base.resolve(text);
     } catch (InvalidPathException e) {
       refuse("use a valid path (" + e.getReason() + ")");
       return null;

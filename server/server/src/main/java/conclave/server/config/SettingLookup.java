@@ -1,5 +1,6 @@
 package conclave.server.config;
 
+import java.nio.file.Path;
 import conclave.protocol.FileText;
 import conclave.server.config.Setting.Numbers;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ final class SettingLookup {
   private final Environment environment;
   private final List<String> problems;
   private final List<String> warnings = new ArrayList<>();
+  private @Nullable Path base;
 
   SettingLookup(PropertiesText text, Map<String, String> systemProperties) {
     this(text, systemProperties, Environment.NONE);
@@ -73,6 +75,11 @@ final class SettingLookup {
                 file.put(key, new PropertiesText.Entry(NO_LINE, key, variable.value()));
               }
             });
+  }
+
+  /** Lets the relative paths of the file begin in this directory. */
+  void resolvePathsIn(Path directory) {
+    base = directory;
   }
 
   Environment environment() {
@@ -114,7 +121,7 @@ final class SettingLookup {
     known.add(key);
     PropertiesText.Entry entry = file.get(key);
     return entry == null
-        ? new Setting("", key, null, Numbers.DECIMAL, false, problems, warnings)
+        ? new Setting("", key, null, Numbers.DECIMAL, false, problems, warnings, null)
         : fromFile(entry, Numbers.DECIMAL);
   }
 
@@ -139,7 +146,7 @@ final class SettingLookup {
       return fromFile(new PropertiesText.Entry(NO_LINE, name, inVariable), Numbers.DECODED);
     }
     String value = systemProperties.get(name);
-    return new Setting("-D", name, value, Numbers.DECODED, false, problems, warnings);
+    return new Setting("-D", name, value, Numbers.DECODED, false, problems, warnings, null);
   }
 
   /** The first setting if it is given, otherwise the second. */
@@ -239,6 +246,6 @@ final class SettingLookup {
     Environment.Variable variable =
         entry.line() == NO_LINE ? environment.settings().get(entry.key()) : null;
     String place = (variable == null ? fileName + ":" + entry.line() : variable.name()) + ": ";
-    return new Setting(place, entry.key(), entry.value(), numbers, false, problems, warnings);
+    return new Setting(place, entry.key(), entry.value(), numbers, false, problems, warnings, variable == null ? base : null);
   }
 }

@@ -167,6 +167,9 @@ public final class ZooCfg {
 
   ServerConfig read() {
     acceptFactoryNames();
+    if (options.inFile("pathsRelativeToFile").flag(false) && file != null) {
+      options.resolvePathsIn(file.toAbsolutePath().normalize().resolveSibling(""));
+    }
     Directories given = directories();
     Features features = features();
     Tls clientTls = new TlsSettings(options).forClients();

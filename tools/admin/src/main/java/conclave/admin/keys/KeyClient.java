@@ -252,7 +252,7 @@ public final class KeyClient {
     return call(Call.once(method, request));
   }
 
-  private Answer call(Call call) {
+  Answer call(Call call) {
     return login.withToken(ports, token -> ports.call(call, token));
   }
 }

@@ -110,6 +110,11 @@ public final class TargetOptions {
     return target(given().over(ofFile).over(Profile.of(file.toString(), properties)));
   }
 
+  /** Returns the target of a command with its own default profile. Variables don't count. */
+  public Target targetWithProfile(Path byDefault) throws CommandFailure {
+    return target(typed().over(Profile.read(profile == null ? byDefault : profile)));
+  }
+
   /** Returns a property of the profile or of the JVM, such as {@code jute.maxbuffer}. */
   public @Nullable String property(String name) throws CommandFailure {
     return settings(System.getProperties()).properties().getProperty(name);
@@ -131,15 +136,7 @@ public final class TargetOptions {
   /** The options come first, then {@code --profile}, then the variables. */
   private Profile given() throws CommandFailure {
     if (given == null) {
-      Profile all =
-          new Profile(
-              "the options",
-              servers,
-              List.of(),
-              new Profile.TlsFiles(authorities, certificate, key),
-              jaas,
-              credentials.read(),
-              new Properties());
+      Profile all = typed();
       String byDefault = variable("CONCLAVE_PROFILE");
       all = profile == null ? all : all.over(Profile.read(profile));
       all = all.over(Profile.ofServers(variable("CONCLAVE_SERVER")));
@@ -147,6 +144,17 @@ public final class TargetOptions {
           profile == null && byDefault != null ? all.over(Profile.read(Path.of(byDefault))) : all;
     }
     return given;
+  }
+
+  private Profile typed() throws CommandFailure {
+    return new Profile(
+        "the options",
+        servers,
+        List.of(),
+        new Profile.TlsFiles(authorities, certificate, key),
+        jaas,
+        credentials.read(),
+        new Properties());
   }
 
   private static @Nullable String variable(String name) {

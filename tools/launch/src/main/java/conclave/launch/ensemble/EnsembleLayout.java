@@ -1,5 +1,7 @@
 package conclave.launch.ensemble;
 
+import conclave.launch.secure.Site;
+import conclave.launch.secure.OperatorFolder;
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
 import conclave.server.config.ConfigException;
@@ -72,7 +74,7 @@ public final class EnsembleLayout {
 
   /** The command-line options that describe the ensemble; null if not given. */
   public record Wish(
-      @Nullable Integer size, @Nullable Integer observers, @Nullable Integer basePort) {
+      @Nullable Integer size, @Nullable Integer observers, @Nullable Integer basePort, boolean isSecure) {
     int sizeOrDefault() {
       return size == null ? 3 : size;
     }
@@ -96,6 +98,12 @@ public final class EnsembleLayout {
 
   public List<Member> members() {
     return members;
+  }
+
+  /** Returns the administrator's profile; null unless the ensemble was created as secure. */
+  public @Nullable Path profile() {
+    Path profile = directory.resolve(OperatorFolder.PROFILE);
+    return Files.exists(profile) ? profile : null;
   }
 
   public String connectString() {
@@ -156,6 +164,11 @@ public final class EnsembleLayout {
 
   /** Refuses options that contradict the existing ensemble. */
   private void check(Wish wish) throws LaunchException {
+    if (wish.isSecure() && profile() == null) {
+      throw new LaunchException(
+          ExitCode.BAD_INVOCATION,
+          "The existing ensemble in " + directory + " isn't secure. Use another --dir.");
+    }
     long observers = members.stream().filter(Member::observer).count();
     long participants = members.size() - observers;
     boolean same =
@@ -190,6 +203,15 @@ public final class EnsembleLayout {
             .collect(Collectors.toCollection(HashSet::new));
     int[] adminPorts = freePorts(FIRST_ADMIN_PORT, size, taken);
     int[] etcdPorts = freePorts(firstEtcdPort(wish.basePort(), size), size, taken);
+    if (wish.isSecure()) {
+      List<Site> sites = new ArrayList<>();
+      for (int i = 0; i < size; i++) {
+        Site.Ports own = new Site.Ports(ports[0][i], ports[1][i], ports[2][i], etcdPorts[i], adminPorts[i]);
+        sites.add(new Site(i + 1, Integer.toString(i + 1), HOST, own, i >= wish.sizeOrDefault()));
+      }
+      OperatorFolder.create(directory, sites, OperatorFolder.DEFAULT_LIFETIME);
+      return;
+    }
     StringBuilder servers = new StringBuilder();
     for (int i = 0; i < size; i++) {
       servers.append(
@@ -311,7 +333,8 @@ public final class EnsembleLayout {
   }
 
   private static Member member(Path home, Path file, ServerConfig config) throws LaunchException {
-    ServerConfig.Listener clients = config.ports().client();
+    ServerConfig.Listener plain = config.ports().client();
+    ServerConfig.Listener clients = plain == null ? config.ports().secureClient() : plain;
     ServerConfig.EnsembleServer self =
         config.ensemble().servers().get(config.directories().serverId());
     if (clients == null || self == null || self.id() != id(home)) {

@@ -1,5 +1,7 @@
 package conclave.launch.ensemble;
 
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import java.io.File;
@@ -126,9 +128,16 @@ public final class MemberProcess {
     command.addAll(defaults(given));
     command.addAll(ownFlags);
     command.addAll(given);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of("-cp", classPath()));
     command.addAll(List.of(mainClass, "server", member.config().toString()));
     return command;
+  }
+
+  /** Leaves out the library that creates certificates, which Netty would load. */
+  private static String classPath() {
+    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        .filter(entry -> !entry.matches(".*/lib/certificates/[^/]*"))
+        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /**

@@ -1,5 +1,6 @@
 package conclave.launch.ensemble;
 
+import conclave.client.ClientOptions;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberChanges;
 import conclave.admin.MemberStatus;
@@ -30,13 +31,16 @@ public final class RunningEnsemble {
   private static final Duration HAND_OVER_LIMIT = Duration.ofSeconds(30);
 
   private final EnsembleLayout layout;
+  private final ClientOptions options;
   private final TemporarySuperUser superUser = new TemporarySuperUser();
   private final List<MemberProcess> processes = new ArrayList<>();
 
   /**
    * @param mainClass takes the arguments {@code server FILE}
+   * @param options for the command's own connections
    */
-  public RunningEnsemble(EnsembleLayout layout, String mainClass) throws LaunchException {
+  public RunningEnsemble(EnsembleLayout layout, String mainClass, ClientOptions options) throws LaunchException {
+    this.options = options;
     this.layout = layout;
     for (EnsembleLayout.Member member : layout.members()) {
       try {
@@ -58,13 +62,14 @@ public final class RunningEnsemble {
 
   /** Returns the client ports, and the ports for etcd of this run. */
   public Target target() {
+    String scheme = options.tls() == null ? "http://" : "https://";
     List<URI> etcd =
         processes.stream()
             .map(MemberProcess::etcd)
             .filter(port -> port != null && port.port() != 0)
-            .map(port -> URI.create("http://" + new HostPort(host(port), port.port())))
+            .map(port -> URI.create(scheme + new HostPort(host(port), port.port())))
             .toList();
-    return Target.of(layout.connectString()).withEtcd(etcd);
+    return Target.of(layout.connectString(), options).withEtcd(etcd);
   }
 
   private static String host(ServerConfig.Listener port) {
@@ -162,9 +167,12 @@ public final class RunningEnsemble {
     }
   }
 
-  /** Lets every client move the leader. Returns false if the servers' own settings prevent it. */
+  /**
+   * Lets every client move the leader, unless the ensemble is secure. Returns false if the servers'
+   * own settings prevent it.
+   */
   public boolean permitMovingTheLeader() {
-    return superUser.openConfig(target());
+    return layout.profile() != null || superUser.openConfig(target());
   }
 
   // --- while it runs
@@ -177,13 +185,13 @@ public final class RunningEnsemble {
             .map(
                 process ->
                     MemberStatus.ask(
-                        process.member().host(), process.member().clientPort(), null, ANSWER_MS))
+                        process.member().host(), process.member().clientPort(), options.tls(), ANSWER_MS))
             .toList());
   }
 
   /** Makes a voter the leader; returns the reason if that fails. */
   public Optional<String> lead(int id) throws InterruptedException {
-    Target ensemble = target().with(options -> options.withFirstConnectWithinMs(0));
+    Target ensemble = target().with(each -> each.withFirstConnectWithinMs(0));
     try (ConclaveClient client = ensemble.connect().join()) {
       return new MemberChanges(client, ensemble, progress -> {}).lead(id, HAND_OVER_LIMIT);
     } catch (ConclaveException | CompletionException e) {

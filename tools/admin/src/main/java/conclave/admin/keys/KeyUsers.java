@@ -1,0 +1,36 @@
+package conclave.admin.keys;
+
+import conclave.keyspace.KeyRange;
+import conclave.keyspace.Refusal;
+import java.util.Map;
+
+/**
+ * Manages users of etcd that log in by a certificate. Each has one role with its own name. Every
+ * method can be repeated, blocks, and fails with a {@link KeyException}.
+ */
+public record KeyUsers(KeyClient root) {
+  /** Lets a user read and write a range, and creates the user if necessary. */
+  public void grant(String user, KeyRange range) {
+    call("user/add", Map.of("name", user, "options", Map.of("no_password", true)), Refusal.USER_EXISTS);
+    call("role/add", Map.of("name", user), Refusal.ROLE_EXISTS);
+    Object permission = Requests.range(range, "permType", "READWRITE");
+    root.call(Call.repeatable("auth/role/grant", Map.of("name", user, "perm", permission)));
+    root.call(Call.repeatable("auth/user/grant", Map.of("user", user, "role", user)));
+  }
+
+  /** Deletes a user and its role, and keeps its keys. */
+  public void delete(String user) {
+    call("user/delete", Map.of("name", user), Refusal.USER_NOT_FOUND);
+    call("role/delete", Map.of("role", user), Refusal.ROLE_NOT_FOUND);
+  }
+
+  private void call(String method, Object request, Refusal alreadyDone) {
+    try {
+      root.call(Call.repeatable("auth/" + method, request));
+    } catch (KeyException e) {
+      if (!e.is(alreadyDone)) {
+        throw e;
+      }
+    }
+  }
+}

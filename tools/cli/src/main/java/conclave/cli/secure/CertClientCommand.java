@@ -1,0 +1,131 @@
+package conclave.cli.secure;
+
+import conclave.keyspace.KeyRange;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyRanges;
+import conclave.admin.keys.KeyText;
+import conclave.admin.keys.KeyUsers;
+import conclave.admin.target.Target;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.TargetOptions;
+import conclave.client.ConclaveClient;
+import conclave.launch.LaunchException;
+import conclave.launch.secure.Issued;
+import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.SubtreeAccess;
+import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "client",
+    header = "Give an application a certificate, and its subtree or keys",
+    description =
+        "The ensemble must run. For an existing application, the command keeps the certificate and adds the access. Other applications can't reach the subtree, whatever the ACLs in it are.",
+    footer = {
+      "  conclave cert client kafka --path /kafka",
+      "  conclave cert client patroni --prefix /service/"
+    })
+final class CertClientCommand extends FolderCommand {
+  @Parameters(paramLabel = "NAME", description = "The application, and its folder.")
+  String name = "";
+
+  @Option(names = "--path", paramLabel = "PATH", description = "A subtree. May be repeated.")
+  List<String> paths = new ArrayList<>();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "A prefix of etcd's keys. May be repeated.")
+  List<String> prefixes = new ArrayList<>();
+
+  @Mixin LifetimeOption lifetime = new LifetimeOption();
+  @Mixin TargetOptions connection = new TargetOptions();
+
+  @Override
+  int run() throws CommandFailure, LaunchException, IOException {
+    if (paths.isEmpty() && prefixes.isEmpty() || prefixes.contains("")) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Name its subtree with --path, or its keys with a --prefix that isn't empty.");
+    }
+    for (String path : paths) {
+      SubtreeAccess.checkPath(path);
+    }
+    List<KeyRange> ranges = prefixes.stream().map(KeyText::prefix).toList();
+    OperatorFolder folder = OperatorFolder.open(directory);
+    Target target = connection.targetWithProfile(folder.profile());
+    Issued client = folder.addClient(name, target.servers(), lifetime.get());
+    try (ConclaveClient session = connect(target)) {
+      for (String path : paths) {
+        Issued recorded = folder.recordAccess(client, List.of(path), List.of());
+        try {
+          new SubtreeAccess(session.blocking(), name).grant(path);
+        } catch (LaunchException refused) {
+          folder.recordAccess(client, List.of(), List.of());
+          throw refused;
+        }
+        client = recorded;
+      }
+    }
+    client = folder.recordAccess(client, List.of(), prefixes);
+    KeyClient keys = KeyClient.of(target);
+    ranges.forEach(range -> new KeyUsers(keys).grant(name, range));
+    explain(folder, client, target);
+    return ExitCode.DONE;
+  }
+
+  private ConclaveClient connect(Target target) throws CommandFailure {
+    try {
+      return TargetOptions.connect(target);
+    } catch (CommandFailure e) {
+      throw new CommandFailure(
+          e.exitCode(),
+          "%s has its certificate, but no access yet. Start the members, and repeat this command.\n%s"
+              .formatted(name, e.text().replaceFirst(" Start a server .*", "")),
+          e);
+    }
+  }
+
+  private void explain(OperatorFolder folder, Issued client, Target target) {
+    Path home = folder.folderOf(name).toAbsolutePath().normalize();
+    Path key = folder.keyFile(client).toAbsolutePath().normalize();
+    Path trust = folder.trustFile(client).toAbsolutePath().normalize();
+    print("Give the folder %s to %s. If you move it, change these paths.".formatted(shown(home), name));
+    if (!client.paths().isEmpty()) {
+      String chrooted = target.servers() + client.paths().get(0);
+      print("");
+      print("Subtrees: " + String.join(", ", client.paths()));
+      print("ZooKeeper's Java client, with the connection string " + chrooted + ":");
+      print("  new ZKClientConfig(" + Json.line(home.resolve("client.properties").toString()) + ")");
+      print("kazoo:");
+      print(
+          "  KazooClient(%s, use_ssl=True, ca=%s, certfile=%s, keyfile=%3$s)"
+              .formatted(Json.line(chrooted), Json.line(trust.toString()), Json.line(key.toString())));
+      print("Conclave:");
+      print(
+          "  conclave ls --profile %s %s"
+              .formatted(shown(home.resolve("client.profile")), shown(client.paths().get(0))));
+    }
+    if (!client.prefixes().isEmpty()) {
+      String endpoints =
+          target.etcdPorts().stream()
+              .map(Object::toString)
+              .sorted()
+              .collect(Collectors.joining(","));
+      print("");
+      print("Keys that begin with: " + String.join(", ", client.prefixes()));
+      print("etcdctl:");
+      print(
+          "  etcdctl --endpoints=%s --cacert=%s --cert=%s --key=%3$s get --prefix %s"
+              .formatted(shown(endpoints), shown(trust), shown(key), shown(client.prefixes().get(0))));
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package conclave.cli.secure;
+
+import conclave.admin.keys.KeyException;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.Explain;
+import conclave.cli.common.KeyFailure;
+import conclave.cli.common.VisibleText;
+import conclave.client.ConclaveException;
+import conclave.launch.LaunchException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Option;
+
+/** A command that works in the operator's directory. */
+abstract class FolderCommand implements Callable<Integer> {
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      order = 90,
+      description = "The directory with the authorities and all folders. Default: this one.")
+  Path directory = Path.of("");
+
+  /** Returns the exit code. */
+  abstract int run() throws CommandFailure, LaunchException, IOException;
+
+  @Override
+  public final Integer call() throws CommandFailure {
+    try {
+      return run();
+    } catch (LaunchException e) {
+      throw new CommandFailure(e.exitCode(), e.text(), e);
+    } catch (ConclaveException e) {
+      throw Explain.failure(e);
+    } catch (KeyException e) {
+      throw KeyFailure.of(e);
+    } catch (IOException e) {
+      String reason =
+          e instanceof NoSuchFileException
+              ? " does not exist"
+              : e instanceof AccessDeniedException ? " can't be accessed by this user" : "";
+      throw new CommandFailure(
+          ExitCode.NO_CONNECTION, "A file can't be used: " + e.getMessage() + reason + ".", e);
+    }
+  }
+
+  static void print(String line) {
+    System.out.println(VisibleText.of(line));
+  }
+
+  /** Returns a word that a shell reads as this text. */
+  static String shown(Object text) {
+    String word = text.toString();
+    return word.matches("[\\w./:,=@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  /** Returns what a further command needs to work in the same directory. */
+  final String directoryOption() {
+    return directory.toString().isEmpty() ? "" : " --dir " + shown(directory);
+  }
+}

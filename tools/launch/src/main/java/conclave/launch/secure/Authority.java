@@ -1,0 +1,187 @@
+package conclave.launch.secure;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
+
+/** Signs certificates. This is the only class that uses Bouncy Castle. */
+record Authority(PrivateKey key, X509Certificate certificate) {
+  private static final Duration LIFETIME = Duration.ofDays(20 * 365);
+
+  /** A host whose clock is behind must accept a new certificate. */
+  private static final Duration BACKDATING = Duration.ofHours(1);
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** A key with its certificate, as the texts of PEM files. */
+  record Signed(String key, String certificate) {
+    String both() {
+      return key + certificate;
+    }
+  }
+
+  /** Returns the key and the certificate of a new authority. */
+  static Signed create(String name, Instant now) throws IOException {
+    try {
+      KeyPair pair = newPair();
+      X500Name subject = subject(name);
+      X509v3CertificateBuilder builder =
+          builder(subject, subject, pair.getPublic(), now, now.plus(LIFETIME))
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+              .addExtension(
+                  Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+      return sign(builder, pair.getPrivate(), pair.getPrivate());
+    } catch (GeneralSecurityException | OperatorCreationException e) {
+      throw new IOException("this JVM can't create certificates: " + e.getMessage(), e);
+    }
+  }
+
+  /** Reads the text of {@link Signed#both}. */
+  static Authority parse(String pem) throws IOException {
+    try (PEMParser parser = new PEMParser(new StringReader(pem))) {
+      if (parser.readObject() instanceof PrivateKeyInfo key
+          && parser.readObject() instanceof X509CertificateHolder certificate) {
+        return new Authority(
+            new JcaPEMKeyConverter()
+                .setAlgorithmMapping(key.getPrivateKeyAlgorithm().getAlgorithm(), "EC")
+                .getPrivateKey(key),
+            new JcaX509CertificateConverter().getCertificate(certificate));
+      }
+      throw new IOException("it doesn't have a key followed by its certificate");
+    } catch (GeneralSecurityException | IllegalStateException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the authority's own certificate as the text of a PEM file. */
+  String trusted() throws IOException {
+    try {
+      return pem("CERTIFICATE", certificate.getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Issues a certificate with a new key. It expires with the authority at the latest.
+   *
+   * @param hosts the names and addresses under which it may serve; none for a client
+   */
+  Signed issue(String name, List<String> hosts, Instant now, Duration lifetime) throws IOException {
+    try {
+      KeyPair pair = newPair();
+      Instant end =
+          Collections.min(List.of(now.plus(lifetime), certificate.getNotAfter().toInstant()));
+      X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+      KeyPurposeId[] purposes =
+          hosts.isEmpty()
+              ? new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth}
+              : new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+      X509v3CertificateBuilder builder =
+          builder(issuer, subject(name), pair.getPublic(), now, end)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+              .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+              .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
+              .addExtension(
+                  Extension.authorityKeyIdentifier,
+                  false,
+                  new JcaX509ExtensionUtils()
+                      .createAuthorityKeyIdentifier(certificate.getPublicKey()));
+      if (!hosts.isEmpty()) {
+        builder.addExtension(
+            Extension.subjectAlternativeName,
+            false,
+            new GeneralNames(hosts.stream().map(Authority::host).toArray(GeneralName[]::new)));
+      }
+      return sign(builder, key, pair.getPrivate());
+    } catch (GeneralSecurityException | OperatorCreationException e) {
+      throw new IOException("the certificate can't be signed: " + e.getMessage(), e);
+    }
+  }
+
+  private static GeneralName host(String host) {
+    return new GeneralName(
+        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
+  }
+
+  private static X500Name subject(String name) {
+    // RFC 5280 limits a common name to 64 characters. A host's whole name is an alternative name.
+    return new X500NameBuilder(BCStyle.INSTANCE)
+        .addRDN(BCStyle.CN, name.substring(0, Math.min(64, name.length())))
+        .build();
+  }
+
+  private static KeyPair newPair() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
+    return generator.generateKeyPair();
+  }
+
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, PublicKey key, Instant now, Instant end)
+      throws GeneralSecurityException, IOException {
+    return new JcaX509v3CertificateBuilder(
+            issuer,
+            new BigInteger(127, RANDOM).setBit(127),
+            Date.from(now.minus(BACKDATING)),
+            Date.from(end),
+            subject,
+            key)
+        .addExtension(
+            Extension.subjectKeyIdentifier,
+            false,
+            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+  }
+
+  private static Signed sign(X509v3CertificateBuilder builder, PrivateKey signer, PrivateKey own)
+      throws IOException, OperatorCreationException {
+    X509CertificateHolder signed =
+        builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer));
+    return new Signed(pem("PRIVATE KEY", own.getEncoded()), pem("CERTIFICATE", signed.getEncoded()));
+  }
+
+  private static String pem(String type, byte[] content) throws IOException {
+    StringWriter text = new StringWriter();
+    try (PemWriter writer = new PemWriter(text)) {
+      writer.writeObject(new PemObject(type, content));
+    }
+    return text.toString();
+  }
+}

@@ -1,0 +1,120 @@
+package conclave.launch.secure;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/** The configuration files of a secure ensemble's members and clients. */
+final class ConfigTexts {
+  /** The key and the certificate in a member's folder. */
+  static final String MEMBER_KEY = "member.pem";
+
+  static final String CLIENT_KEY = "client.pem";
+  static final String MEMBERS_TRUST = "members-ca.pem";
+  static final String CLIENTS_TRUST = "clients-ca.pem";
+
+  private static final String BETWEEN_MEMBERS =
+      """
+      # Members, and backups, have certificates of the members' authority.
+      sslQuorum=true
+      ssl.quorum.keyStore.location=member.pem
+      ssl.quorum.trustStore.location=members-ca.pem
+      sslQuorumReloadCertFiles=true
+      """;
+
+  private ConfigTexts() {}
+
+  /**
+   * Returns a member's {@code zoo.cfg}.
+   *
+   * @param members their lines, without {@code server.} in front
+   */
+  static String member(Site site, List<String> members, String superDigest) {
+    Site.Ports ports = site.ports();
+    String address = site.isLocal() ? site.host() : "0.0.0.0";
+    return """
+        # Written by "conclave init" or "conclave cert". docs/security.md explains each setting.
+        pathsRelativeToFile=true
+        dataDir=data
+        tickTime=2000
+        initLimit=10
+        syncLimit=5
+        autopurge.purgeInterval=1
+        reconfigEnabled=true
+        standaloneEnabled=false
+        %s
+        %s
+        %s
+        # Clients of ZooKeeper and of etcd need a certificate of the clients' authority.
+        secureClientPort=%d
+        %setcdClientPort=%d
+        etcdClientPortAddress=%s
+        sslEtcd=true
+        ssl.keyStore.location=member.pem
+        ssl.trustStore.location=clients-ca.pem
+        client.certReload=true
+        4lw.commands.whitelist=srvr,mntr,ruok,isro
+
+        # The AdminServer answers probes without a login, and commands only for the administrator.
+        admin.serverPort=%d
+        %s
+        # The administrator has the certificate of admin.profile, or the password in admin/password.
+        X509AuthenticationProvider.superUser=CN=%s
+        DigestAuthenticationProvider.superDigest=%s
+        protect.root=true
+        protect.subtrees=true
+        protect.snapshots=true
+        protect.commands=true
+        protect.keys=true
+        audit.enable=true
+        """
+        .formatted(
+            site.isObserver() ? "peerType=observer\n" : "",
+            String.join("", members.stream().map(line -> "server." + line + "\n").toList()),
+            BETWEEN_MEMBERS,
+            ports.client(),
+            site.isLocal() ? "secureClientPortAddress=" + address + "\n" : "",
+            ports.etcd(),
+            address,
+            ports.admin(),
+            site.isLocal() ? "admin.serverAddress=" + address + "\n" : "",
+            Register.ADMINISTRATOR,
+            superDigest);
+  }
+
+  /** Returns the file for the option {@code --config} of {@code conclave backup}. */
+  static String backup() {
+    return "# For \"conclave backup create\" and \"conclave backup follow\", as --config.\n"
+        + "pathsRelativeToFile=true\n"
+        + BETWEEN_MEMBERS;
+  }
+
+  /**
+   * Returns a profile for Conclave's commands.
+   *
+   * @param folder leads from the profile to the client's files; empty, or with a slash at its end
+   */
+  static String profile(String servers, String folder) {
+    return "server=%s\ncacert=%s%s\ncert=%2$s%s\n"
+        .formatted(servers, folder, MEMBERS_TRUST, CLIENT_KEY);
+  }
+
+  /** Returns the properties of ZooKeeper's Java client, which needs absolute paths. */
+  static String javaClient(Path folder) {
+    return """
+        zookeeper.client.secure=true
+        zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+        zookeeper.ssl.keyStore.location=%s
+        zookeeper.ssl.trustStore.location=%s
+        """
+        .formatted(escaped(folder.resolve(CLIENT_KEY)), escaped(folder.resolve(MEMBERS_TRUST)));
+  }
+
+  /** ZooKeeper reads the file as Latin-1. */
+  private static String escaped(Path path) {
+    StringBuilder text = new StringBuilder();
+    for (char c : path.toAbsolutePath().normalize().toString().toCharArray()) {
+      text.append(c == '\\' ? "\\\\" : c < ' ' || c > '~' ? "\\u%04x".formatted((int) c) : c);
+    }
+    return text.toString();
+  }
+}

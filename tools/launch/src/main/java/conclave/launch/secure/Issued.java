@@ -1,0 +1,40 @@
+package conclave.launch.secure;
+
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * A certificate that the operator has issued, with the access that goes with it.
+ *
+ * @param hosts the names that it serves under; none for a client
+ * @param paths the subtrees of a client
+ * @param prefixes the keys of a client
+ */
+public record Issued(
+    String name,
+    Kind kind,
+    List<String> hosts,
+    Instant expiry,
+    List<String> paths,
+    List<String> prefixes,
+    boolean isRevoked) {
+
+  /** What a certificate is for. Members and backups have the members' authority. */
+  public enum Kind {
+    MEMBER,
+    BACKUP,
+    CLIENT
+  }
+
+  Issued expiringAt(Instant end) {
+    return new Issued(name, kind, hosts, end, paths, prefixes, isRevoked);
+  }
+
+  Issued with(List<String> allPaths, List<String> allPrefixes) {
+    return new Issued(name, kind, hosts, expiry, allPaths, allPrefixes, isRevoked);
+  }
+
+  Issued revoked() {
+    return new Issued(name, kind, hosts, expiry, paths, prefixes, true);
+  }
+}

@@ -1,0 +1,155 @@
+package conclave.launch.secure;
+
+import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The directory {@code authority}: both authorities with their keys, the ensemble's settings, and a
+ * file for each certificate. It is complete without the folders that the operator has given away.
+ */
+record Register(Path directory) {
+  /** The name in the administrator's certificate. */
+  static final String ADMINISTRATOR = "admin";
+
+  private static final String SUFFIX = ".json";
+
+  /** What a later member's configuration has in common with the first ones. */
+  record Settings(Site.Ports ports, String superDigest) {}
+
+  Path settingsFile() {
+    return directory.resolve("ensemble.json");
+  }
+
+  /** Creates both authorities. Their names differ from those of every other ensemble. */
+  void create(Settings settings, String label, Instant now) throws IOException {
+    PrivateFiles.create(
+        keyFile(Issued.Kind.MEMBER), Authority.create("Conclave members " + label, now).both());
+    PrivateFiles.create(
+        keyFile(Issued.Kind.CLIENT), Authority.create("Conclave clients " + label, now).both());
+    Site.Ports ports = settings.ports();
+    PrivateFiles.create(
+        settingsFile(),
+        Json.line(
+                Json.object(
+                    "clientPort", ports.client(),
+                    "quorumPort", ports.quorum(),
+                    "electionPort", ports.election(),
+                    "etcdPort", ports.etcd(),
+                    "adminPort", ports.admin(),
+                    "superDigest", settings.superDigest()))
+            + "\n");
+  }
+
+  private Path keyFile(Issued.Kind kind) {
+    return directory.resolve(kind == Issued.Kind.CLIENT ? "clients.pem" : "members.pem");
+  }
+
+  /** Returns the authority that signs this kind of certificate. */
+  Authority authority(Issued.Kind kind) throws IOException {
+    String text = Files.readString(keyFile(kind));
+    try {
+      return Authority.parse(text);
+    } catch (IOException e) {
+      throw new IOException(keyFile(kind) + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  Settings settings() throws IOException {
+    return read(
+        settingsFile(),
+        json ->
+            new Settings(
+                new Site.Ports(
+                    number(json, "clientPort"),
+                    number(json, "quorumPort"),
+                    number(json, "electionPort"),
+                    number(json, "etcdPort"),
+                    number(json, "adminPort")),
+                text(json, "superDigest")));
+  }
+
+  private Path file(String name) {
+    return directory.resolve("issued").resolve(name + SUFFIX);
+  }
+
+  void save(Issued issued) throws IOException {
+    PrivateFiles.replace(
+        file(issued.name()),
+        Json.line(
+                Json.object(
+                    "kind", issued.kind().name().toLowerCase(Locale.ROOT),
+                    "hosts", issued.hosts(),
+                    "expiry", issued.expiry().toString(),
+                    "paths", issued.paths(),
+                    "prefixes", issued.prefixes(),
+                    "revoked", issued.isRevoked()))
+            + "\n");
+  }
+
+  Optional<Issued> find(String name) throws IOException {
+    return all().stream().filter(each -> each.name().equals(name)).findFirst();
+  }
+
+  /** Returns all certificates, by name. */
+  List<Issued> all() throws IOException {
+    List<Issued> all = new ArrayList<>();
+    Path issued = directory.resolve("issued");
+    try (Stream<Path> files = Files.exists(issued) ? Files.list(issued) : Stream.of()) {
+      for (Path file : files.filter(each -> each.toString().endsWith(SUFFIX)).sorted().toList()) {
+        String name = String.valueOf(file.getFileName());
+        all.add(read(file, json -> issued(name.substring(0, name.lastIndexOf('.')), json)));
+      }
+    }
+    return all;
+  }
+
+  private static Issued issued(String name, Map<?, ?> json) {
+    return new Issued(
+        name,
+        Issued.Kind.valueOf(text(json, "kind").toUpperCase(Locale.ROOT)),
+        texts(json, "hosts"),
+        Instant.parse(text(json, "expiry")),
+        texts(json, "paths"),
+        texts(json, "prefixes"),
+        !Boolean.FALSE.equals(json.get("revoked")));
+  }
+
+  private static <T> T read(Path file, Function<Map<?, ?>, T> reader)
+      throws IOException {
+    try {
+      return reader.apply(Json.parseObject(Files.readString(file)));
+    } catch (IllegalArgumentException | DateTimeParseException e) {
+      throw new IOException(file + " is damaged: " + e.getMessage(), e);
+    }
+  }
+
+  private static String text(Map<?, ?> json, String field) {
+    Object value = json.get(field);
+    if (value == null) {
+      throw new IllegalArgumentException(field + " is missing");
+    }
+    return value.toString();
+  }
+
+  private static int number(Map<?, ?> json, String field) {
+    return Integer.parseInt(text(json, field));
+  }
+
+  private static List<String> texts(Map<?, ?> json, String field) {
+    if (json.get(field) instanceof List<?> list) {
+      return list.stream().map(String::valueOf).toList();
+    }
+    throw new IllegalArgumentException(field + " is no list");
+  }
+}

@@ -1,0 +1,100 @@
+package conclave.launch.secure;
+
+import conclave.client.BlockingClient;
+import conclave.launch.LaunchException;
+import conclave.protocol.Acl;
+import conclave.protocol.CreateMode;
+import conclave.protocol.Id;
+import conclave.protocol.Paths;
+import conclave.protocol.Stat;
+import conclave.server.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Gives an application a subtree by the ACL of its top znode, which {@code protect.subtrees} applies
+ * to all below it. The application can't change that ACL.
+ *
+ * @param administrator a session of the super user
+ */
+public record SubtreeAccess(BlockingClient administrator, String application) {
+  private static final Acl OWNER = new Acl(Acl.ALL, identity(Register.ADMINISTRATOR));
+
+  /** Of a znode such as {@code /apps}, through which several applications reach their own. */
+  private static final List<Acl> SHARED_PARENT = List.of(OWNER, new Acl(Acl.READ, Id.ANYONE));
+
+  private static Id identity(String name) {
+    return new Id("x509", "CN=" + name);
+  }
+
+  /** Fails unless the text can be the top of an application's subtree. */
+  public static void checkPath(String path) throws LaunchException {
+    String problem = Paths.problem(path);
+    if (problem == null && (path.equals(Paths.ROOT) || (path + "/").startsWith(Paths.ZOOKEEPER + "/"))) {
+      problem = "it belongs to the administrator";
+    }
+    if (problem != null) {
+      throw new LaunchException(ExitCode.BAD_INVOCATION, "--path " + path + ": " + problem + ".");
+    }
+  }
+
+  /** Creates the znode, or closes an existing one to all but its applications. Can be repeated. */
+  public void grant(String path) throws LaunchException {
+    List<String> missing = new ArrayList<>();
+    for (String above = Paths.parent(path); !above.equals(Paths.ROOT); above = Paths.parent(above)) {
+      if (administrator.exists(above).isEmpty()) {
+        missing.add(0, above);
+      } else if (!mayRead(administrator.getAcl(above))) {
+        throw refusal("%s is below %s, which %s may not read".formatted(path, above, application));
+      }
+    }
+    missing.forEach(
+        parent -> administrator.create(parent, new byte[0], CreateMode.PERSISTENT, SHARED_PARENT));
+    Acl own = new Acl(Acl.ALL & ~Acl.ADMIN, identity(application));
+    Optional<Stat> stat = administrator.exists(path);
+    if (stat.isEmpty()) {
+      administrator.create(path, new byte[0], CreateMode.PERSISTENT, List.of(OWNER, own));
+      return;
+    }
+    List<Acl> present = administrator.getAcl(path);
+    if (present.equals(SHARED_PARENT) && stat.get().numChildren() > 0) {
+      throw refusal(path + " leads to the subtrees of other applications");
+    }
+    List<Acl> acl = new ArrayList<>(withoutOwnEntry(present));
+    acl.removeIf(entry -> entry.id().equals(Id.ANYONE));
+    acl.add(own);
+    administrator.setAcl(path, acl, stat.get().aversion());
+  }
+
+  /** Removes the application from the ACL, and keeps the data. Can be repeated. */
+  public void withdraw(String path) {
+    Optional<Stat> stat = administrator.exists(path);
+    if (stat.isPresent()) {
+      List<Acl> present = administrator.getAcl(path);
+      if (present.stream().anyMatch(this::isOwn)) {
+        administrator.setAcl(path, withoutOwnEntry(present), stat.get().aversion());
+      }
+    }
+  }
+
+  private List<Acl> withoutOwnEntry(List<Acl> acl) {
+    List<Acl> others = new ArrayList<>(List.of(OWNER));
+    acl.stream().filter(entry -> !isOwn(entry) && !entry.equals(OWNER)).forEach(others::add);
+    return others;
+  }
+
+  private boolean isOwn(Acl entry) {
+    return entry.id().equals(identity(application));
+  }
+
+  private boolean mayRead(List<Acl> acl) {
+    return acl.stream()
+        .anyMatch(
+            entry -> (entry.perms() & Acl.READ) != 0 && (isOwn(entry) || entry.id().equals(Id.ANYONE)));
+  }
+
+  private static LaunchException refusal(String reason) {
+    return new LaunchException(ExitCode.BAD_INVOCATION, reason + ". Choose another --path.");
+  }
+}
