@@ -15,6 +15,7 @@ import conclave.server.auth.Identities;
 import conclave.server.auth.SaslLogin;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerIds;
+import conclave.server.exposure.ServerFacts;
 import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminProbes;
 import conclave.server.http.AdminRestore;
@@ -307,6 +308,18 @@ public final class ConclaveServer implements AutoCloseable {
     if (secure != null) {
       status.boundSecureClient(clients.listen(OwnAddresses.await(secure), tls, false).getPort());
     }
+    status.judgeExposureBy(new ServerExposure(status, tree, this::boundPorts));
+    status.openPorts().forEach(port -> LOG.warn("Open port: {}", port));
+  }
+
+  private ServerFacts.Bound boundPorts() {
+    return new ServerFacts.Bound(
+        clientPort(),
+        secureClientPort(),
+        etcdClientPort(),
+        etcdMetricsPort(),
+        adminPort(),
+        metricsPort());
   }
 
   /** The configuration, with the current members. */

@@ -21,6 +21,7 @@ import conclave.server.admin.ServerMetrics;
 import conclave.server.admin.ServerView;
 import conclave.server.admin.SessionView;
 import conclave.server.config.ServerConfig;
+import conclave.server.exposure.Finding;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.server.quorum.LearnerTraffic;
@@ -79,6 +80,7 @@ final class ServerStatus implements ServerView {
   private volatile @Nullable EtcdPort etcd;
   private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
   private volatile @Nullable String adminUrl;
+  private volatile @Nullable ServerExposure exposure;
   private volatile int clientPort = -1;
   private volatile int secureClientPort = -1;
 
@@ -122,6 +124,23 @@ final class ServerStatus implements ServerView {
   @Override
   public Optional<Instant> certificateExpiry() {
     return certificateExpiry.get();
+  }
+
+  /** To be called when all ports are open. */
+  void judgeExposureBy(ServerExposure judge) {
+    exposure = judge;
+  }
+
+  @Override
+  public List<Finding> exposure() {
+    ServerExposure judge = exposure;
+    return judge == null ? List.of() : judge.findings();
+  }
+
+  @Override
+  public List<String> openPorts() {
+    ServerExposure judge = exposure;
+    return judge == null ? List.of() : judge.inconsistencies();
   }
 
   void boundClient(int port) {

@@ -66,6 +66,10 @@ final class Diagnosis {
       checkPurging(server);
       checkLimits(server);
       checkCertificate(server);
+      server
+          .identity()
+          .openPorts()
+          .forEach(port -> add(Level.WARNING, Kind.SECURITY, server, port));
     }
     noteUnchecked(
         "mntr isn't in 4lw.commands.whitelist, so disks, memory and certificates",

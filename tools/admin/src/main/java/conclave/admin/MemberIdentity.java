@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param hungDisk for how long its disk has hung, as a clause; null if it works
  * @param cutOff why it answers no clients despite its role; null if it does
  * @param awaitsSyncLimit whether a silent leader is replaced only after syncLimit
+ * @param openPorts a clause for each port that is open although others need a login
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
@@ -23,7 +24,8 @@ public record MemberIdentity(
     @Nullable DataPosition position,
     @Nullable String hungDisk,
     @Nullable String cutOff,
-    boolean awaitsSyncLimit) {
+    boolean awaitsSyncLimit,
+    List<String> openPorts) {
   static final MemberIdentity UNKNOWN = parse("");
 
   static MemberIdentity parse(String answer) {
@@ -38,7 +40,8 @@ public record MemberIdentity(
         DataPosition.parse(answer),
         value(answer, "Disk hangs: "),
         value(answer, "Cut off: "),
-        "syncLimit".equals(value(answer, "Leader timeout: ")));
+        "syncLimit".equals(value(answer, "Leader timeout: ")),
+        values(answer, "Open port: "));
   }
 
   private static @Nullable String value(String answer, String key) {

@@ -33,6 +33,7 @@ public record Verdict(@Nullable Long mayFail, List<Finding> findings) {
     MEMORY,
     FILES,
     CERTIFICATE,
+    SECURITY,
     UNCHECKED
   }
 

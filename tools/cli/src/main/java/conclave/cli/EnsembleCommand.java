@@ -1,10 +1,10 @@
 package conclave.cli;
 
-import conclave.client.ClientOptions;
-import conclave.cli.common.TargetOptions;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
+import conclave.client.ClientOptions;
 import conclave.launch.LaunchException;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.RunningEnsemble;
@@ -103,10 +103,13 @@ final class EnsembleCommand implements Callable<Integer> {
     check(out);
     try {
       EnsembleLayout layout =
-          EnsembleLayout.open(directory, new EnsembleLayout.Wish(size, observers, basePort, isSecure));
+          EnsembleLayout.open(
+              directory, new EnsembleLayout.Wish(size, observers, basePort, isSecure));
       Path profile = layout.profile();
       ClientOptions options =
-          profile == null ? ClientOptions.defaults() : TargetOptions.ofProfile(profile, null).options();
+          profile == null
+              ? ClientOptions.defaults()
+              : TargetOptions.ofProfile(profile, null).options();
       RunningEnsemble running = new RunningEnsemble(layout, Main.class.getName(), options);
       running.refuseBesideOrphans();
       return run(running, out);

@@ -1,7 +1,6 @@
 package conclave.cli;
 
 import conclave.admin.target.Target;
-import conclave.client.ClientOptions;
 import conclave.console.ConsoleOptions;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
@@ -29,7 +28,8 @@ final class EnsembleConsole {
             new Member(
                 InetSocketAddress.createUnresolved(member.host(), member.clientPort()),
                 admin.enabled() && admin.portGiven()
-                    ? Consoles.endpoint(member.host(), admin.port(), admin.commandUrl(), ensemble.options().tls())
+                    ? Consoles.endpoint(
+                        member.host(), admin.port(), admin.commandUrl(), ensemble.options().tls())
                     : null));
       }
       return open(layout, ensemble, members);

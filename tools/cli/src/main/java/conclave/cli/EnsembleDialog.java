@@ -1,6 +1,5 @@
 package conclave.cli;
 
-import java.nio.file.Path;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberStatus;
 import conclave.cli.common.CommandFailure;
@@ -13,6 +12,7 @@ import conclave.launch.ensemble.RunningEnsemble;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -132,7 +132,9 @@ final class EnsembleDialog {
       String directory = EnsembleLayout.shown(layout.directory());
       line("look", "bin/conclave status --security --profile " + EnsembleLayout.shown(profile));
       line("add", "bin/conclave cert client app --path /app --prefix app/ --dir " + directory);
-      line("log in", "at the console as super, with the password in " + directory + "/admin/password");
+      line(
+          "log in",
+          "at the console as super, with the password in " + directory + "/admin/password");
     }
     line("logs", layout.logs());
     line("type", "status, kill N, stop N, start N, lead N, quit");

@@ -1,7 +1,5 @@
 package conclave.cli;
 
-import conclave.cli.secure.InitCommand;
-import conclave.cli.secure.CertCommand;
 import conclave.cli.backup.BackupCommand;
 import conclave.cli.backup.RestoreCommand;
 import conclave.cli.common.CommandFailure;
@@ -23,6 +21,8 @@ import conclave.cli.history.UndoCommand;
 import conclave.cli.key.KeyCommand;
 import conclave.cli.member.MemberCommand;
 import conclave.cli.recover.RecoverCommand;
+import conclave.cli.secure.CertCommand;
+import conclave.cli.secure.InitCommand;
 import conclave.cli.shell.OneCommand;
 import conclave.cli.shell.ShellEntry;
 import conclave.server.config.Guess;

@@ -282,6 +282,7 @@ final class ServerCommand implements Callable<Integer> {
     if (etcd != null) {
       line(banner, "etcd", place(etcd, server.etcdClientPort()));
     }
+    addOtherPorts(banner, config, server);
     Path file = config.file();
     if (file != null) {
       line(banner, "config", file.toAbsolutePath().normalize().toString());
@@ -298,6 +299,7 @@ final class ServerCommand implements Callable<Integer> {
       if (file == null && isOpen(plain)) {
         line(banner, "warning", "open to the network, without authentication");
         line(banner, "", "for this machine only: --listen 127.0.0.1");
+        line(banner, "", "what is open: " + commandName() + " status --security " + address);
       }
     }
     line(banner, "stop", "Ctrl-C, or kill " + ProcessHandle.current().pid());
@@ -307,6 +309,34 @@ final class ServerCommand implements Callable<Integer> {
     }
     out.println(banner);
     out.flush();
+  }
+
+  private static void addOtherPorts(
+      StringBuilder banner, ServerConfig config, ConclaveServer server) {
+    ServerConfig.Ensemble ensemble = config.ensemble();
+    ServerConfig.EnsembleServer self = ensemble.servers().get(config.directories().serverId());
+    if (ensemble.isDistributed() && self != null) {
+      for (ServerConfig.QuorumAddress at : self.addresses()) {
+        String host = ensemble.sockets().listenOnAllIps() ? null : at.host();
+        line(banner, "members", place(host, at.quorumPort()) + " and " + at.electionPort());
+      }
+      addPort(banner, "observers", null, config.ports().observerMasterPort());
+    }
+    addPort(banner, "admin", config.adminServer().address(), server.adminPort());
+    addPort(banner, "metrics", config.metrics().httpHost(), server.metricsPort());
+    ServerConfig.Listener etcdMetrics = config.ports().etcd().metricsPort();
+    addPort(
+        banner,
+        "metrics",
+        etcdMetrics == null ? null : etcdMetrics.host(),
+        server.etcdMetricsPort());
+    addPort(banner, "JMX", null, Integer.getInteger("com.sun.management.jmxremote.port", -1));
+  }
+
+  private static void addPort(StringBuilder banner, String name, @Nullable String host, int port) {
+    if (port > 0) {
+      line(banner, name, place("0.0.0.0".equals(host) ? null : host, port));
+    }
   }
 
   private static boolean isOpen(ServerConfig.Listener listener) {
@@ -332,7 +362,11 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   private static String place(ServerConfig.Listener listener, int port) {
-    return (listener.host() == null ? "all addresses" : listener.host()) + ", port " + port;
+    return place(listener.host(), port);
+  }
+
+  private static String place(@Nullable String host, int port) {
+    return (host == null ? "all addresses" : host) + ", port " + port;
   }
 
   private static void line(StringBuilder banner, String name, String value) {

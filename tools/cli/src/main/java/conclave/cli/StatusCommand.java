@@ -1,6 +1,7 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
+import conclave.admin.security.SecurityReport;
 import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
@@ -9,6 +10,7 @@ import conclave.cli.common.StandardOutput;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
 import conclave.cli.common.VisibleText;
+import conclave.recipes.json.Json;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,13 +36,15 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "@|bold Exit status:|@",
-      "  0  There is a leader, and it has a quorum.",
-      "  1  No leader with a quorum was found.",
+      "  0  There is a leader with a quorum. With --security: no data is exposed.",
+      "  1  No leader with a quorum was found. With --security: data is exposed.",
       "  2  Wrong arguments.",
+      "  3  With --security: a member or the ACLs could not be checked.",
       "",
       "@|bold Examples:|@",
       "  conclave status zk1:2181,zk2:2181,zk3:2181",
       "  conclave status --watch 2s localhost:2181 localhost:2182 localhost:2183",
+      "  conclave status --security --profile admin.profile",
       "  conclave status --json zk1:2181,zk2:2181,zk3:2181 | jq .leader"
     })
 final class StatusCommand implements Callable<Integer> {
@@ -71,6 +75,12 @@ final class StatusCommand implements Callable<Integer> {
       description = "Time limit for each server; a bare number means milliseconds. Default: 2s.")
   Duration timeout = Duration.ofSeconds(2);
 
+  @Option(
+      names = "--security",
+      description =
+          "List each port of each member, what a client without credentials can do there, and the cures.")
+  boolean security;
+
   @Mixin TargetOptions connection = new TargetOptions();
 
   @Override
@@ -81,19 +91,37 @@ final class StatusCommand implements Callable<Integer> {
     TargetOptions.listed(target);
     PrintStream out = StandardOutput.open(false);
     while (true) {
-      EnsembleReport report = EnsembleReport.ask(target, timeoutMs);
+      Answer answer = security ? askSecurity(target, timeoutMs) : askStatus(target, timeoutMs);
       if (intervalMs > 0 && !json) {
         System.out.print(CLEAR);
       }
-      out.println(
-          json
-              ? report.json()
-              : VisibleText.of(report.table() + report.verdict().text()).stripTrailing());
+      out.println(json ? answer.json() : VisibleText.of(answer.text()).stripTrailing());
       out.flush();
       if (intervalMs == 0 || !pause(intervalMs)) {
-        return report.hasQuorum() ? ExitCode.DONE : ExitCode.REFUSED;
+        return answer.exitCode();
       }
     }
+  }
+
+  private record Answer(String text, String json, int exitCode) {}
+
+  private static Answer askStatus(Target target, int timeoutMs) {
+    EnsembleReport report = EnsembleReport.ask(target, timeoutMs);
+    return new Answer(
+        report.table() + report.verdict().text(),
+        report.json(),
+        report.hasQuorum() ? ExitCode.DONE : ExitCode.REFUSED);
+  }
+
+  private static Answer askSecurity(Target target, int timeoutMs) {
+    SecurityReport report = SecurityReport.ask(target, timeoutMs);
+    int exitCode =
+        switch (report.level()) {
+          case EXPOSED -> ExitCode.REFUSED;
+          case UNKNOWN -> ExitCode.NO_CONNECTION;
+          case OK, WARNING -> ExitCode.DONE;
+        };
+    return new Answer(report.text(), Json.line(report.fields()), exitCode);
   }
 
   private static boolean pause(long ms) {

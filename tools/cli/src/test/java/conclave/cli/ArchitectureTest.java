@@ -97,7 +97,8 @@ class ArchitectureTest {
                   "http",
                   "admin",
                   "history")),
-          Map.entry("launch", List.of("protocol", "storage", "server", "client", "recipes", "admin")),
+          Map.entry(
+              "launch", List.of("protocol", "storage", "server", "client", "recipes", "admin")),
           Map.entry("harness", List.of("protocol")),
           Map.entry("client", List.of("protocol")),
           Map.entry("admin", List.of("protocol", "keyspace", "consensus", "client", "recipes")),

@@ -3,6 +3,7 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.client.ClientOptions;
 import conclave.harness.Etcdctl;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.RunningEnsemble;
@@ -42,18 +43,22 @@ class EnsembleDialogTest {
   /** Servers keep running if the command is killed. */
   @Test
   void onlyLeftoverServersAreReportedWithAKillCommand(@TempDir Path directory) throws Exception {
-    EnsembleLayout layout = EnsembleLayout.open(directory, new EnsembleLayout.Wish(3, null, null));
+    EnsembleLayout layout =
+        EnsembleLayout.open(directory, new EnsembleLayout.Wish(3, null, null, false));
     Files.writeString(directory.resolve("other.cfg"), "");
     Process own = lookAlike(directory, "2/zoo.cfg");
     Process foreign = lookAlike(directory, "other.cfg");
     try {
       Files.writeString(layout.members().get(0).pidFile(), ProcessHandle.current().pid() + "\n");
       Files.writeString(layout.members().get(2).pidFile(), foreign.pid() + "\n");
-      new RunningEnsemble(layout, Main.class.getName()).refuseBesideOrphans();
+      new RunningEnsemble(layout, Main.class.getName(), ClientOptions.defaults())
+          .refuseBesideOrphans();
 
       Files.writeString(layout.members().get(1).pidFile(), own.pid() + "\n");
       assertThatThrownBy(
-              () -> new RunningEnsemble(layout, Main.class.getName()).refuseBesideOrphans())
+              () ->
+                  new RunningEnsemble(layout, Main.class.getName(), ClientOptions.defaults())
+                      .refuseBesideOrphans())
           .hasMessageContaining(directory.toString())
           .hasMessageEndingWith("kill " + own.pid());
     } finally {
@@ -65,8 +70,10 @@ class EnsembleDialogTest {
   @Test
   @Tag("full")
   void reportsTheLeaderAndFailedServers(@TempDir Path directory) throws Exception {
-    EnsembleLayout layout = EnsembleLayout.open(directory, new EnsembleLayout.Wish(2, null, null));
-    RunningEnsemble ensemble = new RunningEnsemble(layout, Main.class.getName());
+    EnsembleLayout layout =
+        EnsembleLayout.open(directory, new EnsembleLayout.Wish(2, null, null, false));
+    RunningEnsemble ensemble =
+        new RunningEnsemble(layout, Main.class.getName(), ClientOptions.defaults());
     int configured = layout.members().get(0).etcd().port();
     ServerSocket occupied = new ServerSocket(configured, 1, InetAddress.getByName("127.0.0.1"));
     EnsembleDialog running =

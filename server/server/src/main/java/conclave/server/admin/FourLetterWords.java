@@ -36,10 +36,14 @@ public final class FourLetterWords {
   /** Conclave's own word, which {@code srvr} enables. It is also answered without a leader. */
   private static final String ENSEMBLE = "ensm";
 
+  /** Conclave's word for {@code status --security}, which {@code srvr} enables, too. */
+  private static final String SECURITY = "secu";
+
   /** ClickHouse Keeper's word. {@code srvr} enables it, because every client can read the flags. */
   private static final String FEATURE_FLAGS = "ftfl";
 
-  private static final Set<String> READING_FILES = Set.of("conf", "dirs", "mntr", ENSEMBLE);
+  private static final Set<String> READING_FILES =
+      Set.of("conf", "dirs", "mntr", ENSEMBLE, SECURITY);
 
   private static final long DEFAULT_TRACE_MASK = 0x132;
 
@@ -147,6 +151,9 @@ public final class FourLetterWords {
     if (word.equals(ENSEMBLE) && enabled.contains("srvr")) {
       return ensemble(view);
     }
+    if (word.equals(SECURITY) && enabled.contains("srvr")) {
+      return view.exposure().stream().map(each -> each.line() + "\n").collect(Collectors.joining());
+    }
     if (word.equals(FEATURE_FLAGS) && enabled.contains("srvr")) {
       return view.isServing() ? featureFlags(view.keeperFlags()) : NOT_SERVING + "\n";
     }
@@ -236,6 +243,7 @@ public final class FourLetterWords {
       out.append("Leader timeout: syncLimit\n");
     }
     view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
+    view.openPorts().forEach(each -> out.append("Open port: ").append(each).append('\n'));
     return out + "Protects: " + protections(view.config()) + "\n" + otherPorts(view);
   }
 

@@ -6,6 +6,7 @@ import conclave.replica.admission.Admission;
 import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
 import conclave.server.config.ServerConfig;
+import conclave.server.exposure.Finding;
 import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;
@@ -79,6 +80,16 @@ public interface ServerView {
 
   /** What an operator should look at although the server works, a sentence or more each. */
   default List<String> warnings() {
+    return List.of();
+  }
+
+  /** What is open to clients without credentials. Reads files. */
+  default List<Finding> exposure() {
+    return List.of();
+  }
+
+  /** A clause for each port that is open although other ports need a login. */
+  default List<String> openPorts() {
     return List.of();
   }
 

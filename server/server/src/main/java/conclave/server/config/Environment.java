@@ -3,6 +3,7 @@ package conclave.server.config;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,7 +57,12 @@ public final class Environment {
   private void add(String name, SettingNames names) {
     String key = names.keyOf(name.substring(PREFIX.length()));
     if (key == null) {
-      warnings.add("The variable " + name + " names no setting of this server, and is ignored");
+      String near = names.nearest(name.substring(PREFIX.length()));
+      warnings.add(
+          "The variable "
+              + name
+              + " names no setting of this server, and is ignored"
+              + (near == null ? "" : "; did you mean " + variableFor(near) + "?"));
       return;
     }
     Variable earlier =
@@ -66,6 +72,11 @@ public final class Environment {
       warnings.add(
           "%s and %s both set %s; the latter applies".formatted(earlier.name(), name, key));
     }
+  }
+
+  private static String variableFor(String key) {
+    return PREFIX
+        + key.replaceAll("([a-z])([A-Z])", "$1_$2").replace('.', '_').toUpperCase(Locale.ROOT);
   }
 
   /** Returns the variables of this process. */

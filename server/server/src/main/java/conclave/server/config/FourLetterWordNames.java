@@ -18,7 +18,7 @@ public final class FourLetterWordNames {
                   "ruok", "srst", "srvr", "stat", "stmk", "wchc", "wchp", "wchs")));
 
   /** The words that ZooKeeper lacks. They are enabled with {@code srvr}. */
-  public static final Set<String> ADDED = Set.of("ensm", "ftfl");
+  public static final Set<String> ADDED = Set.of("ensm", "ftfl", "secu");
 
   /** The words that change nothing on the server. */
   public static final SortedSet<String> READ_ONLY = readOnly();

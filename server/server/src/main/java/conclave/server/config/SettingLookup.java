@@ -1,9 +1,9 @@
 package conclave.server.config;
 
-import java.nio.file.Path;
 import conclave.protocol.FileText;
 import conclave.server.config.Setting.Numbers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -246,6 +246,14 @@ final class SettingLookup {
     Environment.Variable variable =
         entry.line() == NO_LINE ? environment.settings().get(entry.key()) : null;
     String place = (variable == null ? fileName + ":" + entry.line() : variable.name()) + ": ";
-    return new Setting(place, entry.key(), entry.value(), numbers, false, problems, warnings, variable == null ? base : null);
+    return new Setting(
+        place,
+        entry.key(),
+        entry.value(),
+        numbers,
+        false,
+        problems,
+        warnings,
+        variable == null ? base : null);
   }
 }

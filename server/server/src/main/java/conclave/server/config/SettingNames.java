@@ -51,6 +51,12 @@ public final class SettingNames {
         + family.group(2);
   }
 
+  /** Returns the setting that a variable's name misspells slightly, or null. */
+  @Nullable String nearest(String name) {
+    String near = Guess.nearest(letters(name), keys.keySet());
+    return near != null && Guess.distance(letters(name), near) <= 2 ? keys.get(near) : null;
+  }
+
   /** Whether a key has no effect in a file, like {@code jute.maxbuffer}. */
   boolean isOnlyProperty(String key) {
     return properties.contains(key);

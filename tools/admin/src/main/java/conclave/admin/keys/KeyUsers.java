@@ -11,7 +11,10 @@ import java.util.Map;
 public record KeyUsers(KeyClient root) {
   /** Lets a user read and write a range, and creates the user if necessary. */
   public void grant(String user, KeyRange range) {
-    call("user/add", Map.of("name", user, "options", Map.of("no_password", true)), Refusal.USER_EXISTS);
+    call(
+        "user/add",
+        Map.of("name", user, "options", Map.of("no_password", true)),
+        Refusal.USER_EXISTS);
     call("role/add", Map.of("name", user), Refusal.ROLE_EXISTS);
     Object permission = Requests.range(range, "permType", "READWRITE");
     root.call(Call.repeatable("auth/role/grant", Map.of("name", user, "perm", permission)));

@@ -48,10 +48,13 @@ public final class ConfigFiles {
       all.stringPropertyNames().stream()
           .filter(QUORUM_SECURITY.asMatchPredicate())
           .forEach(name -> settings.put(name, all.getProperty(name).strip()));
-      if (file != null && Boolean.parseBoolean(all.getProperty("pathsRelativeToFile", "").strip())) {
+      if (file != null
+          && Boolean.parseBoolean(all.getProperty("pathsRelativeToFile", "").strip())) {
         settings.replaceAll(
             (name, value) ->
-                name.matches(".*\\.(location|passwordPath)") ? file.resolveSibling(value).toString() : value);
+                name.matches(".*\\.(location|passwordPath)")
+                    ? file.resolveSibling(value).toString()
+                    : value);
       }
       return ZooCfg.withoutFile(
               settings,

@@ -1,8 +1,6 @@
 package conclave.cli.secure;
 
-import conclave.keyspace.KeyRange;
 import conclave.admin.keys.KeyClient;
-import conclave.admin.keys.KeyRanges;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
 import conclave.admin.target.Target;
@@ -10,6 +8,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
+import conclave.keyspace.KeyRange;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
@@ -54,7 +53,8 @@ final class CertClientCommand extends FolderCommand {
   int run() throws CommandFailure, LaunchException, IOException {
     if (paths.isEmpty() && prefixes.isEmpty() || prefixes.contains("")) {
       throw new CommandFailure(
-          ExitCode.USAGE, "Name its subtree with --path, or its keys with a --prefix that isn't empty.");
+          ExitCode.USAGE,
+          "Name its subtree with --path, or its keys with a --prefix that isn't empty.");
     }
     for (String path : paths) {
       SubtreeAccess.checkPath(path);
@@ -98,17 +98,21 @@ final class CertClientCommand extends FolderCommand {
     Path home = folder.folderOf(name).toAbsolutePath().normalize();
     Path key = folder.keyFile(client).toAbsolutePath().normalize();
     Path trust = folder.trustFile(client).toAbsolutePath().normalize();
-    print("Give the folder %s to %s. If you move it, change these paths.".formatted(shown(home), name));
+    print(
+        "Give the folder %s to %s. If you move it, change these paths."
+            .formatted(shown(home), name));
     if (!client.paths().isEmpty()) {
       String chrooted = target.servers() + client.paths().get(0);
       print("");
       print("Subtrees: " + String.join(", ", client.paths()));
       print("ZooKeeper's Java client, with the connection string " + chrooted + ":");
-      print("  new ZKClientConfig(" + Json.line(home.resolve("client.properties").toString()) + ")");
+      print(
+          "  new ZKClientConfig(" + Json.line(home.resolve("client.properties").toString()) + ")");
       print("kazoo:");
       print(
           "  KazooClient(%s, use_ssl=True, ca=%s, certfile=%s, keyfile=%3$s)"
-              .formatted(Json.line(chrooted), Json.line(trust.toString()), Json.line(key.toString())));
+              .formatted(
+                  Json.line(chrooted), Json.line(trust.toString()), Json.line(key.toString())));
       print("Conclave:");
       print(
           "  conclave ls --profile %s %s"
@@ -125,7 +129,8 @@ final class CertClientCommand extends FolderCommand {
       print("etcdctl:");
       print(
           "  etcdctl --endpoints=%s --cacert=%s --cert=%s --key=%3$s get --prefix %s"
-              .formatted(shown(endpoints), shown(trust), shown(key), shown(client.prefixes().get(0))));
+              .formatted(
+                  shown(endpoints), shown(trust), shown(key), shown(client.prefixes().get(0))));
     }
   }
 }

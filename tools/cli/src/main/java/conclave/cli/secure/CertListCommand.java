@@ -36,7 +36,8 @@ final class CertListCommand extends FolderCommand {
     int width = all.stream().mapToInt(each -> each.name().length()).max().orElse(4);
     String row = "%-" + width + "s  %-7s %-11s %s";
     print(row.formatted("NAME", "KIND", "EXPIRES", "ACCESS"));
-    all.forEach(each -> print(row.formatted(each.name(), kind(each), day(each.expiry()), access(each))));
+    all.forEach(
+        each -> print(row.formatted(each.name(), kind(each), day(each.expiry()), access(each))));
     print("The authorities expire on " + day(folder.authorityExpiry()) + ".");
     return ExitCode.DONE;
   }

@@ -77,8 +77,12 @@ final class CertMemberCommand extends FolderCommand {
     print("Copy the folder to its host, and start it there:");
     print("  conclave server " + shown(folder.folderOf(site.name()).resolve("zoo.cfg")));
     print("Then add it, or use \"member replace ID\" in place of \"member add\":");
-    print("  conclave member add --profile %s %s".formatted(shown(folder.profile()), shown(site.line())));
-    print("Afterwards add %s to the servers of your profiles and applications.".formatted(site.clientAddress()));
+    print(
+        "  conclave member add --profile %s %s"
+            .formatted(shown(folder.profile()), shown(site.line())));
+    print(
+        "Afterwards add %s to the servers of your profiles and applications."
+            .formatted(site.clientAddress()));
     return ExitCode.DONE;
   }
 }

@@ -66,7 +66,8 @@ final class CertRenewCommand extends FolderCommand {
       print(
           dryRun
               ? "Would renew " + files + "."
-              : "Renewed %s until %s.".formatted(files, folder.renew(old, lifetime.get()).expiry()));
+              : "Renewed %s until %s."
+                  .formatted(files, folder.renew(old, lifetime.get()).expiry()));
     }
     if (chosen.isEmpty()) {
       print("No certificate expires that soon.");

@@ -62,7 +62,9 @@ public final class InitCommand extends FolderCommand {
           sites.size(), sites.size() - 1);
     }
     print("Copy each member's folder to its host, and start it there:");
-    sites.forEach(site -> print("  conclave server " + shown(folder.folderOf(site.name()).resolve("zoo.cfg"))));
+    sites.forEach(
+        site ->
+            print("  conclave server " + shown(folder.folderOf(site.name()).resolve("zoo.cfg"))));
     print("Then check the ensemble, and add an application:");
     print("  conclave status --security --profile " + shown(folder.profile()));
     print("  conclave cert client kafka --path /kafka" + directoryOption());

@@ -1,8 +1,8 @@
 package conclave.launch.ensemble;
 
-import conclave.launch.secure.Site;
-import conclave.launch.secure.OperatorFolder;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.Site;
 import conclave.server.ExitCode;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ServerConfig;
@@ -74,7 +74,10 @@ public final class EnsembleLayout {
 
   /** The command-line options that describe the ensemble; null if not given. */
   public record Wish(
-      @Nullable Integer size, @Nullable Integer observers, @Nullable Integer basePort, boolean isSecure) {
+      @Nullable Integer size,
+      @Nullable Integer observers,
+      @Nullable Integer basePort,
+      boolean isSecure) {
     int sizeOrDefault() {
       return size == null ? 3 : size;
     }
@@ -206,7 +209,8 @@ public final class EnsembleLayout {
     if (wish.isSecure()) {
       List<Site> sites = new ArrayList<>();
       for (int i = 0; i < size; i++) {
-        Site.Ports own = new Site.Ports(ports[0][i], ports[1][i], ports[2][i], etcdPorts[i], adminPorts[i]);
+        Site.Ports own =
+            new Site.Ports(ports[0][i], ports[1][i], ports[2][i], etcdPorts[i], adminPorts[i]);
         sites.add(new Site(i + 1, Integer.toString(i + 1), HOST, own, i >= wish.sizeOrDefault()));
       }
       OperatorFolder.create(directory, sites, OperatorFolder.DEFAULT_LIFETIME);

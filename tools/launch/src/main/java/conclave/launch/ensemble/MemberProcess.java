@@ -1,7 +1,5 @@
 package conclave.launch.ensemble;
 
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import java.io.File;
@@ -17,6 +15,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A server process of an ensemble on one machine. */

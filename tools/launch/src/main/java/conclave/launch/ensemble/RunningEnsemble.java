@@ -1,10 +1,10 @@
 package conclave.launch.ensemble;
 
-import conclave.client.ClientOptions;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberChanges;
 import conclave.admin.MemberStatus;
 import conclave.admin.target.Target;
+import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.launch.LaunchException;
@@ -39,7 +39,8 @@ public final class RunningEnsemble {
    * @param mainClass takes the arguments {@code server FILE}
    * @param options for the command's own connections
    */
-  public RunningEnsemble(EnsembleLayout layout, String mainClass, ClientOptions options) throws LaunchException {
+  public RunningEnsemble(EnsembleLayout layout, String mainClass, ClientOptions options)
+      throws LaunchException {
     this.options = options;
     this.layout = layout;
     for (EnsembleLayout.Member member : layout.members()) {
@@ -185,7 +186,10 @@ public final class RunningEnsemble {
             .map(
                 process ->
                     MemberStatus.ask(
-                        process.member().host(), process.member().clientPort(), options.tls(), ANSWER_MS))
+                        process.member().host(),
+                        process.member().clientPort(),
+                        options.tls(),
+                        ANSWER_MS))
             .toList());
   }
 

@@ -174,7 +174,8 @@ record Authority(PrivateKey key, X509Certificate certificate) {
       throws IOException, OperatorCreationException {
     X509CertificateHolder signed =
         builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer));
-    return new Signed(pem("PRIVATE KEY", own.getEncoded()), pem("CERTIFICATE", signed.getEncoded()));
+    return new Signed(
+        pem("PRIVATE KEY", own.getEncoded()), pem("CERTIFICATE", signed.getEncoded()));
   }
 
   private static String pem(String type, byte[] content) throws IOException {

@@ -74,7 +74,9 @@ public final class OperatorFolder {
     folder.issue(unsigned(Register.ADMINISTRATOR, Kind.CLIENT, List.of()), lifetime);
     PrivateFiles.create(folder.passwordFile(), login.substring("super:".length()) + "\n");
     String servers =
-        sites.stream().map(site -> site.clientAddress().toString()).collect(Collectors.joining(","));
+        sites.stream()
+            .map(site -> site.clientAddress().toString())
+            .collect(Collectors.joining(","));
     PrivateFiles.create(
         folder.profile(), ConfigTexts.profile(servers, Register.ADMINISTRATOR + "/"));
     return folder;
@@ -128,7 +130,8 @@ public final class OperatorFolder {
     Optional<Issued> found = register.find(name);
     if (found.isEmpty()) {
       List<String> names = issued().stream().map(Issued::name).toList();
-      throw usage("There is no certificate \"%s\", only %s.".formatted(name, String.join(", ", names)));
+      throw usage(
+          "There is no certificate \"%s\", only %s.".formatted(name, String.join(", ", names)));
     }
     return found.get();
   }
@@ -180,7 +183,8 @@ public final class OperatorFolder {
   public Issued addClient(String name, String servers, Duration lifetime)
       throws LaunchException, IOException {
     if (!name.matches("[a-z0-9][a-z0-9._-]{0,63}")) {
-      throw usage("A client's name has up to 64 lower-case letters, digits, dots, dashes and underscores.");
+      throw usage(
+          "A client's name has up to 64 lower-case letters, digits, dots, dashes and underscores.");
     }
     Optional<Issued> known = register.find(name);
     if (known.isPresent() && known.get().kind() == Kind.CLIENT && !RESERVED.contains(name)) {

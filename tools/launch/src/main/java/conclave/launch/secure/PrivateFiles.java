@@ -45,7 +45,8 @@ final class PrivateFiles {
       create(next, text);
       if (Files.exists(file)) {
         PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
-        PosixFileAttributeView view = Files.getFileAttributeView(next, PosixFileAttributeView.class);
+        PosixFileAttributeView view =
+            Files.getFileAttributeView(next, PosixFileAttributeView.class);
         view.setOwner(old.owner());
         view.setGroup(old.group());
         view.setPermissions(old.permissions());

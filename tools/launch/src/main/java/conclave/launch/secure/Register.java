@@ -125,8 +125,7 @@ record Register(Path directory) {
         !Boolean.FALSE.equals(json.get("revoked")));
   }
 
-  private static <T> T read(Path file, Function<Map<?, ?>, T> reader)
-      throws IOException {
+  private static <T> T read(Path file, Function<Map<?, ?>, T> reader) throws IOException {
     try {
       return reader.apply(Json.parseObject(Files.readString(file)));
     } catch (IllegalArgumentException | DateTimeParseException e) {

@@ -40,7 +40,8 @@ public record Site(long id, String name, String host, Ports ports, boolean isObs
   /** Returns a host name in lower case, or an address without brackets. */
   public static String host(String typed) throws LaunchException {
     String host = typed.toLowerCase(Locale.ROOT).replaceFirst("^\\[(.*)]$", "$1");
-    boolean isName = host.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
+    boolean isName =
+        host.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
     if (!isName && !NetUtil.isValidIpV6Address(host) || host.matches("[0.:]+")) {
       throw new LaunchException(
           ExitCode.BAD_INVOCATION,
@@ -52,7 +53,8 @@ public record Site(long id, String name, String host, Ports ports, boolean isObs
   /** Returns its line for {@code zoo.cfg}, without {@code server.} in front. */
   public String line() {
     return "%d=%s:%d%s"
-        .formatted(id, new HostPort(host, ports.quorum), ports.election, isObserver ? ":observer" : "");
+        .formatted(
+            id, new HostPort(host, ports.quorum), ports.election, isObserver ? ":observer" : "");
   }
 
   public HostPort clientAddress() {

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Gives an application a subtree by the ACL of its top znode, which {@code protect.subtrees} applies
- * to all below it. The application can't change that ACL.
+ * Gives an application a subtree by the ACL of its top znode, which {@code protect.subtrees}
+ * applies to all below it. The application can't change that ACL.
  *
  * @param administrator a session of the super user
  */
@@ -31,7 +31,8 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
   /** Fails unless the text can be the top of an application's subtree. */
   public static void checkPath(String path) throws LaunchException {
     String problem = Paths.problem(path);
-    if (problem == null && (path.equals(Paths.ROOT) || (path + "/").startsWith(Paths.ZOOKEEPER + "/"))) {
+    if (problem == null
+        && (path.equals(Paths.ROOT) || (path + "/").startsWith(Paths.ZOOKEEPER + "/"))) {
       problem = "it belongs to the administrator";
     }
     if (problem != null) {
@@ -42,7 +43,9 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
   /** Creates the znode, or closes an existing one to all but its applications. Can be repeated. */
   public void grant(String path) throws LaunchException {
     List<String> missing = new ArrayList<>();
-    for (String above = Paths.parent(path); !above.equals(Paths.ROOT); above = Paths.parent(above)) {
+    for (String above = Paths.parent(path);
+        !above.equals(Paths.ROOT);
+        above = Paths.parent(above)) {
       if (administrator.exists(above).isEmpty()) {
         missing.add(0, above);
       } else if (!mayRead(administrator.getAcl(above))) {
@@ -91,7 +94,8 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
   private boolean mayRead(List<Acl> acl) {
     return acl.stream()
         .anyMatch(
-            entry -> (entry.perms() & Acl.READ) != 0 && (isOwn(entry) || entry.id().equals(Id.ANYONE)));
+            entry ->
+                (entry.perms() & Acl.READ) != 0 && (isOwn(entry) || entry.id().equals(Id.ANYONE)));
   }
 
   private static LaunchException refusal(String reason) {

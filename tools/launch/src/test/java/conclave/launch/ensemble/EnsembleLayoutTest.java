@@ -17,7 +17,7 @@ class EnsembleLayoutTest {
   @TempDir Path directory;
 
   private static EnsembleLayout.Wish wish(Integer size, Integer observers, Integer basePort) {
-    return new EnsembleLayout.Wish(size, observers, basePort);
+    return new EnsembleLayout.Wish(size, observers, basePort, false);
   }
 
   @Test

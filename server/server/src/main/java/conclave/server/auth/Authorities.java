@@ -1,0 +1,56 @@
+package conclave.server.auth;
+
+import conclave.server.config.ServerConfig.Store;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Compares trust stores. */
+public final class Authorities {
+  private Authorities() {}
+
+  /**
+   * Whether the second store trusts an authority of the first, or the issuer of one. Reads files. A
+   * store that can't be read trusts none.
+   */
+  public static boolean isTrustedBy(Store first, Store second) {
+    List<Certificate> issuers = certificates(second);
+    return certificates(first).stream()
+        .anyMatch(each -> issuers.stream().anyMatch(issuer -> accepts(issuer, each)));
+  }
+
+  private static boolean accepts(Certificate issuer, Certificate certificate) {
+    try {
+      if (!issuer.getPublicKey().equals(certificate.getPublicKey())) {
+        certificate.verify(issuer.getPublicKey());
+      }
+      return true;
+    } catch (GeneralSecurityException otherIssuer) {
+      return false;
+    }
+  }
+
+  private static List<Certificate> certificates(Store store) {
+    Path location = store.location();
+    if (location == null) {
+      return List.of();
+    }
+    try {
+      KeyStore trusted = Stores.loadTrusted(store, location);
+      List<Certificate> all = new ArrayList<>();
+      for (String alias : Collections.list(trusted.aliases())) {
+        Certificate certificate = trusted.getCertificate(alias);
+        if (certificate != null) {
+          all.add(certificate);
+        }
+      }
+      return all;
+    } catch (TlsException | GeneralSecurityException unreadable) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package conclave.server.exposure;
+
+import static conclave.server.exposure.Finding.Level.EXPOSED;
+import static conclave.server.exposure.Finding.Level.OK;
+import static conclave.server.exposure.Finding.Level.WARNING;
+
+import conclave.server.config.Protection;
+import conclave.server.config.ServerConfig;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Judges a server's ports and settings, for {@code conclave status --security}. */
+public final class Exposure {
+  private static final Duration MIN_CERTIFICATE_LIFE = Duration.ofDays(30);
+
+  /** The warnings about unknown settings and variables. */
+  private static final Pattern UNKNOWN =
+      Pattern.compile("(.*?)(\\S+) (is not a setting|names no setting) of this server(.*)");
+
+  private static final Pattern ABOUT_SECURITY =
+      Pattern.compile("(?i)ssl|tls|sasl|auth|protect|super|acl|kerberos|secure|audit|store");
+  private static final Pattern LIKELY_NAME = Pattern.compile("(?:did you mean|: use) ([\\w.]+)");
+
+  private final ServerFacts facts;
+  private final ServerConfig config;
+  private final Protection protection;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private Exposure(ServerFacts facts) {
+    this.facts = facts;
+    config = facts.config();
+    protection = config.security().protection();
+  }
+
+  /** Returns a finding for each port, and then those about the whole server. */
+  public static List<Finding> of(ServerFacts facts) {
+    Exposure exposure = new Exposure(facts);
+    exposure.findings.addAll(new PortExposure(facts).all());
+    exposure.checkAuthority();
+    exposure.checkLogins();
+    exposure.checkListings();
+    exposure.checkCertificates();
+    exposure.checkSpelling();
+    return List.copyOf(exposure.findings);
+  }
+
+  /**
+   * Returns a sentence if clients of ZooKeeper must log in, but those of etcd needn't; else none.
+   */
+  public static List<String> inconsistencies(ServerFacts facts) {
+    PortExposure ports = new PortExposure(facts);
+    boolean wantsLogins =
+        !facts.config().security().enforcedAuthSchemes().isEmpty() || !ports.admitsAnonymous();
+    return wantsLogins && ports.isEtcdOpen()
+        ? List.of(
+            "clients of ZooKeeper must log in, but etcd's port %d is open to all; set protect.keys=true"
+                .formatted(facts.bound().etcd()))
+        : List.of();
+  }
+
+  private void add(Finding.Level level, String text, String cure) {
+    findings.add(Finding.general(level, text, cure));
+  }
+
+  private void checkAuthority() {
+    ServerConfig.Ensemble ensemble = config.ensemble();
+    if (ensemble.isDistributed()
+        && facts.sharesAuthority()
+        && !ensemble.security().serverRequiresSasl()) {
+      add(
+          EXPOSED,
+          "clients and members share an authority, so a client's certificate can copy all data",
+          "give the members an authority of their own, in ssl.quorum.trustStore");
+    }
+  }
+
+  private void checkLogins() {
+    if (config.security().enforcedAuthSchemes().contains("digest")) {
+      add(
+          WARNING,
+          "enforce.auth.schemes has digest, for which any made-up password passes",
+          "require certificates or SASL instead");
+    }
+    if (config.features().skipAcl()) {
+      add(EXPOSED, "skipACL turns all access checks off", "remove skipACL");
+    }
+    if (!protection.root()) {
+      add(
+          WARNING,
+          "only ACLs keep clients from changing the root and the quotas",
+          "set protect.root=true");
+    }
+    if (!protection.subtrees()) {
+      add(
+          WARNING,
+          "every client reaches znodes with open ACLs, also below closed ones",
+          "set protect.subtrees=true");
+    }
+  }
+
+  private void checkListings() {
+    List<String> words =
+        Stream.of("dump", "wchc", "wchp").filter(config.enabledWords()::contains).toList();
+    if (!words.isEmpty()) {
+      add(
+          WARNING,
+          "the words " + String.join(", ", words) + " show paths, whatever the ACLs are",
+          "remove them from 4lw.commands.whitelist");
+    }
+  }
+
+  private void checkCertificates() {
+    facts
+        .certificateExpiry()
+        .ifPresent(
+            expiry -> {
+              if (expiry.isAfter(facts.now().plus(MIN_CERTIFICATE_LIFE))) {
+                add(OK, "its certificates are valid until " + day(expiry), "");
+              } else {
+                add(
+                    WARNING,
+                    (expiry.isAfter(facts.now())
+                            ? "a certificate expires on "
+                            : "a certificate has expired on ")
+                        + day(expiry),
+                    "renew it, as with \"conclave cert renew\"");
+              }
+            });
+  }
+
+  private static String day(Instant time) {
+    return time.toString().substring(0, time.toString().indexOf('T'));
+  }
+
+  /** Repeats a name only if it resembles a setting. Another one may contain a password. */
+  private void checkSpelling() {
+    for (String warning : config.warnings()) {
+      Matcher unknown = UNKNOWN.matcher(warning);
+      if (!unknown.matches()) {
+        continue;
+      }
+      Matcher likely = LIKELY_NAME.matcher(unknown.group(4));
+      String meant = likely.find() ? likely.group(1) : "";
+      if (ABOUT_SECURITY.matcher(unknown.group(2) + " " + meant).find()) {
+        boolean isVariable = unknown.group(3).startsWith("names");
+        String name = meant.isEmpty() && !isVariable ? "a key" : unknown.group(2);
+        add(
+            WARNING,
+            (isVariable ? "the variable " : unknown.group(1))
+                + name
+                + " is no setting, and has no effect",
+            meant.isEmpty() ? "correct or remove it" : "write " + meant);
+      }
+    }
+  }
+}

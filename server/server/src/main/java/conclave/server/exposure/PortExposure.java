@@ -1,0 +1,237 @@
+package conclave.server.exposure;
+
+import static conclave.server.exposure.Finding.Level.EXPOSED;
+import static conclave.server.exposure.Finding.Level.OK;
+import static conclave.server.exposure.Finding.Level.WARNING;
+
+import conclave.protocol.HostPort;
+import conclave.server.config.ConsoleSettings;
+import conclave.server.config.Protection;
+import conclave.server.config.ServerConfig;
+import conclave.server.config.ServerConfig.ClientAuth;
+import conclave.server.config.ServerConfig.Listener;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Says for each port of a server what a client without credentials can do there. */
+final class PortExposure {
+  /** Unlike digest and ip, these schemes refuse a client that the operator doesn't know. */
+  private static final Set<String> PROVING_SCHEMES = Set.of("sasl", "x509");
+
+  private static final String JMX = "com.sun.management.jmxremote.";
+
+  /** A judgement without its port. */
+  private record Access(Finding.Level level, String text, String cure, boolean givesSessions) {
+    Access(Finding.Level level, String text, String cure) {
+      this(level, text, cure, false);
+    }
+
+    static Access closed(String text) {
+      return new Access(OK, text, "");
+    }
+  }
+
+  private static final Access NEEDS_CERTIFICATE = Access.closed("nothing: it needs a certificate");
+
+  private final ServerFacts facts;
+  private final ServerConfig config;
+  private final Protection protection;
+  private final List<Finding> findings = new ArrayList<>();
+
+  PortExposure(ServerFacts facts) {
+    this.facts = facts;
+    config = facts.config();
+    protection = config.security().protection();
+  }
+
+  List<Finding> all() {
+    ServerConfig.Ports ports = config.ports();
+    ServerFacts.Bound bound = facts.bound();
+    add("clientPort", host(ports.client()), bound.client(), plainClients());
+    add("secureClientPort", host(ports.secureClient()), bound.secureClient(), secureClients());
+    add("etcdClientPort", host(ports.etcd().port()), bound.etcd(), etcd());
+    addPortsForMembers();
+    add("admin.serverPort", config.adminServer().address(), bound.admin(), adminServer());
+    Listener console = ports.console().port();
+    add("console.port", host(console), console == null ? -1 : console.port(), console());
+    Access metrics = Access.closed("reads metrics");
+    add("etcdMetricsPort", host(ports.etcd().metricsPort()), bound.etcdMetrics(), metrics);
+    add("metricsProvider.httpPort", config.metrics().httpHost(), bound.metrics(), metrics);
+    addJmx();
+    return findings;
+  }
+
+  private static @Nullable String host(@Nullable Listener listener) {
+    return listener == null ? null : listener.host();
+  }
+
+  private void add(String setting, @Nullable String host, int port, Access access) {
+    if (port >= 0) {
+      boolean isAll = host == null || host.matches("[\\[\\]0.:]*");
+      String address = host == null || isAll ? "*:" + port : new HostPort(host, port).toString();
+      findings.add(
+          new Finding(
+              access.level(),
+              setting,
+              address,
+              access.text(),
+              access.cure(),
+              access.givesSessions()));
+    }
+  }
+
+  /** Without a trust store, any certificate of a public authority passes. */
+  private static boolean needsOwnCertificate(ServerConfig.Tls tls) {
+    return tls.clientAuth() == ClientAuth.NEED && tls.trustStore().location() != null;
+  }
+
+  private boolean needsLogin() {
+    Set<String> schemes = config.security().enforcedAuthSchemes();
+    return !schemes.isEmpty()
+        && PROVING_SCHEMES.containsAll(schemes)
+        && (!schemes.contains("x509") || config.clientTls().trustStore().location() != null);
+  }
+
+  /** Whether a client without credentials can send requests for znodes. */
+  boolean admitsAnonymous() {
+    return !needsLogin()
+        && (facts.bound().client() >= 0 || !needsOwnCertificate(config.clientTls()));
+  }
+
+  private Access plainClients() {
+    return needsLogin()
+        ? new Access(
+            WARNING,
+            "reads statistics; the traffic of other clients isn't encrypted",
+            "use secureClientPort, and remove clientPort")
+        : anonymousSessions("use secureClientPort with certificates, and remove clientPort");
+  }
+
+  private Access secureClients() {
+    if (needsOwnCertificate(config.clientTls())) {
+      return NEEDS_CERTIFICATE;
+    }
+    return needsLogin()
+        ? Access.closed("reads statistics; sessions need a login")
+        : anonymousSessions("set ssl.clientAuth=need, and ssl.trustStore.location");
+  }
+
+  /** The command checks the ACLs at the top, which decide with these settings. */
+  private Access anonymousSessions(String cure) {
+    return protection.root() && protection.subtrees() && !config.features().skipAcl()
+        ? new Access(WARNING, "opens sessions, and uses the subtrees that are open", cure, true)
+        : new Access(EXPOSED, "reads and changes all znodes with open ACLs", cure, true);
+  }
+
+  private boolean checksEtcdUsers() {
+    return protection.keys() || facts.hasEtcdUsers();
+  }
+
+  private boolean etcdNeedsCertificate() {
+    return config.ports().etcd().tls() && needsOwnCertificate(config.clientTls());
+  }
+
+  boolean isEtcdOpen() {
+    return facts.bound().etcd() >= 0 && !checksEtcdUsers() && !etcdNeedsCertificate();
+  }
+
+  private Access etcd() {
+    String cure = "set protect.keys=true, or run \"etcdctl auth enable\"";
+    if (etcdNeedsCertificate()) {
+      return checksEtcdUsers()
+          ? NEEDS_CERTIFICATE
+          : new Access(WARNING, "nothing, but every certificate controls all keys and users", cure);
+    }
+    if (!checksEtcdUsers()) {
+      return new Access(EXPOSED, "reads and changes all keys and users of etcd", cure);
+    }
+    return config.ports().etcd().tls()
+        ? Access.closed("reads members and metrics; keys need a user")
+        : new Access(
+            WARNING, "reads members and metrics; passwords aren't encrypted", "set sslEtcd=true");
+  }
+
+  private void addPortsForMembers() {
+    ServerConfig.Ensemble ensemble = config.ensemble();
+    ServerConfig.EnsembleServer self = ensemble.servers().get(config.directories().serverId());
+    if (!ensemble.isDistributed() || self == null) {
+      return;
+    }
+    Access access = members(ensemble.security());
+    for (ServerConfig.QuorumAddress address : self.addresses()) {
+      String host = ensemble.sockets().listenOnAllIps() ? null : address.host();
+      add("quorum port", host, address.quorumPort(), access);
+      add("election port", host, address.electionPort(), access);
+    }
+    if (config.ports().observerMasterPort() > 0) {
+      add("observerMasterPort", null, config.ports().observerMasterPort(), access);
+    }
+  }
+
+  private static Access members(ServerConfig.QuorumSecurity security) {
+    boolean needsTls = security.sslQuorum() && !security.tls().portUnification();
+    if (needsTls && needsOwnCertificate(security.tls())) {
+      return NEEDS_CERTIFICATE;
+    }
+    if (security.serverRequiresSasl()) {
+      return needsTls
+          ? Access.closed("nothing: it needs a login")
+          : new Access(WARNING, "nothing, but the data isn't encrypted", "set sslQuorum=true");
+    }
+    return new Access(
+        EXPOSED,
+        "joins the ensemble, and reads and changes all data",
+        "set sslQuorum=true and ssl.quorum.trustStore.location, without portUnification");
+  }
+
+  private Access adminServer() {
+    ServerConfig.AdminServer admin = config.adminServer();
+    if (protection.commands()) {
+      return Access.closed("reads the probes");
+    }
+    if (admin.forceHttps()
+        && admin.needClientAuth()
+        && config.ensemble().security().tls().trustStore().location() != null) {
+      return NEEDS_CERTIFICATE;
+    }
+    boolean givesSnapshots =
+        (admin.snapshotEnabled() || admin.restoreEnabled())
+            && !protection.snapshots()
+            && !facts.hasEtcdUsers()
+            && (facts.isRootOpen() || config.features().skipAcl());
+    return givesSnapshots
+        ? new Access(
+            EXPOSED,
+            "downloads or replaces all data, with a made-up password",
+            "set protect.snapshots=true, or protect.commands=true")
+        : new Access(
+            WARNING,
+            "reads settings, clients, and the paths of ephemerals and watches",
+            "set protect.commands=true");
+  }
+
+  /** The console lets visitors use open znodes, also where the client ports admit no stranger. */
+  private Access console() {
+    ConsoleSettings console = config.ports().console();
+    return console.needClientAuth()
+        ? NEEDS_CERTIFICATE
+        : anonymousSessions("set console.ssl and console.needClientAuth, or remove console.port");
+  }
+
+  private void addJmx() {
+    String port = String.valueOf(facts.properties().get(JMX + "port"));
+    if (port.matches("\\d{1,5}")) {
+      Object host = facts.properties().get(JMX + "host");
+      add(
+          "JMXPORT",
+          host == null ? null : host.toString(),
+          Integer.parseInt(port),
+          "false".equalsIgnoreCase(String.valueOf(facts.properties().get(JMX + "authenticate")))
+              ? new Access(
+                  EXPOSED, "runs code as the server's user", "set JMXAUTH=true and JMXSSL=true")
+              : Access.closed("nothing: it needs a login"));
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package conclave.server.exposure;
+
+import conclave.server.config.ServerConfig;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What determines a server's exposure.
+ *
+ * @param isRootOpen whether the root's ACL grants all permissions to every client
+ * @param hasEtcdUsers whether {@code auth enable} has run
+ * @param sharesAuthority whether the ports for clients and for members trust a common authority
+ * @param properties those of the JVM
+ */
+public record ServerFacts(
+    ServerConfig config,
+    Bound bound,
+    boolean isRootOpen,
+    boolean hasEtcdUsers,
+    boolean sharesAuthority,
+    Optional<Instant> certificateExpiry,
+    Map<?, ?> properties,
+    Instant now) {
+
+  /** The ports on which the server listens; -1 for none. */
+  public record Bound(
+      int client, int secureClient, int etcd, int etcdMetrics, int admin, int metrics) {}
+}

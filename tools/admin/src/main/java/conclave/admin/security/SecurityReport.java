@@ -1,0 +1,147 @@
+package conclave.admin.security;
+
+import conclave.admin.EnsembleReport;
+import conclave.admin.MemberStatus;
+import conclave.admin.security.SecurityFinding.Level;
+import conclave.admin.target.Queries;
+import conclave.admin.target.Target;
+import conclave.protocol.MembershipText;
+import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The ports of all members, and what is open to clients without credentials. */
+public record SecurityReport(List<SecurityFinding> findings) {
+  /** Asks each member with the word {@code secu}, and reads the ACLs at the top. Blocks. */
+  public static SecurityReport ask(Target target, int timeoutMs) {
+    EnsembleReport ensemble = EnsembleReport.ask(target, timeoutMs);
+    List<SecurityFinding> findings = new ArrayList<>();
+    Queries.askAll(ensemble.servers(), server -> ask(target, server, timeoutMs))
+        .forEach(findings::addAll);
+    MembershipText config = ensemble.probe().config();
+    int unfound = config == null ? 0 : config.members().size() - ensemble.servers().size();
+    if (unfound > 0) {
+      findings.add(
+          SecurityFinding.general(
+              Level.UNKNOWN, "", unfound + " of the members weren't found", "start and list them"));
+    }
+    boolean admitsAnonymous = findings.stream().anyMatch(SecurityFinding::givesSessions);
+    // The top of the tree is outside a chroot.
+    findings.addAll(
+        TopAcls.check(target.at(target.servers().replaceFirst("/.*", "")), admitsAnonymous));
+    return new SecurityReport(List.copyOf(findings));
+  }
+
+  private static List<SecurityFinding> ask(Target target, MemberStatus server, int timeoutMs) {
+    String name = server.address();
+    String problem = server.problem();
+    if (problem == null && !server.version().contains("conclave")) {
+      return unknown(name, "ZooKeeper doesn't report its ports", "check its settings by hand");
+    }
+    try {
+      List<SecurityFinding> found =
+          target
+              .ask(target.at(name).listed().get(0), "secu", timeoutMs)
+              .lines()
+              .map(line -> SecurityFinding.parse(name, line))
+              .filter(Objects::nonNull)
+              .toList();
+      if (!found.isEmpty()) {
+        return found;
+      }
+    } catch (IOException e) {
+      problem = Objects.requireNonNullElse(problem, "no answer: " + e.getMessage());
+    }
+    return problem == null
+        ? unknown(name, "only 0.4.0 and later report their ports", "upgrade it")
+        : unknown(name, problem, "start it, or check the options for TLS");
+  }
+
+  private static List<SecurityFinding> unknown(String server, String reason, String cure) {
+    return List.of(SecurityFinding.general(Level.UNKNOWN, server, "not checked; " + reason, cure));
+  }
+
+  /** Returns the highest level of the findings. */
+  public Level level() {
+    return findings.stream()
+        .map(SecurityFinding::level)
+        .max(Comparator.naturalOrder())
+        .orElse(Level.UNKNOWN);
+  }
+
+  /** Returns the report for JSON. */
+  public Map<String, @Nullable Object> fields() {
+    return Json.object(
+        "level", level().word(),
+        "summary", summary(),
+        "findings", findings.stream().map(SecurityFinding::fields).toList());
+  }
+
+  private String summary() {
+    return switch (level()) {
+      case EXPOSED -> "Data is exposed.";
+      case UNKNOWN -> "No exposed data was found, but the check is incomplete.";
+      case WARNING -> "No data is exposed, but see the warnings.";
+      case OK -> "No data is exposed.";
+    };
+  }
+
+  /** Returns a table of each member's ports, the findings with their cures, and a summary. */
+  public String text() {
+    StringBuilder text = new StringBuilder();
+    findings.stream()
+        .filter(
+            each ->
+                !each.server().isEmpty() && (!each.port().isEmpty() || each.level() == Level.OK))
+        .collect(
+            Collectors.groupingBy(SecurityFinding::server, LinkedHashMap::new, Collectors.toList()))
+        .forEach((server, own) -> text.append(table(server, own)).append('\n'));
+    findings.stream()
+        .filter(each -> each.level() != Level.OK)
+        .sorted(Comparator.comparing(SecurityFinding::level).reversed())
+        .collect(
+            Collectors.groupingBy(
+                each -> List.of(each.level(), each.port(), each.text(), each.cure()),
+                LinkedHashMap::new,
+                Collectors.toList()))
+        .values()
+        .forEach(same -> text.append(advice(same)));
+    return text + summary();
+  }
+
+  private static String table(String server, List<SecurityFinding> own) {
+    String row =
+        "  %%-%ds  %%-%ds  %%s\n"
+            .formatted(
+                own.stream().mapToInt(each -> each.port().length()).reduce(4, Math::max),
+                own.stream().mapToInt(each -> each.address().length()).reduce(7, Math::max));
+    StringBuilder text = new StringBuilder(server + "\n");
+    text.append(row.formatted("PORT", "ADDRESS", "A CLIENT WITHOUT CREDENTIALS"));
+    for (SecurityFinding each : own) {
+      text.append(
+          each.port().isEmpty()
+              ? "  " + each.text() + "\n"
+              : row.formatted(each.port(), each.address(), each.text()));
+    }
+    return text.toString();
+  }
+
+  private static String advice(List<SecurityFinding> same) {
+    SecurityFinding first = same.get(0);
+    String servers =
+        same.stream().map(SecurityFinding::server).distinct().collect(Collectors.joining(", "));
+    return "%-8s %s\n%s         cure: %s\n"
+        .formatted(
+            first.level().word(),
+            first.port().isEmpty() ? first.text() : first.port() + ": " + first.text(),
+            servers.isEmpty() ? "" : "         on: " + servers + "\n",
+            first.cure());
+  }
+}

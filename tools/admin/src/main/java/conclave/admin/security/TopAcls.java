@@ -1,0 +1,105 @@
+package conclave.admin.security;
+
+import conclave.admin.security.SecurityFinding.Level;
+import conclave.admin.target.Target;
+import conclave.client.ConclaveClient;
+import conclave.client.ConclaveException;
+import conclave.client.Outcome;
+import conclave.protocol.Acl;
+import conclave.protocol.Id;
+import conclave.protocol.Paths;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Finds the znodes at the top whose ACLs are open to every client.
+ *
+ * @param admitsAnonymous whether a port lets clients without credentials use znodes
+ */
+record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
+  private static final int MOST_NAMED = 10;
+  private static final int BATCH = 500;
+
+  /** Parents such as {@code /apps} must be readable for the applications below them. */
+  private static final int MOST_DEPTH = 4;
+
+  static List<SecurityFinding> check(Target target, boolean admitsAnonymous) {
+    try (ConclaveClient client = target.connect().join()) {
+      return new TopAcls(client, admitsAnonymous).findings();
+    } catch (ConclaveException | CompletionException e) {
+      return List.of(
+          SecurityFinding.general(
+              Level.UNKNOWN,
+              "",
+              "the ACLs can't be read: " + ConclaveException.causeOf(e).getMessage(),
+              "give the administrator's credentials"));
+    }
+  }
+
+  private List<SecurityFinding> findings() {
+    List<String> writable = new ArrayList<>();
+    List<String> readable = new ArrayList<>();
+    collect(Paths.ROOT, 1, writable, readable);
+    List<SecurityFinding> findings = new ArrayList<>();
+    String who = admitsAnonymous ? "every client" : "every client that is admitted";
+    if (!writable.isEmpty()) {
+      findings.add(finding(who + " may change " + names(writable)));
+    }
+    if (!readable.isEmpty()) {
+      findings.add(finding(who + " may read the data of " + names(readable)));
+    }
+    return findings;
+  }
+
+  private SecurityFinding finding(String text) {
+    return SecurityFinding.general(
+        admitsAnonymous ? Level.EXPOSED : Level.WARNING,
+        "",
+        text,
+        "give each to its application, by setAcl or \"conclave cert client\"");
+  }
+
+  private void collect(String parent, int depth, List<String> writable, List<String> readable) {
+    List<String> paths =
+        client.blocking().getChildren(parent).stream()
+            .map(name -> Paths.child(parent, name))
+            .filter(path -> !path.equals(Paths.ZOOKEEPER))
+            .sorted()
+            .toList();
+    for (int from = 0; from < paths.size(); from += BATCH) {
+      List<String> batch = paths.subList(from, Math.min(paths.size(), from + BATCH));
+      var acls = batch.stream().map(client::getAcl).toList();
+      for (int i = 0; i < batch.size(); i++) {
+        String path = batch.get(i);
+        int open = openPermissions(acls.get(i).join());
+        if ((open & ~Acl.READ) != 0) {
+          writable.add(path);
+        } else if (open != 0 && (depth == MOST_DEPTH || hasData(path))) {
+          readable.add(path);
+        } else if (open != 0) {
+          collect(path, depth + 1, writable, readable);
+        }
+      }
+    }
+  }
+
+  private boolean hasData(String path) {
+    return client.blocking().exists(path).map(stat -> stat.dataLength() > 0).orElse(true);
+  }
+
+  /** An ACL that can't be read doesn't let every client read. */
+  private static int openPermissions(Outcome<List<Acl>> acl) {
+    return acl.value().orElse(List.of()).stream()
+        .filter(entry -> entry.id().equals(Id.ANYONE))
+        .mapToInt(Acl::perms)
+        .reduce(0, (one, other) -> one | other);
+  }
+
+  private static String names(List<String> paths) {
+    String named = String.join(", ", paths.subList(0, Math.min(MOST_NAMED, paths.size())));
+    return paths.size() <= MOST_NAMED
+        ? named
+        : named + " and " + (paths.size() - MOST_NAMED) + " more";
+  }
+}
