@@ -51,10 +51,10 @@ final class CertClientCommand extends FolderCommand {
 
   @Override
   int run() throws CommandFailure, LaunchException, IOException {
-    if (paths.isEmpty() && prefixes.isEmpty() || prefixes.contains("")) {
+    if (prefixes.contains("")) {
       throw new CommandFailure(
           ExitCode.USAGE,
-          "Name its subtree with --path, or its keys with a --prefix that isn't empty.");
+          "--prefix must not be empty.");
     }
     for (String path : paths) {
       SubtreeAccess.checkPath(path);
@@ -63,6 +63,10 @@ final class CertClientCommand extends FolderCommand {
     OperatorFolder folder = OperatorFolder.open(directory);
     Target target = connection.targetWithProfile(folder.profile());
     Issued client = folder.addClient(name, target.servers(), lifetime.get());
+    if (paths.isEmpty() && prefixes.isEmpty()) {
+      explain(folder, client, target);
+      return ExitCode.DONE;
+    }
     try (ConclaveClient session = connect(target)) {
       for (String path : paths) {
         Issued recorded = folder.recordAccess(client, List.of(path), List.of());
@@ -101,10 +105,15 @@ final class CertClientCommand extends FolderCommand {
     print(
         "Give the folder %s to %s. If you move it, change these paths."
             .formatted(shown(home), name));
-    if (!client.paths().isEmpty()) {
-      String chrooted = target.servers() + client.paths().get(0);
+    if (!client.paths().isEmpty() || client.prefixes().isEmpty()) {
+      String top = client.paths().isEmpty() ? "/" : client.paths().get(0);
+      // With several subtrees, no chroot covers them all.
+      String chrooted = target.servers() + (client.paths().size() == 1 ? top : "");
       print("");
-      print("Subtrees: " + String.join(", ", client.paths()));
+      print(
+          client.paths().isEmpty()
+              ? "It has no access yet. Repeat this command with --path or --prefix."
+              : "Subtrees: " + String.join(", ", client.paths()));
       print("ZooKeeper's Java client, with the connection string " + chrooted + ":");
       print(
           "  new ZKClientConfig(" + Json.line(home.resolve("client.properties").toString()) + ")");
@@ -116,9 +125,9 @@ final class CertClientCommand extends FolderCommand {
       print("Conclave:");
       print(
           "  conclave ls --profile %s %s"
-              .formatted(shown(home.resolve("client.profile")), shown(client.paths().get(0))));
+              .formatted(shown(home.resolve("client.profile")), shown(top)));
     }
-    if (!client.prefixes().isEmpty()) {
+    if (!prefixes.isEmpty()) {
       String endpoints =
           target.etcdPorts().stream()
               .map(Object::toString)
