@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.server.config.CertificateIdentity;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -10,11 +11,13 @@ import java.util.List;
 import java.util.Locale;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
+import org.jspecify.annotations.Nullable;
 
 /** The addresses and host names in a certificate. */
 final class CertificateNames {
 
   private static final int DNS = 2;
+  private static final int URI = 6;
   private static final int ADDRESS = 7;
 
   private CertificateNames() {}
@@ -29,6 +32,21 @@ final class CertificateNames {
   static boolean hasHost(X509Certificate certificate, String host)
       throws CertificateParsingException {
     return names(certificate, DNS).stream().anyMatch(name -> matches(name, host));
+  }
+
+  /** Returns the certificate's only name of this kind; null if it has none, or several. */
+  static @Nullable String only(X509Certificate certificate, CertificateIdentity kind) {
+    try {
+      List<String> found =
+          kind == CertificateIdentity.SUBJECT || kind == CertificateIdentity.CN
+              ? commonNames(certificate)
+              : certificate.getSubjectAlternativeNames() == null
+                  ? List.of()
+                  : names(certificate, kind == CertificateIdentity.DNS ? DNS : URI);
+      return found.size() == 1 ? found.get(0) : null;
+    } catch (CertificateParsingException e) {
+      return null;
+    }
   }
 
   /** All names in a certificate, for messages. */

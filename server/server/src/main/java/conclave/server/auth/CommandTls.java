@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
-import org.jspecify.annotations.Nullable;
 
 /** Lets commands connect with the kinds of stores that a server reads, including PEM files. */
 public final class CommandTls {
@@ -16,21 +15,15 @@ public final class CommandTls {
    *
    * @param trustStore without a location for the JVM's authorities
    * @param keyStore without a location if the client has no certificate
-   * @param certificates a PEM file with the key's certificates; null if the key store has them
    */
-  public static SSLContext context(Store trustStore, Store keyStore, @Nullable Path certificates)
-      throws TlsException {
+  public static SSLContext context(Store trustStore, Store keyStore) throws TlsException {
     try {
       Path trusted = trustStore.location();
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
       trust.init(trusted == null ? null : Stores.loadTrusted(trustStore, trusted));
-      Path key = keyStore.location();
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          key == null
-              ? null
-              : TlsContext.keys(keyStore, Stores.loadKeys(keyStore, key, certificates))
-                  .getKeyManagers(),
+          keyStore.location() == null ? null : TlsContext.keys(keyStore).getKeyManagers(),
           trust.getTrustManagers(),
           null);
       return context;

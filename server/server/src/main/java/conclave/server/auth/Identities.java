@@ -5,6 +5,7 @@ import conclave.protocol.Id;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerMetrics;
+import conclave.server.config.CertificateIdentity;
 import conclave.server.config.ServerConfig.Security;
 import conclave.state.AuthSchemes;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
+import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +58,21 @@ public final class Identities {
 
   /** Adds the ids of a client certificate. */
   public List<Id> withCertificate(List<Id> ids, X509Certificate certificate) {
-    String name = certificate.getSubjectX500Principal().getName();
+    String name = nameOf(certificate);
+    if (name == null) {
+      return ids;
+    }
     List<Id> known = name.equals(security.x509SuperUser()) ? with(ids, new Id(SUPER, name)) : ids;
     return with(known, new Id(X509, name));
+  }
+
+  /** Every identity is a distinguished name, because ZooKeeper accepts no other in an ACL. */
+  private @Nullable String nameOf(X509Certificate certificate) {
+    if (security.certificateIdentity() == CertificateIdentity.SUBJECT) {
+      return certificate.getSubjectX500Principal().getName();
+    }
+    String name = CertificateNames.only(certificate, security.certificateIdentity());
+    return name == null ? null : "CN=" + Rdn.escapeValue(name);
   }
 
   /** Adds the id of a completed SASL exchange. */

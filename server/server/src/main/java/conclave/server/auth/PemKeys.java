@@ -39,7 +39,13 @@ final class PemKeys {
       throw new GeneralSecurityException("it contains no private key");
     }
     String format = matcher.group(1).trim();
+    if (matcher.group(2).contains("Proc-Type:")) {
+      throw new GeneralSecurityException(
+          "its key is encrypted in OpenSSL's traditional way; convert it with openssl pkcs8 -topk8");
+    }
     return switch (format) {
+      case "RSA" -> plain(TraditionalKeys.fromPkcs1(decoded(matcher.group(2))));
+      case "EC" -> plain(TraditionalKeys.fromSec1(decoded(matcher.group(2))));
       case "" -> plain(decoded(matcher.group(2)));
       case "ENCRYPTED" -> decrypted(decoded(matcher.group(2)), password);
       default ->

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,14 @@ final class ReloadedContext {
     this.factory = factory;
     this.changes = changes();
     this.context = factory.create();
-    this.expiry = Stores.expiry(tls.keyStore());
+    this.expiry = firstExpiry(tls);
+  }
+
+  private static Instant firstExpiry(Tls tls) throws TlsException {
+    Instant accepting = Stores.expiry(tls.keyStore());
+    return tls.connectingKeyStore().equals(tls.keyStore())
+        ? accepting
+        : Collections.min(List.of(accepting, Stores.expiry(tls.connectingKeyStore())));
   }
 
   Instant expiry() {
@@ -59,7 +67,7 @@ final class ReloadedContext {
     changes = now;
     try {
       context = factory.create();
-      expiry = Stores.expiry(tls.keyStore());
+      expiry = firstExpiry(tls);
       LOG.info("Reloaded the TLS key and trust stores");
     } catch (TlsException e) {
       LOG.warn(
@@ -69,7 +77,9 @@ final class ReloadedContext {
   }
 
   private List<FileVersion> changes() {
-    return Stream.of(tls.keyStore(), tls.trustStore())
+    return Stream.of(
+            tls.keyStore(), tls.trustStore(), tls.connectingKeyStore(), tls.connectingTrustStore())
+        .distinct()
         .flatMap(Stores::filesOf)
         .map(FileVersion::of)
         .toList();

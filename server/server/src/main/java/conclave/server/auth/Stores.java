@@ -39,7 +39,7 @@ final class Stores {
 
   private Stores() {}
 
-  /** The configured type, or the one that the file's extension implies. */
+  /** The configured type, or the one that the file's extension or content implies. */
   private static StoreType typeOf(Store store, Path location) throws TlsException {
     if (store.type() != null) {
       return store.type();
@@ -50,10 +50,19 @@ final class Stores {
       case ".pem", ".key", ".crt" -> StoreType.PEM;
       case ".p12" -> StoreType.PKCS12;
       case ".bcfks" -> StoreType.BCFKS;
-      default ->
-          throw new TlsException(
-              store.place() + ": unknown store type; set its .type to JKS, PEM, PKCS12 or BCFKS");
+      default -> typeOfContent(store, location);
     };
+  }
+
+  /** The JDK's PKCS12 also reads JKS. */
+  private static StoreType typeOfContent(Store store, Path location) throws TlsException {
+    try {
+      return Files.readString(location, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")
+          ? StoreType.PEM
+          : StoreType.PKCS12;
+    } catch (IOException e) {
+      throw new TlsException(store.place() + ": cannot read it", e);
+    }
   }
 
   /** The password from the password file, or else the configured one, or else an empty one. */
@@ -71,14 +80,9 @@ final class Stores {
 
   /** Loads private keys with their certificates from a store of any type. */
   static KeyStore loadKeys(Store store, Path location) throws TlsException {
-    return loadKeys(store, location, null);
-  }
-
-  /** Takes the certificates of a PEM key from another file, unless that is null. */
-  static KeyStore loadKeys(Store store, Path location, @Nullable Path certificates)
-      throws TlsException {
     char[] password = password(store);
-    KeyStore keys = load(store, location, text -> pemKeys(text, location, certificates, password));
+    KeyStore keys =
+        load(store, location, text -> pemKeys(text, location, store.certificate(), password));
     try {
       KeyPairs.check(keys, password, store.place());
       return keys;
@@ -96,7 +100,11 @@ final class Stores {
 
   /** The files from which a store may be loaded. */
   static Stream<Path> filesOf(Store store) {
-    return Stream.of(store.location(), certificateBeside(store.location()), store.passwordPath())
+    return Stream.of(
+            store.location(),
+            store.certificate(),
+            certificateBeside(store.location()),
+            store.passwordPath())
         .filter(Objects::nonNull);
   }
 
@@ -104,7 +112,8 @@ final class Stores {
   static Instant expiry(Store store) throws TlsException {
     Path location = Objects.requireNonNull(store.location());
     char[] password = password(store);
-    KeyStore keys = load(store, location, text -> pemKeys(text, location, null, password));
+    KeyStore keys =
+        load(store, location, text -> pemKeys(text, location, store.certificate(), password));
     try {
       List<Instant> ends = new ArrayList<>(List.of(Instant.EPOCH));
       for (String alias : Collections.list(keys.aliases())) {
@@ -188,6 +197,9 @@ final class Stores {
       String text, Path location, @Nullable Path certificates, char[] password)
       throws IOException, GeneralSecurityException {
     PrivateKey key = PemKeys.read(text, password);
+    if (certificates != null && !Files.isReadable(certificates)) {
+      throw new IOException("its certificate " + certificates + " is not a readable file");
+    }
     Path beside = certificates == null ? certificateBeside(location) : certificates;
     boolean isSeparate =
         beside != null

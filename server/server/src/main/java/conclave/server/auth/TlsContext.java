@@ -52,7 +52,7 @@ final class TlsContext {
     return build(
         SslContextBuilder.forServer(keys(tls.keyStore()))
             .clientAuth(clientAuth(tls))
-            .trustManager(trust(tls, names, knownHosts)),
+            .trustManager(trust(tls, tls.trustStore(), names, knownHosts)),
         tls);
   }
 
@@ -64,8 +64,8 @@ final class TlsContext {
   static SslContext buildClient(Tls tls, boolean names) throws TlsException {
     return build(
         SslContextBuilder.forClient()
-            .keyManager(keys(tls.keyStore()))
-            .trustManager(trust(tls, names, Set::of))
+            .keyManager(keys(tls.connectingKeyStore()))
+            .trustManager(trust(tls, tls.connectingTrustStore(), names, Set::of))
             // Netty's default check supports neither addresses for names nor reverse look-ups.
             .endpointIdentificationAlgorithm(null),
         tls);
@@ -121,10 +121,7 @@ final class TlsContext {
       throw new TlsException(
           "TLS requires a key store: set ssl.keyStore.location (between servers: ssl.quorum.keyStore.location)");
     }
-    return keys(store, Stores.loadKeys(store, location));
-  }
-
-  static KeyManagerFactory keys(Store store, KeyStore keys) throws TlsException {
+    KeyStore keys = Stores.loadKeys(store, location);
     try {
       KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
       factory.init(keys, Stores.password(store));
@@ -139,14 +136,14 @@ final class TlsContext {
    * in ZooKeeper.
    */
   private static X509ExtendedTrustManager trust(
-      Tls tls, boolean names, Supplier<Set<String>> knownHosts) throws TlsException {
-    Path location = tls.trustStore().location();
+      Tls tls, Store store, boolean names, Supplier<Set<String>> knownHosts) throws TlsException {
+    Path location = store.location();
     try {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
       if (location == null) {
         factory.init((KeyStore) null);
       } else {
-        KeyStore trusted = Stores.loadTrusted(tls.trustStore(), location);
+        KeyStore trusted = Stores.loadTrusted(store, location);
         factory.init(new CertPathTrustManagerParameters(checks(tls, trusted)));
       }
       for (TrustManager manager : factory.getTrustManagers()) {
@@ -159,7 +156,7 @@ final class TlsContext {
       }
       throw new TlsException("this JVM has no trust manager for certificates");
     } catch (GeneralSecurityException e) {
-      throw new TlsException(tls.trustStore().place() + ": cannot use its certificates", e);
+      throw new TlsException(store.place() + ": cannot use its certificates", e);
     }
   }
 

@@ -48,7 +48,10 @@ final class SecuritySettings {
             options.property("kerberos.removeHostFromPrincipal").lenient().flag(false),
             options.property("kerberos.removeRealmFromPrincipal").lenient().flag(false),
             authToLocal(options.property("security.auth_to_local"))),
-        Protection.read(options));
+        Protection.read(options),
+        options
+            .property("X509AuthenticationProvider.identity")
+            .constant(CertificateIdentity.SUBJECT, "use subject, cn, dns or uri"));
   }
 
   private static AuthToLocal authToLocal(Setting rules) {

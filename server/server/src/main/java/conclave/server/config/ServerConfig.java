@@ -436,7 +436,8 @@ public record ServerConfig(
       SortedSet<String> enforcedAuthSchemes,
       Set<String> ensembleAuthNames,
       Kerberos kerberos,
-      Protection protection) {
+      Protection protection,
+      CertificateIdentity certificateIdentity) {
     /** Without the settings {@code protect.*}. */
     public Security(
         SortedSet<String> authSchemes,
@@ -468,7 +469,8 @@ public record ServerConfig(
           enforcedAuthSchemes,
           ensembleAuthNames,
           kerberos,
-          Protection.NONE);
+          Protection.NONE,
+          CertificateIdentity.SUBJECT);
     }
   }
 
@@ -480,6 +482,7 @@ public record ServerConfig(
    * TLS settings for one kind of port. {@link Ports#secureClient} and {@link
    * QuorumSecurity#sslQuorum} enable it.
    *
+   * @param keyStore like {@code trustStore}, for the connections that the server accepts
    * @param authProvider the scheme whose provider checks client certificates
    * @param protocol null for the best that the JVM supports
    * @param enabledProtocols empty for {@code protocol} alone
@@ -502,7 +505,48 @@ public record ServerConfig(
       boolean portUnification,
       boolean certReload,
       boolean fipsMode,
-      int handshakeDetectionTimeoutMs) {
+      int handshakeDetectionTimeoutMs,
+      Store connectingKeyStore,
+      Store connectingTrustStore) {
+
+    /** With the same stores for the connections that the server accepts and that it opens. */
+    public Tls(
+        Store keyStore,
+        Store trustStore,
+        @Nullable String protocol,
+        List<String> enabledProtocols,
+        List<String> cipherSuites,
+        boolean hostnameVerification,
+        boolean clientHostnameVerification,
+        boolean allowReverseDnsLookup,
+        boolean crl,
+        boolean ocsp,
+        ClientAuth clientAuth,
+        String authProvider,
+        boolean portUnification,
+        boolean certReload,
+        boolean fipsMode,
+        int handshakeDetectionTimeoutMs) {
+      this(
+          keyStore,
+          trustStore,
+          protocol,
+          enabledProtocols,
+          cipherSuites,
+          hostnameVerification,
+          clientHostnameVerification,
+          allowReverseDnsLookup,
+          crl,
+          ocsp,
+          clientAuth,
+          authProvider,
+          portUnification,
+          certReload,
+          fipsMode,
+          handshakeDetectionTimeoutMs,
+          keyStore,
+          trustStore);
+    }
 
     /**
      * A copy for the AdminServer, with {@code value} for client certificates and without checks of
@@ -525,7 +569,9 @@ public record ServerConfig(
           portUnification,
           certReload,
           fipsMode,
-          handshakeDetectionTimeoutMs);
+          handshakeDetectionTimeoutMs,
+          connectingKeyStore,
+          connectingTrustStore);
     }
   }
 
@@ -533,15 +579,28 @@ public record ServerConfig(
    * A key store or trust store. A password file takes precedence over a password, as in ZooKeeper.
    *
    * @param place of the setting, for error messages
+   * @param certificate a PEM file with the certificates of a PEM key
    */
   public record Store(
       @Nullable Path location,
       @Nullable Secret password,
       @Nullable Path passwordPath,
       @Nullable StoreType type,
-      String place) {}
+      String place,
+      @Nullable Path certificate) {
 
-  /** The format of a store; by default, the file's extension determines it. */
+    /** A store that has its certificates itself. */
+    public Store(
+        @Nullable Path location,
+        @Nullable Secret password,
+        @Nullable Path passwordPath,
+        @Nullable StoreType type,
+        String place) {
+      this(location, password, passwordPath, type, place, null);
+    }
+  }
+
+  /** The format of a store; by default, the file's extension or its content determines it. */
   public enum StoreType {
     JKS,
     PEM,

@@ -53,9 +53,11 @@ final class TlsSettings {
     checkTls(protocols, protocols.list(), SSLParameters::getProtocols);
     checkTls(cipherSuites, cipherSuites.list(), SSLParameters::getCipherSuites);
     boolean verify = options.property(prefix + "hostnameVerification").flag(true);
+    Store keys = store(prefix + "keyStore.");
+    Store trust = store(prefix + "trustStore.");
     return new Tls(
-        store(prefix + "keyStore."),
-        store(prefix + "trustStore."),
+        keys,
+        either(store(prefix + "server.trustStore."), trust),
         protocol.textOrNull(),
         protocols.list(),
         cipherSuites.list(),
@@ -73,7 +75,13 @@ final class TlsSettings {
             ? options.inFile("sslQuorumReloadCertFiles").flag(false)
             : options.property("client.certReload").lenient().flag(false),
         fips.flag(true),
-        options.property(prefix + "handshakeDetectionTimeoutMillis").integer(5000, 1));
+        options.property(prefix + "handshakeDetectionTimeoutMillis").integer(5000, 1),
+        either(store(prefix + "client.keyStore."), keys),
+        trust);
+  }
+
+  private static Store either(Store special, Store general) {
+    return special.location() == null ? general : special;
   }
 
   private static boolean isOn(Setting flag) {
@@ -103,7 +111,8 @@ final class TlsSettings {
         options.property(prefix + "password").secret(),
         options.property(prefix + "passwordPath").path(),
         storeType(options.property(prefix + "type")),
-        location.where());
+        location.where(),
+        prefix.endsWith("keyStore.") ? options.property(prefix + "certificate").path() : null);
   }
 
   private static @Nullable StoreType storeType(Setting setting) {

@@ -406,7 +406,7 @@ class ClientTlsTest {
         Map.of("ssl.keyStore.location", serverKeys, "ssl.keyStore.password", "wrong"),
         "server.p12");
     assertOpenFails(Map.of("ssl.keyStore.location", garbage), "garbage.pem");
-    assertOpenFails(Map.of("ssl.keyStore.location", noType), "unknown store type");
+    assertOpenFails(Map.of("ssl.keyStore.location", noType), "it needs a password");
     assertOpenFails(
         with(usual(), Map.of("ssl.keyStore.passwordPath", dir.resolve("nopass"))), "nopass");
     assertOpenFails(with(usual(), Map.of("ssl.keyStore.type", "BCFKS")), "BCFKS");
@@ -426,7 +426,7 @@ class ClientTlsTest {
     assertKeysFail("no-key.pem", certificate, "it contains no private key");
     assertKeysFail("no-certificate.pem", key, "it contains no certificate");
     assertKeysFail("mixed.pem", key + other, "matches none of its certificates");
-    assertKeysFail("old.pem", text.replace("PRIVATE", "EC PRIVATE"), "openssl pkcs8 -topk8");
+    assertKeysFail("old.pem", text.replace("PRIVATE", "DSA PRIVATE"), "openssl pkcs8 -topk8");
     assertOpenFails(Map.of("ssl.keyStore.location", serverKeys), "it needs a password");
     assertOpenFails(with(usual(), Map.of("ssl.keyStore.password", "no")), ".password is wrong");
     assertOpenFails(

@@ -46,16 +46,20 @@ public final class ClientTls {
       throw new CommandFailure(ExitCode.USAGE, "--cert-key needs a PEM file as --cert.");
     }
     return CommandTls.context(
-        store(properties, "trustStore", "--cacert", files.authorities()),
+        store(properties, "trustStore", "--cacert", files.authorities(), null),
         key == null
-            ? store(properties, "keyStore", "--cert", certificate)
-            : store(properties, "keyStore", "--cert-key", key),
-        key == null ? null : certificate);
+            ? store(properties, "keyStore", "--cert", certificate, null)
+            : store(properties, "keyStore", "--cert-key", key, certificate));
   }
 
   /** Returns the store in an option's file, whatever its name is; without one, the property's. */
   private static ServerConfig.Store store(
-      Properties properties, String store, String option, @Nullable Path file) throws IOException {
+      Properties properties,
+      String store,
+      String option,
+      @Nullable Path file,
+      @Nullable Path certificate)
+      throws IOException {
     return file == null
         ? store(properties, store)
         : new ServerConfig.Store(
@@ -63,7 +67,8 @@ public final class ClientTls {
             new Secret(new String(password(properties, store))),
             null,
             isPem(option, file) ? ServerConfig.StoreType.PEM : ServerConfig.StoreType.PKCS12,
-            option + " " + file);
+            option + " " + file,
+            certificate);
   }
 
   private static boolean isPem(String option, Path file) throws IOException {
@@ -89,8 +94,7 @@ public final class ClientTls {
     try {
       if (isPem(properties, "trustStore") || isPem(properties, "keyStore")) {
         return new TlsOptions(
-            CommandTls.context(
-                store(properties, "trustStore"), store(properties, "keyStore"), null),
+            CommandTls.context(store(properties, "trustStore"), store(properties, "keyStore")),
             verifiesHosts(properties));
       }
       TlsOptions tls =

@@ -55,12 +55,13 @@ final class MemberFinder {
 
   private static @Nullable TlsOptions tlsOfServer(ServerConfig config) throws CommandFailure {
     ServerConfig.Tls own = config.clientTls();
-    if (config.ports().secureClient() == null || own.trustStore().location() == null) {
+    if (config.ports().secureClient() == null || own.connectingTrustStore().location() == null) {
       return null;
     }
     try {
       return new TlsOptions(
-          CommandTls.context(own.trustStore(), own.keyStore(), null), own.hostnameVerification());
+          CommandTls.context(own.connectingTrustStore(), own.connectingKeyStore()),
+          own.hostnameVerification());
     } catch (TlsException e) {
       throw new CommandFailure(ExitCode.USAGE, "TLS can't be set up: " + e.getMessage() + ".", e);
     }

@@ -52,9 +52,7 @@ final class CertClientCommand extends FolderCommand {
   @Override
   int run() throws CommandFailure, LaunchException, IOException {
     if (prefixes.contains("")) {
-      throw new CommandFailure(
-          ExitCode.USAGE,
-          "--prefix must not be empty.");
+      throw new CommandFailure(ExitCode.USAGE, "--prefix must not be empty.");
     }
     for (String path : paths) {
       SubtreeAccess.checkPath(path);
