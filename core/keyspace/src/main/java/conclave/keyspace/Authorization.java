@@ -49,7 +49,7 @@ final class Authorization {
     if (request instanceof Request.LeaseRevoke revoke) {
       return mayWriteKeysOf(revoke.id());
     }
-    return request instanceof Request.LeaseGrant || request instanceof Request.Compact;
+    return request instanceof Request.LeaseGrant;
   }
 
   private boolean permits(Request.Operation operation) {

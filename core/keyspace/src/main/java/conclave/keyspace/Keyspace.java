@@ -278,6 +278,11 @@ public final class Keyspace {
     return Authorization.check(this, user, read);
   }
 
+  /** Returns why a user may not renew a lease, or null. That needs the same as revoking it. */
+  public @Nullable Refusal denialOfRenewal(String user, long lease) {
+    return Authorization.check(this, user, new Request.LeaseRevoke(lease));
+  }
+
   /** Users and roles. */
   public Auth auth() {
     return auth;

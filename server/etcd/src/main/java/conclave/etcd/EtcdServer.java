@@ -122,7 +122,7 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   private ChannelHandler grpc(@Nullable SSLSession tls) {
-    return GrpcConnection.create(methods, site, tls == null ? "" : ClientIdentity.commonName(tls));
+    return GrpcConnection.create(methods, site, methods.userOf(ClientIdentity.certificateOf(tls)));
   }
 
   /**

@@ -68,6 +68,7 @@ public final class ConclaveServer implements AutoCloseable {
   private final ClientPort clients;
   private final @Nullable ClientTls tls;
   private final @Nullable AuditLog audit;
+  private final Identities identities;
   private final HttpPorts http = new HttpPorts();
   private final ServerStatus status;
   private final SharedTree tree;
@@ -159,7 +160,7 @@ public final class ConclaveServer implements AutoCloseable {
     this.status = new ServerStatus(config, changing, parts, replica, peers, loops, admission);
     status.certificates(this::certificateExpiry);
     FourLetterWords words = new FourLetterWords(config.enabledWords());
-    Identities identities = new Identities(config.security(), parts.metrics());
+    this.identities = new Identities(config.security(), parts.metrics());
     FourLetterWordHandler answers = (letters, rest) -> words.answer(letters, rest, status);
     this.clients =
         new ClientPort(
@@ -178,7 +179,7 @@ public final class ConclaveServer implements AutoCloseable {
     startReplica(member.recovered());
     try {
       joinEnsemble(config.ensemble(), parts.clock());
-      openHttpPorts(config, words, identities, parts);
+      openHttpPorts(config, words, parts);
       openClientPorts(config, changing);
       schedulePeriodicTasks(config.purge(), snapshots);
       if (audit != null) {
@@ -246,8 +247,7 @@ public final class ConclaveServer implements AutoCloseable {
     oracle = oraclePath == null ? null : OracleFile.open(oraclePath, replica, clock);
   }
 
-  private void openHttpPorts(
-      ServerConfig config, FourLetterWords words, Identities identities, ReplicaLoop.Parts parts)
+  private void openHttpPorts(ServerConfig config, FourLetterWords words, ReplicaLoop.Parts parts)
       throws IOException {
     AdminAccess access =
         new AdminAccess(
@@ -279,7 +279,15 @@ public final class ConclaveServer implements AutoCloseable {
     ClientTls encryption = config.ports().etcd().tls() ? tls : null;
     status.boundEtcd(
         new EtcdPort(
-            config, listener, encryption, PartFactory.ioThreads(config), replica, tree, status));
+            config,
+            listener,
+            encryption,
+            PartFactory.ioThreads(config),
+            replica,
+            tree,
+            status,
+            identities,
+            audit));
   }
 
   private void openClientPorts(ServerConfig config, @Nullable DynamicConfiguration changing)

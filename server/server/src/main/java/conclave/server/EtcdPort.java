@@ -7,10 +7,12 @@ import conclave.http.HttpPort;
 import conclave.keyspace.KeyspaceService;
 import conclave.protocol.HostPort;
 import conclave.replica.admission.MemoryBudget;
+import conclave.server.admin.AuditLog;
 import conclave.server.admin.RefusalLog;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.HandshakeFailure;
+import conclave.server.auth.Identities;
 import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
@@ -65,7 +67,9 @@ final class EtcdPort implements AutoCloseable {
       int threads,
       ReplicaLoop replica,
       SharedTree tree,
-      ServerStatus status)
+      ServerStatus status,
+      Identities identities,
+      @Nullable AuditLog audit)
       throws BindException {
     members = new EtcdMembers(config.ports().etcd(), listener, replica, tree, status);
     KeyspaceService keyspace =
@@ -94,7 +98,8 @@ final class EtcdPort implements AutoCloseable {
                   new EtcdReconfig(replica, tree, status),
                   status.admission(),
                   tree::clientQuotas,
-                  config.limits().clientMemory().requestBytes()));
+                  config.limits().clientMemory().requestBytes(),
+                  EtcdSecurity.of(config.security(), identities, audit)));
       MemoryBudget memory = status.admission().memory();
       memory.measure(MemoryBudget.Use.ETCD_PORT, server::memoryBytes);
       server.limitMemory(() -> memory.bufferLimitBytes(MemoryBudget.Use.ETCD_PORT));

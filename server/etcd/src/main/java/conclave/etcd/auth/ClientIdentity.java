@@ -1,18 +1,20 @@
 package conclave.etcd.auth;
 
 import java.security.Principal;
+import java.security.cert.X509Certificate;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a call presents to prove its user. As in etcd, a token takes precedence over a certificate.
  *
  * @param token empty for none; a prefix {@code Bearer} is removed
- * @param commonName of the client's verified certificate; empty for none
+ * @param commonName the user that the client's verified certificate names; empty for none
  */
 public record ClientIdentity(String token, String commonName) {
   private static final String BEARER = "Bearer ";
@@ -23,12 +25,14 @@ public record ClientIdentity(String token, String commonName) {
     }
   }
 
-  /** Returns the common name of the client's certificate, or an empty text. */
-  public static String commonName(SSLSession session) {
+  /** Returns the client's verified certificate, or null. */
+  public static @Nullable X509Certificate certificateOf(@Nullable SSLSession session) {
     try {
-      return commonName(session.getPeerPrincipal());
+      return session != null && session.getPeerCertificates()[0] instanceof X509Certificate found
+          ? found
+          : null;
     } catch (SSLPeerUnverifiedException noCertificate) {
-      return "";
+      return null;
     }
   }
 

@@ -21,6 +21,7 @@ import io.netty.channel.ChannelFuture;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   private final RequestMemory requestMemory;
   private final long copies;
   private final MethodMetrics metrics;
+  private final @Nullable CallAudit audit;
   private final long startNanos = System.nanoTime();
   private @Nullable CallHandler<Q> handler;
   private String user = "";
@@ -88,6 +90,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     this.requestMemory =
         new RequestMemory(memory, method.isStreaming() || RpcMethods.isUrgent(method));
     this.metrics = methods.metrics().of(method);
+    this.audit = methods.newAudit(method.path(), accounts.address());
     metrics.started.increment();
   }
 
@@ -135,6 +138,11 @@ public abstract class Call<Q extends Message> implements ReplyStream {
       end(GrpcStatus.of(isTokenValid ? denial : Refusal.INVALID_TOKEN));
       return;
     }
+    GrpcStatus refusal = methods.protection(method.path(), user);
+    if (refusal != null) {
+      end(refusal);
+      return;
+    }
     ticket = accounts.of(user).newCall();
     requestMemory.chargeTo(ticket);
     handler = method.open().apply(this);
@@ -179,6 +187,9 @@ public abstract class Call<Q extends Message> implements ReplyStream {
 
   protected final void pass(Q request, CallHandler<Q> to) {
     metrics.countRequest(request.getSerializedSize());
+    if (audit != null) {
+      audit.received(request);
+    }
     String invalid = InvalidRequests.check(request);
     if (invalid != null) {
       end(GrpcStatus.invalid(invalid));
@@ -217,8 +228,20 @@ public abstract class Call<Q extends Message> implements ReplyStream {
 
   @Override
   public final CompletionStage<Reply> execute(Request request) {
+    CallAudit log = audit;
+    if (log != null && log.isFull() && !RpcMethods.isUrgent(method)) {
+      return CompletableFuture.failedStage(
+          new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
+    }
     CompletionStage<Reply> answer =
         methods.service().execute(new Request.As(user, request), ticket());
+    if (log != null) {
+      String author = user;
+      log.executing();
+      answer =
+          answer.whenCompleteAsync(
+              (reply, failure) -> log.executed(author, request, reply), eventLoop());
+    }
     long bytes = requestBytes;
     isInReplica = true;
     countInReplica(bytes);
@@ -385,7 +408,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
       endsWhenDrained = true;
     } else if (!hasEnded) {
       boolean isTruncated = queue != null && queue.isInMessage();
-      metrics.countEnd(status, System.nanoTime() - startNanos, isExecuted);
+      countEnd(status);
       finish();
       writeEnd(status, isTruncated);
     }
@@ -419,8 +442,15 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   /** The stream is closed by the client, by the end of the connection, or after the reply. */
   public final void onClosed() {
     if (!hasEnded) {
-      metrics.countEnd(GrpcStatus.CANCELLED, System.nanoTime() - startNanos, isExecuted);
+      countEnd(GrpcStatus.CANCELLED);
       finish();
+    }
+  }
+
+  private void countEnd(GrpcStatus status) {
+    metrics.countEnd(status, System.nanoTime() - startNanos, isExecuted);
+    if (audit != null) {
+      audit.ended(user, status);
     }
   }
 

@@ -28,6 +28,10 @@ public final class ClientAccounts {
   }
 
   /** Counts the watchers of the connection. */
+  String address() {
+    return address;
+  }
+
   Budget watchers() {
     return watchers;
   }

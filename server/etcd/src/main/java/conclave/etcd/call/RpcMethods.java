@@ -10,10 +10,12 @@ import conclave.etcd.cluster.ServerMethods;
 import conclave.etcd.cluster.SnapshotMethods;
 import conclave.etcd.host.EtcdHost;
 import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.host.PortSecurity;
 import conclave.etcd.keys.KeyValueMethods;
 import conclave.etcd.keys.LeaseMethods;
 import conclave.etcd.lock.LockMethods;
 import conclave.etcd.metrics.PortMetrics;
+import conclave.etcd.rpc.GrpcStatus;
 import conclave.etcd.rpc.ReplyStream;
 import conclave.etcd.rpc.RpcMethod;
 import conclave.etcd.watch.WatchHub;
@@ -23,9 +25,11 @@ import conclave.etcd.wire.WatchRequest;
 import conclave.keyspace.Auth;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Refusal;
+import conclave.keyspace.UnavailableException;
 import conclave.replica.admission.Budget;
 import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +96,9 @@ public final class RpcMethods {
           entry("maintenance/alarm", "Maintenance/Alarm"),
           entry("maintenance/defragment", "Maintenance/Defragment"));
 
+  private static final String WATCH = "/etcdserverpb.Watch/Watch";
+  private static final String AUTH_DISABLE = "/etcdserverpb.Auth/AuthDisable";
+
   /** Without these, clients couldn't log in. Watch refuses each watcher by itself, as in etcd. */
   private static final Set<String> WITHOUT_USER =
       Set.of(
@@ -101,7 +108,7 @@ public final class RpcMethods {
           HealthMethods.WATCH,
           "/etcdserverpb.Cluster/MemberList",
           "/etcdserverpb.Maintenance/Status",
-          "/etcdserverpb.Watch/Watch");
+          WATCH);
 
   /** They wait for no quota: a quota must neither end nor extend a lease, nor fail a probe. */
   private static final Set<String> URGENT =
@@ -113,6 +120,7 @@ public final class RpcMethods {
 
   private final KeyspaceService service;
   private final EtcdOptions options;
+  private final PortSecurity security;
   private final PortMetrics metrics;
   private final PortAdmission admission;
   private final Budget memory;
@@ -131,6 +139,7 @@ public final class RpcMethods {
     this.metrics = new PortMetrics(service, host, watchers::used);
     this.service = service;
     this.options = options;
+    this.security = host.security();
     this.memory = new Budget(options.maxBytes());
     this.pieceMemory = new Budget(options.maxBytes() / 2, memory);
     this.watcherMemory = new WatcherMemory(memory, options.maxBytes(), service::roomBytes);
@@ -142,10 +151,7 @@ public final class RpcMethods {
     add(new HealthMethods(service).all());
     add(new AuthMethods(service).all());
     add(new LockMethods(service, options, this::hub).all());
-    add(
-        List.of(
-            RpcMethod.streaming(
-                "/etcdserverpb.Watch/Watch", WatchRequest.getDefaultInstance(), this::watch)));
+    add(List.of(RpcMethod.streaming(WATCH, WatchRequest.getDefaultInstance(), this::watch)));
   }
 
   private static Map.Entry<String, String> entry(String path, String method) {
@@ -184,6 +190,44 @@ public final class RpcMethods {
     return identity.token().isEmpty() || !auth.isEnabled()
         ? identity.commonName()
         : Credentials.userOf(auth, identity.token());
+  }
+
+  /** Returns the user that a verified certificate names; empty for none. */
+  public String userOf(@Nullable X509Certificate certificate) {
+    if (certificate == null) {
+      return "";
+    }
+    String chosen = security.userOf().apply(certificate);
+    return chosen == null
+        ? ClientIdentity.commonName(certificate.getSubjectX500Principal())
+        : chosen;
+  }
+
+  @Nullable CallAudit newAudit(String path, String address) {
+    return CallAudit.of(security.audit(), path, address);
+  }
+
+  /**
+   * Returns why {@code protect.keys} refuses a call, or null. While users are disabled, the
+   * keyspace checks nothing, so only root is admitted. Users stay enabled, because a call or a
+   * stream that was admitted would escape all checks afterwards.
+   */
+  @Nullable GrpcStatus protection(String path, String user) {
+    if (!security.protectsKeys()) {
+      return null;
+    }
+    if (service.applied().auth().isEnabled()) {
+      return path.equals(AUTH_DISABLE)
+          ? GrpcStatus.failedPrecondition("users can't be disabled while protect.keys is set")
+          : null;
+    }
+    if (user.equals(PortSecurity.ROOT) || WITHOUT_USER.contains(path) && !path.equals(WATCH)) {
+      return null;
+    }
+    // A member that is catching up may not know the users yet.
+    return hasLeader() && !service.applied().isReleased()
+        ? GrpcStatus.of(user.isEmpty() ? Refusal.EMPTY_USER : Refusal.PERMISSION_DENIED)
+        : GrpcStatus.of(UnavailableException.Reason.NO_LEADER);
   }
 
   /** Returns why a user may not call a method at all, or null. */

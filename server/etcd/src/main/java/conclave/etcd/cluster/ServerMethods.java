@@ -52,7 +52,7 @@ public final class ServerMethods {
         RpcMethod.unary(
             "/etcdserverpb.Maintenance/Defragment",
             DefragmentRequest.getDefaultInstance(),
-            (request, replies) -> replies.reply(DefragmentResponse.getDefaultInstance())),
+            this::defragment),
         RpcMethod.unary(
             "/etcdserverpb.Maintenance/MoveLeader",
             MoveLeaderRequest.getDefaultInstance(),
@@ -61,6 +61,13 @@ public final class ServerMethods {
             "/etcdserverpb.Maintenance/Hash", HashRequest.getDefaultInstance(), this::hash),
         RpcMethod.unary(
             "/etcdserverpb.Maintenance/HashKV", HashKVRequest.getDefaultInstance(), this::hashKv));
+  }
+
+  private void defragment(DefragmentRequest request, ReplyStream replies) {
+    Keyspace keyspace = service.applied();
+    if (!keyspace.auth().isEnabled() || admitsAdmin(keyspace, replies)) {
+      replies.reply(DefragmentResponse.getDefaultInstance());
+    }
   }
 
   private void status(StatusRequest request, ReplyStream replies) {

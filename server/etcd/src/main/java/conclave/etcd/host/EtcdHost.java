@@ -24,7 +24,8 @@ public record EtcdHost(
     Members members,
     Admission admission,
     Supplier<Map<String, ClientQuota>> quotas,
-    long maxRequestBytes) {
+    long maxRequestBytes,
+    PortSecurity security) {
   /** A server without metrics and quotas, whose members are fixed. */
   public static EtcdHost none() {
     return new EtcdHost(
@@ -33,7 +34,8 @@ public record EtcdHost(
             CompletableFuture.completedStage(new MemberChange.Refused("the members are fixed")),
         new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0),
         Map::of,
-        Long.MAX_VALUE);
+        Long.MAX_VALUE,
+        PortSecurity.NONE);
   }
 
   /** Changes the ensemble. */

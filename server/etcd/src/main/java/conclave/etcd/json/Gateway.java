@@ -10,7 +10,6 @@ import conclave.http.PageThread;
 import conclave.http.PrometheusText;
 import conclave.http.RequestHead;
 import conclave.http.Routes;
-import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -77,14 +76,11 @@ public final class Gateway {
     call.start();
   }
 
-  private static ClientIdentity identity(RequestHead request) {
+  private ClientIdentity identity(RequestHead request) {
     List<String> tokens = request.authorizations();
-    X509Certificate certificate = request.certificate();
     return new ClientIdentity(
         tokens.isEmpty() ? webSocketToken(request) : tokens.get(0),
-        certificate == null
-            ? ""
-            : ClientIdentity.commonName(certificate.getSubjectX500Principal()));
+        methods.userOf(request.certificate()));
   }
 
   private static String webSocketToken(RequestHead request) {

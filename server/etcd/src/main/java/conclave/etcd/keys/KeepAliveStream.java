@@ -7,6 +7,7 @@ import conclave.etcd.translation.Responses;
 import conclave.etcd.wire.LeaseKeepAliveRequest;
 import conclave.etcd.wire.LeaseKeepAliveResponse;
 import conclave.keyspace.KeyspaceService;
+import conclave.keyspace.Refusal;
 import conclave.keyspace.UnavailableException;
 import conclave.replica.admission.Budget;
 import java.util.ArrayDeque;
@@ -55,6 +56,11 @@ final class KeepAliveStream implements CallHandler<LeaseKeepAliveRequest> {
 
   @Override
   public void onMessage(LeaseKeepAliveRequest request) {
+    Refusal denial = service.applied().denialOfRenewal(replies.user(), request.getID());
+    if (denial != null) {
+      replies.end(GrpcStatus.of(denial));
+      return;
+    }
     // The header is taken before the renewal, so the client sees no revision after a revocation.
     LeaseKeepAliveResponse.Builder reply =
         LeaseKeepAliveResponse.newBuilder()

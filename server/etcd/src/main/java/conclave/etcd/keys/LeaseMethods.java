@@ -29,6 +29,7 @@ import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.replica.admission.Budget;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -163,10 +164,26 @@ public final class LeaseMethods {
     return null;
   }
 
+  private static @Nullable Refusal denialOfAny(Keyspace keyspace, ReplyStream replies) {
+    if (!keyspace.auth().isEnabled() || keyspace.auth().isAdmin(replies.user())) {
+      return null;
+    }
+    return keyspace.leaseList().stream()
+        .map(lease -> denial(keyspace, lease.id(), replies))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
   private void leases(LeaseLeasesRequest request, ReplyStream replies) {
     replies.await(
         service.latest(),
         (Keyspace keyspace) -> {
+          Refusal denial = denialOfAny(keyspace, replies);
+          if (denial != null) {
+            replies.end(GrpcStatus.of(denial));
+            return;
+          }
           LeaseLeasesResponse.Builder response =
               LeaseLeasesResponse.newBuilder().setHeader(header(keyspace.revision()));
           List<LeaseStatus> leases =

@@ -11,6 +11,7 @@ import conclave.state.KeeperReplies;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,16 @@ public final class AuditLog {
     write(
         done ? SUCCESS : FAILURE,
         field("user", users) + field("ip", address) + field("operation", command));
+  }
+
+  /** Logs a call of etcd's API, which has no session. */
+  public void etcdCall(
+      String user, String address, String operation, Map<String, String> details, String result) {
+    StringBuilder fields =
+        new StringBuilder(
+            field("user", user) + field("ip", address) + field("operation", operation));
+    details.forEach((name, value) -> fields.append(field(name, value)));
+    write(result, fields.toString());
   }
 
   private String byServer(String operation) {

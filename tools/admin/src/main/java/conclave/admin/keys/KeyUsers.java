@@ -11,14 +11,23 @@ import java.util.Map;
 public record KeyUsers(KeyClient root) {
   /** Lets a user read and write a range, and creates the user if necessary. */
   public void grant(String user, KeyRange range) {
-    call(
-        "user/add",
-        Map.of("name", user, "options", Map.of("no_password", true)),
-        Refusal.USER_EXISTS);
+    call("user/add", withoutPassword(user), Refusal.USER_EXISTS);
     call("role/add", Map.of("name", user), Refusal.ROLE_EXISTS);
     Object permission = Requests.range(range, "permType", "READWRITE");
     root.call(Call.repeatable("auth/role/grant", Map.of("name", user, "perm", permission)));
     root.call(Call.repeatable("auth/user/grant", Map.of("user", user, "role", user)));
+  }
+
+  /** Lets the servers check permissions. The user root logs in only by a certificate. */
+  public void enable() {
+    call("user/add", withoutPassword("root"), Refusal.USER_EXISTS);
+    call("role/add", Map.of("name", "root"), Refusal.ROLE_EXISTS);
+    root.call(Call.repeatable("auth/user/grant", Map.of("user", "root", "role", "root")));
+    root.call(Call.repeatable("auth/enable", Map.of()));
+  }
+
+  private static Object withoutPassword(String user) {
+    return Map.of("name", user, "options", Map.of("no_password", true));
   }
 
   /** Deletes a user and its role, and keeps its keys. */

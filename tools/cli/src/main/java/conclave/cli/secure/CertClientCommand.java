@@ -80,6 +80,9 @@ final class CertClientCommand extends FolderCommand {
     client = folder.recordAccess(client, List.of(), prefixes);
     KeyClient keys = KeyClient.of(target);
     ranges.forEach(range -> new KeyUsers(keys).grant(name, range));
+    if (!ranges.isEmpty()) {
+      new KeyUsers(keys).enable();
+    }
     explain(folder, client, target);
     return ExitCode.DONE;
   }
