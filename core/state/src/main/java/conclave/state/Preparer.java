@@ -8,6 +8,7 @@ import conclave.protocol.JuteReader;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
+import conclave.protocol.SequenceCounter;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnLength;
 import conclave.state.TreeLimit.Growth;
@@ -242,7 +243,7 @@ final class Preparer {
       Caller caller,
       long zxid,
       long timeMs) {
-    int creates = parent.creates + 1;
+    int creates = counterAfter(path, parent, caller);
     Txn.CreateNode txn =
         switch (request.op()) {
           case CREATE_CONTAINER -> new Txn.CreateContainer(path, request.data(), acl, creates);
@@ -253,6 +254,17 @@ final class Preparer {
         };
     overlay.create(parent, txn, caller.sessionId(), zxid, timeMs);
     return txn;
+  }
+
+  /**
+   * The parent's counter after a creation. Skipping numbers needs ADMIN, because it can exhaust the
+   * counter at once. A counter that has overflowed never skips.
+   */
+  private int counterAfter(String path, PendingZnode parent, Caller caller) {
+    int requested = SequenceCounter.requestedBy(path);
+    return requested > parent.creates && parent.creates >= 0 && permits(parent, Acl.ADMIN, caller)
+        ? requested
+        : parent.creates + 1;
   }
 
   /** Ten digits, or up to eleven characters after the counter has overflowed (ZOOKEEPER-4706). */

@@ -627,6 +627,8 @@ public final class ConclaveClient implements AutoCloseable {
       }
       if (result.reply() instanceof Reply.OfPathAndStat made) {
         results.add(new TransactionOutcome.Result(target.toClient(made.path()), made.stat()));
+      } else if (op.op() == OpCode.CREATE && result.reply() instanceof Reply.OfPath made) {
+        results.add(new TransactionOutcome.Result(target.toClient(made.path()), null));
       } else if (result.reply() instanceof Reply.OfStat changed) {
         results.add(new TransactionOutcome.Result(path, changed.stat()));
       } else {

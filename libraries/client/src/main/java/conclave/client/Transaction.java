@@ -52,6 +52,20 @@ public final class Transaction {
     return this;
   }
 
+  /**
+   * Like {@link #createWithTtl}, but the result may lack its stat. ClickHouse Keeper accepts this
+   * without the feature flag {@code create_with_stats}.
+   *
+   * @param ttlMs 0 for a mode without a TTL
+   */
+  public Transaction createWithoutStat(
+      String path, byte @Nullable [] data, CreateMode mode, List<Acl> acl, long ttlMs) {
+    Request.Create create = client.createRequest(path, data, mode, acl, ttlMs);
+    OpCode op = create.op() == OpCode.CREATE2 ? OpCode.CREATE : create.op();
+    ops.add(new Request.Create(op, create.path(), data, acl, create.flags(), ttlMs));
+    return this;
+  }
+
   public Transaction delete(String path, int version) {
     ops.add(new Request.Delete(client.onServer(path), version));
     return this;

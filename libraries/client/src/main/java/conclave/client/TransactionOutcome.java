@@ -37,7 +37,7 @@ public sealed interface TransactionOutcome {
    * The result of one operation.
    *
    * @param path the znode, with the number that a sequential mode appends
-   * @param stat the znode's metadata; null after delete and check
+   * @param stat the znode's metadata; null after delete, check and createWithoutStat
    */
   record Result(String path, @Nullable Stat stat) {}
 

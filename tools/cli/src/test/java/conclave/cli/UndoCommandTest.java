@@ -128,7 +128,7 @@ class UndoCommandTest {
     assertThat(undo(0, "/a", moment, "-y")).contains("Nothing to write");
     captured.reset();
     Main.execute("log", "dump", "--from", moment, SERVER.server().dataDir().toString());
-    assertThat(captured.out()).contains("createContainer  /a/box", "ttl=900000ms");
+    assertThat(captured.out()).contains("createContainer /a/box", "ttl=900000ms");
   }
 
   @Test

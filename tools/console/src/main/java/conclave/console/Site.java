@@ -76,7 +76,7 @@ final class Site implements AutoCloseable {
     new ClientsApi(administrators, members).addTo(router);
     Past past = new Past(options.archive(), administrators, gateway, workers.replays());
     new HistoryApi(past, members::lastZxid).addTo(router);
-    new UndoApi(past).addTo(router);
+    new UndoApi(past, visitors).addTo(router);
     new KeyUndoApi(past).addTo(router);
     sampler.addTo(router);
     router.checkComplete();

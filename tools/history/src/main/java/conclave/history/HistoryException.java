@@ -10,6 +10,8 @@ public final class HistoryException extends Exception {
     INVALID,
     /** The data is missing, damaged or of another ensemble. */
     REFUSED,
+    /** An ACL hides a znode. */
+    FORBIDDEN,
     /** A disk or a server has failed; another attempt may succeed. */
     UNAVAILABLE
   }

@@ -1,41 +1,62 @@
 package conclave.history;
 
-import conclave.client.ConclaveClient;
-import conclave.client.ConclaveException;
-import conclave.client.RefusedException;
+import conclave.admin.subtree.TreeSession;
+import conclave.client.Node;
 import conclave.history.HistoryException.Kind;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.state.Lineage;
 import conclave.state.StateMachine;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.LongAccumulator;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses an undo from the files of another ensemble. */
+/**
+ * Refuses an undo from the files of another ensemble. Without an id, or without permission to read
+ * it, a common znode proves a common past. All znodes may have been deleted, so a refusal also
+ * needs a znode that the files lack although it is older than their end.
+ */
 final class Provenance {
   private static final int MOST_TOP_ZNODES = 1_000;
 
-  private Provenance() {}
+  private final StateMachine files;
+  private boolean hasCommonZnode;
+  private @Nullable String oldestPath;
+  private @Nullable Stat oldest;
 
   /**
    * @param files the state at the end of the files
-   * @param subtree znodes that were read from the ensemble
    */
-  static void check(StateMachine files, ConclaveClient client, Map<String, Subtree.Znode> subtree)
-      throws HistoryException {
-    Lineage lineage = files.lineage();
-    if (!lineage.exists()) {
-      checkZnodes(files, witnesses(client, subtree));
+  Provenance(StateMachine files) {
+    this.files = files;
+  }
+
+  /** Notes a znode of the ensemble. */
+  void add(String path, Stat live) {
+    // Every tree begins with the same system znodes.
+    if (live.czxid() == 0) {
       return;
     }
-    Lineage live = Lineage.parse(client.getData(Paths.ZOOKEEPER).join().orThrow().data());
-    if (live.ensembleId() != lineage.ensembleId()) {
+    Stat stored = files.stat(path);
+    hasCommonZnode |=
+        stored != null && stored.czxid() == live.czxid() && stored.ctimeMs() == live.ctimeMs();
+    if (oldest == null || live.czxid() < oldest.czxid()) {
+      oldest = live;
+      oldestPath = path;
+    }
+  }
+
+  void check(TreeSession session) throws HistoryException {
+    Lineage lineage = files.lineage();
+    Optional<Node> id =
+        lineage.exists()
+            ? session.unless(session.node(Paths.ZOOKEEPER), ErrorCode.NO_AUTH).join()
+            : Optional.empty();
+    if (id.isEmpty()) {
+      addChildrenOfRoot(session);
+      checkZnodes();
+    } else if (Lineage.parse(id.get().data()).ensembleId() != lineage.ensembleId()) {
       throw new HistoryException(
           Kind.REFUSED,
           "The files belong to ensemble "
@@ -44,70 +65,36 @@ final class Provenance {
     }
   }
 
-  /** Returns the subtree and the children of the root, among which is the oldest znode. */
-  private static Map<String, Stat> witnesses(
-      ConclaveClient client, Map<String, Subtree.Znode> subtree) {
-    Map<String, Stat> stats = new HashMap<>();
-    subtree.forEach((path, znode) -> stats.put(path, znode.stat()));
-    List<String> top =
-        ifPermitted(client.getChildrenPage(Paths.ROOT, "", MOST_TOP_ZNODES, false))
-            .join()
-            .map(page -> page.orThrow().names())
-            .orElse(List.of());
-    Map<String, CompletableFuture<Optional<Optional<Stat>>>> reads = new HashMap<>();
-    for (String name : top) {
-      String path = Paths.child(Paths.ROOT, name);
-      reads.put(path, ifPermitted(client.exists(path)));
-    }
-    reads.forEach(
-        (path, read) -> read.join().flatMap(found -> found).ifPresent(s -> stats.put(path, s)));
-    // Every tree begins with the same system znodes.
-    stats.values().removeIf(stat -> stat.czxid() == 0);
-    return stats;
+  /** The oldest znode is among them. */
+  private void addChildrenOfRoot(TreeSession session) {
+    session
+        .unless(
+            session.client().getChildrenPage(Paths.ROOT, "", MOST_TOP_ZNODES, true),
+            ErrorCode.NO_AUTH)
+        .join()
+        .ifPresent(
+            page ->
+                page.orThrow()
+                    .stats()
+                    .forEach((name, stat) -> add(Paths.child(Paths.ROOT, name), stat)));
   }
 
-  private static <T> CompletableFuture<Optional<T>> ifPermitted(CompletableFuture<T> read) {
-    return read.handle(
-        (value, failure) -> {
-          if (failure != null
-              && !(ConclaveException.causeOf(failure) instanceof RefusedException)) {
-            throw new CompletionException(ConclaveException.causeOf(failure));
-          }
-          return Optional.ofNullable(value);
-        });
-  }
-
-  /**
-   * Without an id, a common znode proves a common past. All znodes may have been deleted, so a
-   * refusal also needs a znode that the files lack although it is older than their end.
-   */
-  private static void checkZnodes(StateMachine files, Map<String, Stat> live)
-      throws HistoryException {
-    if (live.entrySet().stream()
-        .anyMatch(each -> isSame(files.stat(each.getKey()), each.getValue()))) {
-      return;
-    }
-    long lastChangeMs = lastChangeMs(files);
-    for (Map.Entry<String, Stat> each : live.entrySet()) {
-      Stat stat = each.getValue();
-      if (stat.czxid() <= files.lastAppliedZxid() || stat.ctimeMs() < lastChangeMs) {
-        throw new HistoryException(
-            Kind.REFUSED,
-            "The files belong to another ensemble: they have no znode in common with the servers,"
-                + " and lack the creation of "
-                + each.getKey()
-                + ". Nothing was changed.");
-      }
+  private void checkZnodes() throws HistoryException {
+    if (!hasCommonZnode
+        && oldest != null
+        && (oldest.czxid() <= files.lastAppliedZxid() || oldest.ctimeMs() < lastChangeMs())) {
+      throw new HistoryException(
+          Kind.REFUSED,
+          "The files belong to another ensemble: they have no znode in common with the servers,"
+              + " and lack the creation of "
+              + oldestPath
+              + ". Nothing was changed.");
     }
   }
 
-  private static boolean isSame(@Nullable Stat stored, Stat live) {
-    return stored != null && stored.czxid() == live.czxid() && stored.ctimeMs() == live.ctimeMs();
-  }
-
-  private static long lastChangeMs(StateMachine state) {
+  private long lastChangeMs() {
     LongAccumulator latestMs = new LongAccumulator(Math::max, 0);
-    Subtree.forEach(state, node -> latestMs.accumulate(node.stat().mtimeMs()));
+    PastSubtree.forEach(files, node -> latestMs.accumulate(node.stat().mtimeMs()));
     return latestMs.get();
   }
 }

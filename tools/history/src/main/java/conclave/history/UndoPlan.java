@@ -1,174 +1,189 @@
 package conclave.history;
 
+import static java.util.Objects.requireNonNull;
+
+import conclave.admin.subtree.Action;
+import conclave.admin.subtree.Pairs;
+import conclave.admin.subtree.Plan;
+import conclave.admin.subtree.PlanWriter;
+import conclave.admin.subtree.Planner;
+import conclave.admin.subtree.TreePaths;
+import conclave.admin.subtree.TreeSession;
+import conclave.admin.subtree.Znode;
+import conclave.admin.subtree.ZnodeReader;
 import conclave.admin.text.Moment;
-import conclave.client.ConclaveClient;
 import conclave.history.HistoryException.Kind;
-import conclave.history.Subtree.Znode;
 import conclave.protocol.Paths;
+import conclave.protocol.Stat;
 import conclave.state.StateMachine;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes that bring a subtree back to a moment. The plan reverts only changes that the log
+ * Plans the writes that bring a subtree back to a moment. It compares three versions: at the
+ * moment, at the end of the log, and in the ensemble. The plan reverts only changes that the log
  * contains; a znode with a later change is left as it is.
  */
 public final class UndoPlan {
-  public enum Action {
-    CREATE("create"),
-    SET_ACL("setAcl"),
-    SET_DATA("set"),
-    DELETE("delete");
+  public static final String CHANGED = PlanWriter.CHANGED;
 
-    public final String word;
+  private final String top;
+  private final StateMachine latest;
+  private final TreeSession session;
+  private final boolean force;
+  private final Provenance provenance;
+  private boolean hasTop;
+  private @Nullable String unreadable;
 
-    Action(String word) {
-      this.word = word;
-    }
+  private UndoPlan(String top, StateMachine latest, TreeSession session, boolean force) {
+    this.top = top;
+    this.latest = latest;
+    this.session = session;
+    this.force = force;
+    this.provenance = new Provenance(latest);
   }
 
   /**
-   * One write.
+   * Makes the plan. Failures of the session are thrown as in {@code conclave.admin.subtree}.
    *
-   * @param wanted the znode at the moment; for a deletion, the current one
-   * @param current the znode as it was read from the ensemble; null for a creation
-   */
-  public record Step(Action action, String path, Znode wanted, @Nullable Znode current) {}
-
-  public static final String CHANGED = "changed meanwhile";
-
-  private final List<Step> steps = new ArrayList<>();
-
-  private final Map<String, Integer> counters;
-
-  /** The znodes that are not brought back, with the reason. */
-  private final Map<String, String> skipped = new TreeMap<>();
-
-  /**
-   * Compares three versions of the subtree.
-   *
-   * @param past at the moment
-   * @param logged at the end of the log
-   * @param live in the ensemble
-   */
-  UndoPlan(
-      NavigableMap<String, Znode> past,
-      Map<String, Znode> logged,
-      NavigableMap<String, Znode> live,
-      Map<String, Integer> counters) {
-    this.counters = counters;
-    past.forEach(
-        (path, wanted) -> {
-          if (!wanted.isEphemeral()) {
-            restore(path, wanted, logged.get(path), live.get(path));
-          }
-        });
-    live.descendingMap()
-        .forEach(
-            (path, current) -> {
-              Znode wanted = past.get(path);
-              if (!current.isEphemeral() && (wanted == null || wanted.isEphemeral())) {
-                Znode known = logged.get(path);
-                boolean isKnown = hasSameData(known, current) && hasSameAcl(known, current);
-                add(isKnown, new Step(Action.DELETE, path, current, current));
-              }
-            });
-  }
-
-  /**
-   * Compares a past subtree with that of the archive's end and of the ensemble. A failure of the
-   * client is thrown as a {@link java.util.concurrent.CompletionException}.
-   *
-   * @param past the result of {@link Subtree#withAncestors} for the moment
    * @param force whether to revert changes that the archive lacks, too
    */
-  public static UndoPlan prepare(
-      Archive archive,
-      NavigableMap<String, Znode> past,
-      String top,
-      ConclaveClient client,
-      boolean force)
+  public static Plan prepare(Archive archive, PastSubtree past, TreeSession session, boolean force)
       throws HistoryException {
-    if (Subtree.contains(Paths.ZOOKEEPER, top)) {
+    if (TreePaths.contains(Paths.ZOOKEEPER, past.top())) {
       throw new HistoryException(Kind.INVALID, "undo doesn't write below /zookeeper.");
     }
-    StateMachine latest = archive.stateAt(new Moment.Latest());
-    client.sync(Paths.ROOT).join();
-    NavigableMap<String, Znode> live = Subtree.read(client, top);
-    Provenance.check(latest, client, live);
-    if (live.isEmpty() && !past.containsKey(top)) {
+    UndoPlan undo = new UndoPlan(past.top(), archive.stateAt(new Moment.Latest()), session, force);
+    session.client().sync(Paths.ROOT).join();
+    Plan plan;
+    try (ZnodeReader live = ZnodeReader.ifPresent(session, past.top())) {
+      plan =
+          Planner.plan(
+              session,
+              past.top(),
+              planner ->
+                  Pairs.join(
+                      Pairs.Source.of(past.znodes()),
+                      live::next,
+                      (path, wanted, current) -> undo.compare(planner, path, wanted, current)));
+    }
+    try {
+      undo.check();
+      return plan;
+    } catch (HistoryException | RuntimeException e) {
+      plan.close();
+      throw e;
+    }
+  }
+
+  private void check() throws HistoryException {
+    provenance.check(session);
+    if (unreadable != null) {
+      throw new HistoryException(
+          Kind.FORBIDDEN,
+          "Not permitted on " + unreadable + "; log in, if necessary as the super user.");
+    }
+    if (!hasTop) {
       throw new HistoryException(
           Kind.REFUSED, top + " does not exist, and did not exist at that moment.");
     }
-    // Of the ancestors, only the missing ones are restored.
-    NavigableMap<String, Znode> wanted = new TreeMap<>(past);
-    wanted.headMap(top).keySet().removeIf(path -> client.exists(path).join().isPresent());
-    return new UndoPlan(
-        wanted,
-        force ? live : Subtree.withAncestors(latest, top),
-        live,
-        SequenceCounters.neededBy(past));
   }
 
-  /** Returns the writes in their order. */
-  public List<Step> steps() {
-    return Collections.unmodifiableList(steps);
+  private void compare(
+      Planner planner, String path, @Nullable Znode past, @Nullable Znode current) {
+    hasTop |= path.equals(top);
+    if (current != null && current.stat() == null) {
+      unreadable = unreadable == null ? path : unreadable;
+      return;
+    }
+    if (current != null) {
+      provenance.add(path, stat(current));
+    }
+    if (past != null && !past.isEphemeral()) {
+      restore(planner, past, current);
+    } else if (current != null && !current.isEphemeral()) {
+      Stat logged = logged(path, current);
+      if (hasSameData(logged, current) && hasSameAcl(logged, current)) {
+        planner.delete(current);
+      } else {
+        planner.skip(path, CHANGED);
+      }
+    }
   }
 
-  /** Returns the least counter for sequential names that each parent needs. */
-  Map<String, Integer> counters() {
-    return counters;
-  }
-
-  /** Returns the znodes that are not brought back, with the reason. */
-  public Map<String, String> skipped() {
-    return Collections.unmodifiableMap(skipped);
-  }
-
-  private void restore(String path, Znode wanted, @Nullable Znode known, @Nullable Znode current) {
-    if (current == null) {
-      add(known == null || known.isEphemeral(), new Step(Action.CREATE, path, wanted, null));
+  private void restore(Planner planner, Znode past, @Nullable Znode current) {
+    String path = past.path();
+    Znode ancestor = TreePaths.contains(top, path) ? null : session.find(path).join().orElse(null);
+    if (ancestor != null) {
+      // An ancestor that exists is left as it is, except for the counter of the top's parent.
+      if (path.equals(Paths.parent(top)) && ancestor.stat() != null) {
+        planner.update(past, ancestor, Set.of());
+      }
+    } else if (current == null) {
+      Stat logged = logged(path, null);
+      if (logged != null && logged.ephemeralOwner() == 0) {
+        planner.skip(path, CHANGED);
+      } else if (planner.fits(past)) {
+        planner.create(past);
+      } else {
+        planner.skip(path, Planner.TOO_LARGE);
+      }
     } else if (current.isEphemeral()) {
-      skipped.put(path, "an ephemeral znode has this path");
+      planner.skip(path, Planner.EPHEMERAL_IN_PLACE);
     } else {
-      // The ACL comes first, so that restored data is never less protected than it was. A server
-      // hides the hashes in an ACL from some clients; the log has them.
-      boolean isAclKnown = hasSameAcl(known, current);
-      if (!wanted.acl().equals(known != null && isAclKnown ? known.acl() : current.acl())) {
-        add(isAclKnown, new Step(Action.SET_ACL, path, wanted, current));
-      }
-      if (!Arrays.equals(wanted.data(), current.data())
-          && !hasSameData(wanted, current)
-          && !skipped.containsKey(path)) {
-        add(hasSameData(known, current), new Step(Action.SET_DATA, path, wanted, current));
-      }
+      planner.update(past, current, actions(planner, past, current));
     }
   }
 
-  private void add(boolean isInLog, Step step) {
-    if (isInLog) {
-      steps.add(step);
-    } else {
-      skipped.put(step.path(), CHANGED);
+  private Set<Action> actions(Planner planner, Znode past, Znode current) {
+    String path = past.path();
+    Set<Action> actions = EnumSet.noneOf(Action.class);
+    Stat logged = logged(path, current);
+    boolean isAclLogged = hasSameAcl(logged, current);
+    // A server hides the hashes in an ACL from some clients; the log has them.
+    if (!past.acl().equals(isAclLogged && !force ? latest.acl(path) : current.acl())) {
+      if (!isAclLogged) {
+        planner.skip(path, CHANGED);
+        return actions;
+      }
+      actions.add(Action.SET_ACL);
     }
+    if (!Arrays.equals(past.data(), current.data()) && !hasSameData(stat(past), current)) {
+      if (!hasSameData(logged, current)) {
+        planner.skip(path, CHANGED);
+      } else if (planner.fits(past)) {
+        actions.add(Action.SET_DATA);
+      } else {
+        planner.skip(path, Planner.TOO_LARGE);
+      }
+    }
+    return actions;
   }
 
-  private static boolean hasSameData(@Nullable Znode known, Znode current) {
-    return known != null
-        && known.stat().mzxid() == current.stat().mzxid()
-        && known.stat().mtimeMs() == current.stat().mtimeMs();
+  /** Returns the stat up to which changes are reverted. */
+  private @Nullable Stat logged(String path, @Nullable Znode current) {
+    if (force) {
+      return current == null ? null : current.stat();
+    }
+    return latest.stat(path);
   }
 
-  private static boolean hasSameAcl(@Nullable Znode known, Znode current) {
+  private static Stat stat(Znode znode) {
+    return requireNonNull(znode.stat());
+  }
+
+  private static boolean hasSameData(@Nullable Stat known, Znode current) {
     return known != null
-        && known.stat().czxid() == current.stat().czxid()
-        && known.stat().ctimeMs() == current.stat().ctimeMs()
-        && known.stat().aversion() == current.stat().aversion();
+        && known.mzxid() == stat(current).mzxid()
+        && known.mtimeMs() == stat(current).mtimeMs();
+  }
+
+  private static boolean hasSameAcl(@Nullable Stat known, Znode current) {
+    return known != null
+        && known.czxid() == stat(current).czxid()
+        && known.ctimeMs() == stat(current).ctimeMs()
+        && known.aversion() == stat(current).aversion();
   }
 }

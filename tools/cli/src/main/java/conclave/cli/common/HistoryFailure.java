@@ -21,7 +21,7 @@ public final class HistoryFailure {
       int exitCode =
           switch (e.kind()) {
             case INVALID -> ExitCode.USAGE;
-            case REFUSED -> ExitCode.REFUSED;
+            case REFUSED, FORBIDDEN -> ExitCode.REFUSED;
             case UNAVAILABLE -> ExitCode.NO_CONNECTION;
           };
       throw new CommandFailure(exitCode, e.text(), e);

@@ -72,6 +72,11 @@ public final class Progress {
     out.flush();
   }
 
+  /** Updates the bar with a number of things. */
+  public void showCount(long done, long all, String unit) {
+    show(done, all, done + " of " + all + " " + unit);
+  }
+
   /** Updates the bar with an amount in bytes. */
   public void showBytes(long done, long all, String text) {
     show(

@@ -1,7 +1,166 @@
 package conclave.cli.copy;
 
+import conclave.admin.subtree.Copy;
+import conclave.admin.subtree.DirectSession;
+import conclave.admin.subtree.Place;
+import conclave.admin.subtree.PlanWriter;
+import conclave.admin.target.Target;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.Confirmation;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.OrderlyInterrupt;
+import conclave.cli.common.PathText;
+import conclave.cli.common.PlanOutput;
+import conclave.cli.common.Progress;
+import conclave.cli.common.SubtreeFailure;
+import conclave.cli.common.TargetOptions;
+import conclave.client.ConclaveClient;
+import conclave.client.ConnectString;
+import conclave.protocol.Paths;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Copy a subtree within or between ensembles. */
-@Command(name = "copy", header = "Copy a subtree within or between ensembles")
-public final class CopyCommand {}
+/** {@code conclave copy}. */
+@Command(
+    name = "copy",
+    header = "Copy a subtree within or between ensembles",
+    description =
+        "Makes the destination equal to the source in znodes, data, ACLs, quotas and sequence "
+            + "counters. Shows the plan, and asks before it overwrites or deletes. Writes only what "
+            + "differs, so it can be repeated. At the end it compares both sides; the exit code is 1 "
+            + "if they differ.",
+    footer = {
+      "  conclave copy /app --server old:2181 --to new:2181",
+      "  conclave copy /app /app-backup --dry-run",
+      "  conclave copy /clickhouse --server keeper:9181 --to-profile new.properties"
+    })
+public final class CopyCommand implements Callable<Integer> {
+  @Parameters(
+      index = "0",
+      paramLabel = "PATH",
+      converter = PathText.class,
+      description = "The top of the subtree.")
+  String path = "";
+
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "NEWPATH",
+      converter = PathText.class,
+      description = "The top of the copy. Default: PATH.")
+  @Nullable String newPath;
+
+  @Option(
+      names = "--to",
+      paramLabel = "HOSTS",
+      description = "The destination's servers. Default: those of --to-profile, else the source's.")
+  @Nullable String to;
+
+  @Option(
+      names = "--to-profile",
+      paramLabel = "FILE",
+      description = "The destination's TLS and credentials. Default: the source's.")
+  @Nullable Path toProfile;
+
+  @Option(names = "--dry-run", description = "Only print the complete plan.")
+  boolean dryRun;
+
+  @Option(
+      names = {"-y", "--yes"},
+      description = "Don't ask.")
+  boolean yes;
+
+  @Option(names = "--json", description = "Print the plan and the result as JSON.")
+  boolean json;
+
+  @Option(
+      names = "--counter-steps",
+      paramLabel = "N",
+      description =
+          "Where counters rise only one by one: the most steps for one. Default: "
+              + PlanWriter.MOST_COUNTER_STEPS
+              + ".")
+  int counterSteps = PlanWriter.MOST_COUNTER_STEPS;
+
+  @Mixin TargetOptions source = new TargetOptions();
+
+  private final Progress progress = Progress.onTerminal();
+
+  @Override
+  public Integer call() throws CommandFailure {
+    String destinationPath = newPath == null ? path : newPath;
+    checkArguments(destinationPath);
+    Target from = source.target();
+    Target into =
+        toProfile != null
+            ? TargetOptions.ofProfile(toProfile, to)
+            : to != null ? from.at(to) : from;
+    try (ConclaveClient reader = TargetOptions.connect(withoutChroot(from));
+        ConclaveClient writer = TargetOptions.connect(withoutChroot(into));
+        Copy copy = new Copy(place(from, reader, path), place(into, writer, destinationPath));
+        PlanOutput out = new PlanOutput(json, dryRun)) {
+      progress.clear();
+      CopyReport report = new CopyReport(copy, out);
+      report.plan(path, from.servers(), destinationPath, into.servers());
+      boolean writes = !dryRun && copy.steps() > 0;
+      if (writes) {
+        confirm(copy);
+        try (OrderlyInterrupt onCtrlC = new OrderlyInterrupt()) {
+          copy.write(counterSteps);
+        }
+        progress.clear();
+      }
+      return report.result(dryRun, writes) ? ExitCode.DONE : ExitCode.REFUSED;
+    } catch (RuntimeException e) {
+      throw SubtreeFailure.of(e);
+    } finally {
+      progress.clear();
+    }
+  }
+
+  private void checkArguments(String destinationPath) throws CommandFailure {
+    for (String each : List.of(path, destinationPath)) {
+      if (!Paths.isValid(each)) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "\"" + each + "\" is not a valid path: " + Paths.problem(each) + ".");
+      }
+    }
+    if (to == null && toProfile == null && destinationPath.equals(path)) {
+      throw new CommandFailure(ExitCode.USAGE, "Name another path, or other servers with --to.");
+    }
+    if (counterSteps < 0) {
+      throw new CommandFailure(ExitCode.USAGE, "--counter-steps must not be negative.");
+    }
+  }
+
+  /** Quotas are stored outside of any chroot. */
+  private static Target withoutChroot(Target target) throws CommandFailure {
+    TargetOptions.listed(target);
+    return target.at(target.servers().replaceFirst("/.*", ""));
+  }
+
+  private Place place(Target target, ConclaveClient client, String top) throws CommandFailure {
+    return Place.of(
+        DirectSession.of(withoutChroot(target), client, progress::showCount),
+        ConnectString.parse(target.servers()).chroot(),
+        top);
+  }
+
+  private void confirm(Copy copy) throws CommandFailure {
+    if (yes || !copy.destroys()) {
+      return;
+    }
+    if (json) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "Nothing was changed: the plan overwrites or deletes znodes. Add --yes.");
+    }
+    Confirmation.require("Overwrite or delete these znodes at the destination?");
+  }
+}

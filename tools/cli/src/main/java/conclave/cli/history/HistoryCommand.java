@@ -1,5 +1,6 @@
 package conclave.cli.history;
 
+import conclave.admin.subtree.TreePaths;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -8,7 +9,6 @@ import conclave.cli.common.StandardOutput;
 import conclave.cli.common.VisibleText;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
-import conclave.history.Subtree;
 import conclave.keyspace.KeyRange;
 import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
@@ -86,7 +86,8 @@ public final class HistoryCommand implements Callable<Integer> {
 
   private Predicate<String> selection(String top) {
     return path ->
-        path.equals(top) || (recursive && Subtree.contains(top, path) && !path.equals(Paths.KEYS));
+        path.equals(top)
+            || (recursive && TreePaths.contains(top, path) && !path.equals(Paths.KEYS));
   }
 
   private final class Printer<T> implements Changes.Listener<T> {

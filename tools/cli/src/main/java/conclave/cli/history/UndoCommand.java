@@ -1,27 +1,32 @@
 package conclave.cli.history;
 
+import conclave.admin.subtree.DirectSession;
+import conclave.admin.subtree.Memory;
+import conclave.admin.subtree.Plan;
+import conclave.admin.subtree.PlanWriter;
+import conclave.admin.subtree.SubtreeException;
+import conclave.admin.subtree.TreeSession;
 import conclave.admin.target.Target;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.Explain;
 import conclave.cli.common.HistoryFailure;
+import conclave.cli.common.OrderlyInterrupt;
 import conclave.cli.common.Progress;
+import conclave.cli.common.SubtreeFailure;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.history.HistoryException;
-import conclave.history.Subtree;
+import conclave.history.PastSubtree;
 import conclave.history.UndoPlan;
-import conclave.history.UndoPlan.Action;
-import conclave.history.UndoPlan.Step;
-import conclave.history.UndoWriter;
 import conclave.keyspace.KeyRange;
 import conclave.state.StateMachine;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +39,7 @@ import picocli.CommandLine.Parameters;
     name = "undo",
     header = "Bring a subtree back to an earlier moment",
     description =
-        "Shows the plan and asks before it writes. Restores data and ACLs, and deletes znodes "
+        "Shows the plan and asks before it writes. Restores data, ACLs and counters, and deletes znodes "
             + "that were created after the moment. Ephemerals are left out. Znodes that change "
             + "meanwhile are named and not overwritten; the exit code is then 1. An interrupted "
             + "undo can be repeated.",
@@ -73,6 +78,9 @@ public final class UndoCommand implements Callable<Integer> {
       description = "Don't ask.")
   boolean yes;
 
+  @Option(names = "--json", description = "Print the plan and the result as JSON.")
+  boolean json;
+
   @Option(
       names = "--force",
       description = "Also revert changes that are later than the end of --from.")
@@ -85,64 +93,72 @@ public final class UndoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     KeyRange range = keys.range(typed);
-    UndoDialog dialog = new UndoDialog(dryRun, yes);
-    boolean isComplete =
-        HistoryFailure.explained(
-            () -> range == null ? undoZnodes(dialog) : undoKeys(range, dialog));
-    return isComplete ? ExitCode.DONE : ExitCode.REFUSED;
+    if (json && !yes && !dryRun) {
+      throw new CommandFailure(ExitCode.USAGE, "--json can't ask; add --yes or --dry-run.");
+    }
+    try (UndoDialog dialog = new UndoDialog(json, dryRun, yes)) {
+      boolean isComplete =
+          HistoryFailure.explained(
+              () -> range == null ? undoZnodes(dialog) : undoKeys(range, dialog));
+      return isComplete ? ExitCode.DONE : ExitCode.REFUSED;
+    }
+  }
+
+  private Target target() throws CommandFailure {
+    return hosts == null ? session.target() : session.target().at(hosts);
   }
 
   private boolean undoZnodes(UndoDialog dialog) throws CommandFailure, HistoryException {
     String top = SourceOptions.path(typed);
-    String servers = hosts == null ? session.servers() : hosts;
-    if (servers.matches("[^/]*/[^/].*")) {
+    Target target = target();
+    if (target.servers().matches("[^/]*/[^/].*")) {
       throw new CommandFailure(
-          ExitCode.USAGE, "Remove the chroot from " + servers + ", and put it in front of PATH.");
+          ExitCode.USAGE,
+          "Remove the chroot from " + target.servers() + ", and put it in front of PATH.");
     }
     StateMachine state = source.stateAt(to);
-    var past = Subtree.withAncestors(state, top);
-    state.release();
-    try (ConclaveClient client = session.connect(servers)) {
-      UndoPlan plan = UndoPlan.prepare(source.open(), past, top, client, force);
-      List<Step> steps = plan.steps();
-      dialog.print("Plan for " + top + " on " + servers + ":");
-      for (Action action : Action.values()) {
-        dialog.show(
-            action.word,
-            steps.stream().filter(step -> step.action() == action).map(Step::path).toList());
+    Progress progress = Progress.onTerminal();
+    try (PastSubtree past = PastSubtree.of(state, top, Memory.UNLIMITED);
+        ConclaveClient client = TargetOptions.connect(target)) {
+      state.release();
+      TreeSession tree = DirectSession.of(target, client, progress::showCount);
+      try (Plan plan = UndoPlan.prepare(source.open(), past, tree, force)) {
+        progress.clear();
+        dialog.begin(top, target.servers());
+        dialog.show(plan);
+        dialog.beginSkipped();
+        plan.skipped().forEach(finding -> dialog.skip(finding.path(), finding.reason()));
+        String lost = "ephemerals, zxids, times and versions";
+        boolean isConfirmed = dialog.confirm(plan.steps(), lost, state.lastAppliedZxid());
+        return (!isConfirmed || write(tree, plan, dialog, progress)) && plan.skipped().count() == 0;
       }
-      plan.skipped().forEach(dialog::skip);
-      String lost =
-          "ephemerals, zxids, times, versions, and the exact counters of sequential znodes";
-      boolean isConfirmed =
-          dialog.confirm(steps.size(), plan.skipped().values(), lost, state.lastAppliedZxid());
-      return (!isConfirmed || write(client, plan, dialog)) && plan.skipped().isEmpty();
-    } catch (CompletionException e) {
-      throw SessionOptions.explained(e);
-    } catch (ConclaveException e) {
-      throw Explain.failure(e);
+    } catch (CompletionException | CancellationException | ConclaveException | SubtreeException e) {
+      throw SubtreeFailure.of(e);
+    } finally {
+      progress.clear();
     }
   }
 
-  private static boolean write(ConclaveClient client, UndoPlan plan, UndoDialog dialog) {
-    List<Step> steps = plan.steps();
+  private static boolean write(TreeSession tree, Plan plan, UndoDialog dialog, Progress progress) {
     Map<String, String> refused = new TreeMap<>();
-    UndoWriter writer = new UndoWriter(client, refused);
-    Progress progress = Progress.onTerminal();
-    try {
-      writer.write(
-          plan,
-          done -> progress.show(done, steps.size(), done + " of " + steps.size() + " changes"));
+    PlanWriter writer =
+        new PlanWriter(
+            tree,
+            plan,
+            PlanWriter.Mode.COMPARE_AND_CONTINUE,
+            PlanWriter.MOST_COUNTER_STEPS,
+            refused::putIfAbsent);
+    try (OrderlyInterrupt onCtrlC = new OrderlyInterrupt()) {
+      writer.write();
     } finally {
       progress.clear();
-      dialog.report(writer.written(), steps.size(), refused);
+      dialog.report(writer.written(), plan.steps(), refused);
     }
     return refused.isEmpty();
   }
 
   private boolean undoKeys(KeyRange range, UndoDialog dialog)
       throws CommandFailure, HistoryException {
-    Target target = hosts == null ? session.target() : session.target().at(hosts);
-    return new UndoOfKeys(source, to, force, dialog).run(target, typed, range);
+    return new UndoOfKeys(source, to, force, dialog).run(target(), typed, range);
   }
 }

@@ -28,19 +28,17 @@ record UndoOfKeys(SourceOptions source, String to, boolean force, UndoDialog dia
     Keyspace past = state.keys().keyspace();
     state.release();
     KeyUndo undo = KeyUndo.prepare(source.open(), past, range, client, force, key -> {});
-    dialog.print("Plan for " + typed + " on " + target.servers() + ":");
+    dialog.begin(typed, target.servers());
     dialog.show("put", keysOf(undo, step -> step.value() != null));
     dialog.show("delete", keysOf(undo, step -> step.value() == null));
-    dialog.show(
-        "leave out",
-        undo.leftOut().entrySet().stream()
-            .map(each -> DataText.whole(each.getKey()) + ": " + each.getValue())
-            .toList());
+    Map<String, String> leftOut = new TreeMap<>();
+    undo.leftOut().forEach((key, reason) -> leftOut.put(DataText.whole(key), reason));
+    dialog.leaveOut(leftOut);
+    dialog.beginSkipped();
     undo.skipped().forEach((key, reason) -> dialog.skip(DataText.whole(key), reason));
     Map<String, String> refused = new TreeMap<>();
     String lost = "revisions and versions";
-    if (dialog.confirm(
-        undo.steps().size(), undo.skipped().values(), lost, state.lastAppliedZxid())) {
+    if (dialog.confirm(undo.steps().size(), lost, state.lastAppliedZxid())) {
       try {
         undo.write((key, reason) -> refused.put(DataText.whole(key), reason));
       } finally {

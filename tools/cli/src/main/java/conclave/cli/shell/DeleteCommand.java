@@ -1,15 +1,22 @@
 package conclave.cli.shell;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import conclave.admin.subtree.TreeDeletion;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
 import conclave.client.ConclaveClient;
+import conclave.client.Outcome;
+import conclave.client.Refusal;
+import conclave.protocol.OpCode;
+import conclave.protocol.Stat;
 import conclave.recipes.json.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-    customSynopsis = "[-v version] [-r] [-f] path",
+    customSynopsis = "[-v version] [-r] [-f] [-n] path",
     header = "Delete a znode that has no children, or a subtree",
     footer = {
       "  conclave delete /config/url",
@@ -33,6 +40,11 @@ final class DeleteCommand implements ShellCommand {
       description = "Succeed even if the znode does not exist.")
   boolean force;
 
+  @Option(
+      names = {"-n", "--dry-run"},
+      description = "Only print what would be deleted.")
+  boolean dryRun;
+
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
     if (force && shell.await(shell.client().exists(path)).isEmpty()) {
@@ -42,12 +54,28 @@ final class DeleteCommand implements ShellCommand {
       if (version != ConclaveClient.ANY_VERSION) {
         throw shell.wrong("-r can't be combined with -v");
       }
-      DeleteAllCommand.delete(shell, path, DeleteAllCommand.BATCH);
+      DeleteAllCommand.delete(shell, path, TreeDeletion.BATCH, dryRun);
+      return;
+    }
+    if (dryRun) {
+      rehearse(shell);
       return;
     }
     shell.ask(client -> client.delete(path, version));
     if (shell.json()) {
       shell.printJson(Json.object("deleted", path));
     }
+  }
+
+  /** Fails as the deletion would, except for a missing permission. */
+  private void rehearse(Shell shell) throws CommandFailure, Console.Stopped {
+    Stat stat =
+        shell.await(shell.client().exists(path)).orElseThrow(() -> Refusals.noNode(shell, path));
+    boolean hasVersion = version == ConclaveClient.ANY_VERSION || version == stat.version();
+    if (!hasVersion || stat.numChildren() > 0) {
+      Refusal refusal = hasVersion ? Refusal.NOT_EMPTY : Refusal.BAD_VERSION;
+      shell.result(completedFuture(new Outcome.Refused<>(refusal, OpCode.DELETE, path)));
+    }
+    DeleteAllCommand.printPlanned(shell, path);
   }
 }

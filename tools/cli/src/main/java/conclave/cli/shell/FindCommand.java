@@ -60,7 +60,7 @@ final class FindCommand implements ShellCommand {
     }
     Long session = session(shell);
     String data = this.data;
-    Walk.below(
+    Trees.walk(
         shell,
         path,
         (each, stat, children, depth) -> {

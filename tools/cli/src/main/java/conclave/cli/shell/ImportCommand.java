@@ -1,10 +1,23 @@
 package conclave.cli.shell;
 
+import conclave.admin.subtree.Action;
+import conclave.admin.subtree.Change;
+import conclave.admin.subtree.ExportContent;
+import conclave.admin.subtree.Findings;
+import conclave.admin.subtree.Import;
+import conclave.admin.subtree.Plan;
+import conclave.admin.subtree.SubtreeException;
+import conclave.admin.subtree.TreePaths;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.console.format.Export;
-import conclave.protocol.Paths;
+import conclave.cli.common.OrderlyInterrupt;
+import conclave.cli.common.PlanOutput;
+import conclave.cli.common.SubtreeFailure;
 import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -15,7 +28,9 @@ final class ImportCommand implements ShellCommand {
   @Option(names = "-u", description = "Overwrite data and ACL of existing znodes.")
   boolean overwrite;
 
-  @Option(names = "-n", description = "Only print what would be done.")
+  @Option(
+      names = {"-n", "--dry-run"},
+      description = "Only print what would be done.")
   boolean dryRun;
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The export.")
@@ -28,93 +43,90 @@ final class ImportCommand implements ShellCommand {
       description = "The target path. Default: the exported path.")
   @Nullable String path;
 
-  private interface Visitor {
-    void visit(String path, Export.Znode znode, boolean hasChildren, boolean exists)
-        throws CommandFailure, Console.Stopped;
-  }
-
-  /** One pass over the file. */
-  private final class Pass {
-    private long visited;
-    private long missing;
-    private long existing;
-    private String firstExisting = "";
-
-    /** The descendants of a missing znode are missing, too, which saves their requests. */
-    private @Nullable String belowMissing;
-
-    void run(Shell shell, ExportReader export, String top, String unit, Visitor visitor)
-        throws CommandFailure, Console.Stopped {
-      export.forEach(
-          (znode, hasChildren) -> {
-            String target = Export.absolute(top, znode.path());
-            if (isWanted(shell, top, target)) {
-              visitor.visit(target, znode, hasChildren, exists(shell, target));
-            }
-            shell.showProgress(++visited, export.size(), unit);
-          });
-    }
-
-    private boolean exists(Shell shell, String target) throws CommandFailure, Console.Stopped {
-      if (belowMissing == null || !target.startsWith(belowMissing)) {
-        if (shell.await(shell.client().exists(target)).isPresent()) {
-          if (existing++ == 0 || target.compareTo(firstExisting) < 0) {
-            firstExisting = target;
-          }
-          return true;
-        }
-        belowMissing = target + "/";
-      }
-      missing++;
-      return false;
-    }
-  }
-
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
-    ExportReader export = new ExportReader(file);
-    String top = path == null ? export.top() : path;
-    Pass check = new Pass();
-    check.run(shell, export, top, "znodes checked", (target, znode, hasChildren, exists) -> {});
-    if (check.existing > 0 && !overwrite) {
+    try (ExportContent content = read()) {
+      String top = path == null ? content.top() : path;
+      Import.Existing policy = overwrite ? Import.Existing.OVERWRITE : Import.Existing.FAIL;
+      Trees.run(
+          shell,
+          session -> {
+            try (Import job = new Import(session, content.znodes(), top, policy)) {
+              refuseConflicts(job);
+              if (dryRun) {
+                printPlan(shell, job.plan(), top);
+              } else {
+                write(shell, job);
+              }
+            }
+          });
+    }
+  }
+
+  private ExportContent read() throws CommandFailure, Console.Stopped {
+    try {
+      return ExportContent.read(Path.of(file));
+    } catch (CancellationException e) {
+      throw Console.Stopped.byInterrupt();
+    } catch (SubtreeException e) {
+      throw SubtreeFailure.of(e);
+    } catch (IOException | IllegalArgumentException e) {
+      String message =
+          e instanceof NoSuchFileException
+              ? "The file " + file + " does not exist."
+              : e instanceof IllegalArgumentException
+                  ? file + " is not a valid export file: " + e.getMessage() + "."
+                  : "The file " + file + " can't be read: " + e.getMessage() + ".";
+      throw new CommandFailure(ExitCode.USAGE, message, e);
+    }
+  }
+
+  private static void refuseConflicts(Import job) throws CommandFailure {
+    if (job.conflicts() > 0) {
       throw new CommandFailure(
           ExitCode.REFUSED,
           "Node already exists: "
-              + check.firstExisting
-              + (check.existing > 1 ? " and " + (check.existing - 1) + " more" : "")
+              + job.firstConflict()
+              + (job.conflicts() > 1 ? " and " + (job.conflicts() - 1) + " more" : "")
               + "; nothing was changed. Use -u to overwrite data and ACLs of existing znodes.");
-    }
-    Pass pass = new Pass();
-    if (dryRun) {
-      pass.run(
-          shell,
-          export,
-          top,
-          "znodes",
-          (target, znode, hasChildren, exists) ->
-              shell.print((exists ? "would set    " : "would create ") + target));
-      return;
-    }
-    try (Importer importer = new Importer(shell, top)) {
-      pass.run(
-          shell,
-          export,
-          top,
-          "znodes",
-          (target, znode, hasChildren, exists) ->
-              importer.write(target, znode, hasChildren, exists && overwrite));
-      importer.finish();
-    }
-    if (shell.json()) {
-      shell.printJson(Json.object("created", pass.missing, "set", pass.existing));
-    } else {
-      shell.print(pass.missing + " created, " + pass.existing + " set.");
     }
   }
 
-  /** Whether to import the znode. The root always exists, so it is only overwritten with -u. */
-  private boolean isWanted(Shell shell, String top, String target) {
-    return !Export.isServersOwn(shell.servers(), top, target)
-        && (overwrite || !target.equals(Paths.ROOT));
+  /** Like the result, the plan leaves out the ancestors of the top. */
+  private static void printPlan(Shell shell, Plan plan, String top) throws Console.Stopped {
+    for (Change change : plan) {
+      for (Action action : change.actions()) {
+        if (TreePaths.contains(top, change.path())) {
+          shell.print(
+              switch (action) {
+                case SET_DATA -> "would set    " + change.path();
+                case SET_ACL ->
+                    "would setAcl " + change.path() + "  " + PlanOutput.aclChange(change);
+                case SET_COUNTER ->
+                    "would raise the counter of "
+                        + change.path()
+                        + " to "
+                        + change.wanted().counter();
+                default -> "would " + action.word() + " " + change.path();
+              });
+        }
+      }
+    }
+  }
+
+  private void write(Shell shell, Import job) throws Console.Stopped {
+    try (OrderlyInterrupt onCtrlC = new OrderlyInterrupt()) {
+      for (Findings.Finding incomplete : job.write()) {
+        shell.tell(incomplete.path() + " is incomplete: " + incomplete.reason() + ".");
+        shell.exitCode(ExitCode.REFUSED);
+      }
+    }
+    int created = job.plan().count(Action.CREATE) - job.ancestors();
+    int set = overwrite ? job.existing() : 0;
+    if (shell.json()) {
+      shell.printJson(Json.object("created", created, "set", set));
+    } else {
+      shell.print(created + " created, " + set + " set.");
+    }
   }
 }

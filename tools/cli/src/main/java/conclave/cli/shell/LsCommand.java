@@ -1,5 +1,8 @@
 package conclave.cli.shell;
 
+import conclave.admin.subtree.ExternalSort;
+import conclave.admin.subtree.TreeSession;
+import conclave.admin.subtree.TreeWalk;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
 import conclave.cli.common.StatText;
@@ -50,23 +53,27 @@ final class LsCommand implements ShellCommand {
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
     ConclaveClient client = shell.client();
     if (recursive) {
-      new Walk(
-              shell,
-              each -> ask(shell, client, each),
-              Integer.MAX_VALUE,
-              (each, itsStat, children, depth) -> {
-                if (shell.json()) {
-                  shell.printJson(each);
-                } else {
-                  shell.print(each);
-                }
-              })
-          .run(path);
+      Trees.walk(
+          shell,
+          session ->
+              new TreeWalk<>(session, path, each -> ask(shell, client, each), TreeWalk::stat),
+          Integer.MAX_VALUE,
+          (each, itsStat, children, depth) -> {
+            if (shell.json()) {
+              shell.printJson(each);
+            } else {
+              shell.print(each);
+            }
+          });
       return;
     }
     ChildPage first = shell.result(ask(shell, client, path));
-    try (ExternalSort names = new ExternalSort()) {
-      Walk.list(shell, first, names);
+    Trees.run(shell, session -> list(shell, session, first));
+  }
+
+  private void list(Shell shell, TreeSession session, ChildPage first)
+      throws CommandFailure, Console.Stopped {
+    try (ExternalSort names = TreeWalk.sortedNames(session, first)) {
       if (shell.json()) {
         String end = stat ? "],\"stat\":" + Json.line(StatText.object(first.stat())) + "}" : "]}";
         shell.printLong(
@@ -87,7 +94,7 @@ final class LsCommand implements ShellCommand {
       shell.printLong(joined("[", names, name -> name, ", ", "]"));
       return;
     }
-    for (String name = names.take(); name != null; name = names.take()) {
+    for (String name : names) {
       shell.print(name);
     }
   }
@@ -101,7 +108,7 @@ final class LsCommand implements ShellCommand {
     return out -> {
       out.accept(start);
       String before = "";
-      for (String name = names.take(); name != null; name = names.take()) {
+      for (String name : names) {
         out.accept(before + format.apply(name));
         before = separator;
       }
@@ -112,10 +119,10 @@ final class LsCommand implements ShellCommand {
   private CompletableFuture<Outcome<ChildPage>> ask(
       Shell shell, ConclaveClient client, String path) {
     if (!watch) {
-      return client.getChildrenPage(path, "", Walk.PAGE, false);
+      return client.getChildrenPage(path, "", TreeWalk.PAGE, false);
     }
     return client
-        .getChildrenPageAndWatch(path, Walk.PAGE)
+        .getChildrenPageAndWatch(path, TreeWalk.PAGE)
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Done<Watched<ChildPage>> done) {

@@ -1,5 +1,6 @@
 package conclave.cli.shell;
 
+import conclave.admin.subtree.TreeWalk;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
@@ -185,7 +186,7 @@ final class Refusals {
       ChildPage there =
           client
               .within(FOR_A_HINT)
-              .getChildrenPage(parent, "", Walk.PAGE, false)
+              .getChildrenPage(parent, "", TreeWalk.PAGE, false)
               .join()
               .value()
               .orElse(null);

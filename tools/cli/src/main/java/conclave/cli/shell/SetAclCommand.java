@@ -6,7 +6,6 @@ import conclave.cli.common.PathText;
 import conclave.cli.common.StatText;
 import conclave.client.ConclaveClient;
 import conclave.protocol.Acl;
-import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.recipes.json.Json;
 import java.util.List;
@@ -42,12 +41,12 @@ final class SetAclCommand implements ShellCommand {
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
     List<Acl> entries = AclText.parse(acl);
     if (recursive) {
-      Walk.below(
+      Trees.walk(
           shell,
           path,
           (each, itsStat, children, depth) -> {
-            if (Walk.onServer(shell, each).equals(Paths.KEYS)) {
-              Walk.skipped(shell, each);
+            if (Trees.standsForKeys(shell, each)) {
+              Trees.skipped(shell, each);
             } else {
               shell.ask(client -> client.setAcl(each, entries, version));
             }

@@ -90,7 +90,7 @@ final class SetQuotaCommand implements ShellCommand {
     if (shell.await(shell.client().exists(place)).isEmpty()) {
       return;
     }
-    Walk.below(
+    Trees.walk(
         shell,
         place,
         (each, stat, children, depth) -> {

@@ -277,7 +277,7 @@ final class Shell implements AutoCloseable {
   /** Updates the command's progress bar, which the next output removes. */
   void showProgress(long done, long all, String unit) {
     console.flush();
-    bar.show(done, all, done + " of " + all + " " + unit);
+    bar.showCount(done, all, unit);
   }
 
   /** Prints a line that may not fit into memory. */
@@ -378,11 +378,6 @@ final class Shell implements AutoCloseable {
     ConclaveClient opened = SessionOpener.connect(target);
     client = opened;
     sessionNews = opened.onSession(this::sessionChanged);
-  }
-
-  /** Opens an additional session with the same servers and options. */
-  ConclaveClient openAnother() throws CommandFailure, Console.Stopped {
-    return SessionOpener.connect(target);
   }
 
   void disconnect() {

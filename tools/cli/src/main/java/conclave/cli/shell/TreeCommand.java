@@ -1,5 +1,6 @@
 package conclave.cli.shell;
 
+import conclave.admin.subtree.TreeWalk;
 import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.PathText;
@@ -37,11 +38,11 @@ final class TreeCommand implements ShellCommand {
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
     List<Integer> left = new ArrayList<>();
-    Walk.below(
+    Trees.walk(
         shell,
-        path,
+        session -> TreeWalk.ofStats(session, path),
         deepest,
-        new Walk.Visitor() {
+        new Trees.Visitor() {
           @Override
           public void visit(String path, Stat stat, int children, int depth)
               throws Console.Stopped {

@@ -2,6 +2,7 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.subtree.Acls;
 import conclave.client.ChildPage;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
@@ -163,13 +164,8 @@ public final class GuardedClient {
                 acl.equals(Acl.OPEN)
                     ? completedFuture(acl)
                     : identities()
-                        .thenApply(ids -> ids.maySend(acl, Acl.ADMIN) ? acl : withoutHashes(acl)));
-  }
-
-  public static List<Acl> withoutHashes(List<Acl> acl) {
-    return acl.stream()
-        .map(entry -> new Acl(entry.perms(), Identities.withoutHash(entry.id())))
-        .toList();
+                        .thenApply(
+                            ids -> ids.maySend(acl, Acl.ADMIN) ? acl : Acls.withoutHashes(acl)));
   }
 
   /** Whether a znode exists, which servers reveal to every client. */

@@ -1,8 +1,8 @@
 package conclave.console.access;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.subtree.Write;
 import conclave.client.ConclaveClient;
 import conclave.client.Outcome;
 import conclave.client.Transaction;
@@ -11,6 +11,7 @@ import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
+import conclave.protocol.SequenceCounter;
 import conclave.protocol.Stat;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,11 +23,6 @@ import java.util.function.Supplier;
 
 /** Changes znodes with the visitor's rights, for one request. Its methods block. */
 public final class GuardedWriter {
-  private static final int BATCH_BYTES = 128 << 10;
-
-  /** At least the bytes of a request's or an operation's headers, lengths and flags. */
-  private static final int OVERHEAD_BYTES = 40;
-
   private final GuardedClient reader;
   private final ConclaveClient client;
   private final Backend backend;
@@ -47,10 +43,15 @@ public final class GuardedWriter {
     return counted(
         writes.size(),
         () -> {
-          checkSize(writes.stream().mapToLong(GuardedWriter::bytes).sum());
+          checkSize(writes);
           checkPermissions(writes);
+          Write.SetData set = Write.loneSetData(writes);
+          if (set != null && !accepts(Write.OVERHEAD_BYTES + set.bytes())) {
+            Stat stat = await(client.setData(set.path(), set.data(), set.version())).orThrow();
+            return List.of(new TransactionOutcome.Result(set.path(), stat));
+          }
           Transaction transaction = client.transaction();
-          writes.forEach(write -> add(transaction, write));
+          writes.forEach(write -> expand(write).addTo(transaction));
           TransactionOutcome outcome = await(transaction.commit());
           if (outcome instanceof TransactionOutcome.RolledBack refused) {
             throw Problem.of(refused.error(), refused.path()).with("index", refused.index());
@@ -59,29 +60,16 @@ public final class GuardedWriter {
         });
   }
 
-  /** Applies the writes in order, in as many transactions as their size requires. */
-  public void commitInBatches(List<Write> writes) {
-    writes.forEach(write -> checkSize(bytes(write)));
-    long mostBytes = Math.min(BATCH_BYTES, backend.maxRequestBytes() / 2);
-    List<Write> batch = new ArrayList<>();
-    long batchBytes = 0;
-    for (Write write : writes) {
-      if (batchBytes + bytes(write) > mostBytes) {
-        commit(batch);
-        batch.clear();
-        batchBytes = 0;
-      }
-      batch.add(write);
-      batchBytes += bytes(write);
-    }
-    commit(batch);
+  /** Whether the servers accept a request of this size. */
+  public boolean accepts(long requestBytes) {
+    return requestBytes <= backend.maxRequestBytes();
   }
 
   public Stat setAcl(String path, List<Acl> acl, int aversion) {
     return counted(
         1,
         () -> {
-          checkSize(bytes(Write.Create.persistent(path, null, acl)));
+          checkSize(List.of(Write.Create.persistent(path, null, acl)));
           reader.require(path, Acl.ADMIN).join();
           return await(client.setAcl(path, expand(acl, path), aversion)).orThrow();
         });
@@ -124,7 +112,7 @@ public final class GuardedWriter {
       checks.add(
           acls.computeIfAbsent(
                   write.guardedBy(), path -> client.getAcl(path).thenApply(Outcome::orThrow))
-              .thenCompose(acl -> reader.require(write.guardedBy(), acl, write.permission())));
+              .thenCompose(acl -> require(write, acl)));
       // A sequential znode gets another name, so its ACL says nothing about this path.
       if (write instanceof Write.Create create && !create.mode().isSequential()) {
         acls.put(create.path(), completedFuture(expand(create.acl(), create.path())));
@@ -139,21 +127,19 @@ public final class GuardedWriter {
     }
   }
 
-  private void add(Transaction transaction, Write write) {
-    if (write instanceof Write.Create create) {
-      transaction.createWithTtl(
-          create.path(),
-          create.data(),
-          create.mode(),
-          expand(create.acl(), create.path()),
-          create.ttlMs());
-    } else if (write instanceof Write.SetData set) {
-      transaction.setData(set.path(), set.data(), set.version());
-    } else if (write instanceof Write.Delete delete) {
-      transaction.delete(delete.path(), delete.version());
-    } else if (write instanceof Write.Check check) {
-      transaction.check(check.path(), check.version());
-    }
+  /** The console's own ADMIN permission must not let a visitor raise a counter. */
+  private CompletableFuture<List<Acl>> require(Write write, List<Acl> acl) {
+    CompletableFuture<List<Acl>> permitted =
+        reader.require(write.guardedBy(), acl, write.permission());
+    return write instanceof Write.Create && SequenceCounter.requestedBy(write.path()) > 0
+        ? permitted.thenCompose(same -> reader.require(write.guardedBy(), acl, Acl.ADMIN))
+        : permitted;
+  }
+
+  private Write expand(Write write) {
+    return write instanceof Write.Create create
+        ? create.with(expand(create.acl(), create.path()))
+        : write;
   }
 
   private List<Acl> expand(List<Acl> acl, String path) {
@@ -161,8 +147,8 @@ public final class GuardedWriter {
   }
 
   /** A server would close the connection, which other visitors share. */
-  private void checkSize(long bytes) {
-    if (bytes + OVERHEAD_BYTES > backend.maxRequestBytes()) {
+  private void checkSize(List<Write> writes) {
+    if (!accepts(Write.requestBytes(writes))) {
       throw Kind.TOO_LARGE
           .because(
               "The servers accept "
@@ -170,19 +156,5 @@ public final class GuardedWriter {
                   + " bytes in a request (jute.maxbuffer).")
           .after(applied);
     }
-  }
-
-  private static long bytes(Write write) {
-    byte[] data = write.data();
-    long bytes =
-        (long) OVERHEAD_BYTES
-            + write.path().getBytes(UTF_8).length
-            + (data == null ? 0 : data.length);
-    if (write instanceof Write.Create create) {
-      for (Acl entry : create.acl()) {
-        bytes += OVERHEAD_BYTES + (entry.id().scheme() + entry.id().id()).getBytes(UTF_8).length;
-      }
-    }
-    return bytes;
   }
 }

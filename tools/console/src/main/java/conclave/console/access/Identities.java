@@ -1,5 +1,6 @@
 package conclave.console.access;
 
+import conclave.admin.subtree.Acls;
 import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
@@ -27,11 +28,7 @@ public record Identities(List<Id> visitor, List<Id> console) {
   boolean mayBeGranted(List<Acl> acl, int permissions) {
     return isGranted(acl, permissions)
         || AclRules.permits(
-            acl, permissions, visitor.stream().map(Identities::withoutHash).toList(), SCHEMES);
-  }
-
-  static Id withoutHash(Id id) {
-    return id.scheme().equals("digest") ? new Id("digest", id.id().replaceFirst(":.*", ":x")) : id;
+            acl, permissions, visitor.stream().map(Acls::withoutHash).toList(), SCHEMES);
   }
 
   public boolean isSuper() {

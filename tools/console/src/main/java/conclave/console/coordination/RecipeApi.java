@@ -3,6 +3,7 @@ package conclave.console.coordination;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.subtree.TreeWalk;
 import conclave.admin.text.DataJson;
 import conclave.client.Node;
 import conclave.console.access.GuardedClient;
@@ -14,7 +15,8 @@ import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
-import conclave.console.znodes.TreeWalk;
+import conclave.console.znodes.TreeSearch;
+import conclave.console.znodes.VisitorSession;
 import conclave.console.znodes.ZnodeJson;
 import conclave.http.Page;
 import conclave.protocol.Paths;
@@ -55,17 +57,18 @@ public record RecipeApi(Visitors visitors) {
   }
 
   private Page find(Call call) {
-    GuardedClient client = visitors.client(call);
-    TreeWalk<Stat> walk =
-        new TreeWalk<>(
-            client,
-            call.memory(),
-            call.path(),
-            call.query().text("after", ""),
-            (path, children) -> completedFuture(children.stat()));
+    VisitorSession session = VisitorSession.of(visitors, call);
+    try (TreeWalk<Stat> walk = TreeWalk.ofStats(session, call.path())) {
+      return find(call, session.guarded(), walk);
+    }
+  }
+
+  private Page find(Call call, GuardedClient client, TreeWalk<Stat> walk) {
     Map<String, List<String>> found = new LinkedHashMap<>();
     String next =
-        walk.visitForAWhile(
+        TreeSearch.visitForAWhile(
+            call,
+            walk,
             visit -> {
               Stat stat = visit.value();
               if (Layout.of(visit.children()) != null) {

@@ -1,6 +1,8 @@
 package conclave.console.history;
 
 import conclave.admin.keys.KeyText;
+import conclave.admin.subtree.Acls;
+import conclave.admin.subtree.TreePaths;
 import conclave.admin.text.DataJson;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
@@ -11,7 +13,6 @@ import conclave.console.znodes.ZnodeJson;
 import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
-import conclave.history.Subtree;
 import conclave.http.Page;
 import conclave.keyspace.Event;
 import conclave.keyspace.KeyValue;
@@ -53,7 +54,9 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
         path ->
             !path.equals(Paths.KEYS)
                 && (path.equals(top)
-                    || isRecursive && Subtree.contains(top, path) && !path.equals(Paths.ZOOKEEPER)),
+                    || isRecursive
+                        && TreePaths.contains(top, path)
+                        && !path.equals(Paths.ZOOKEEPER)),
         acls);
     reach.shortfall().ifPresent(changes::note);
     return changes.page(
@@ -133,7 +136,7 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
         ZnodeJson.acl(
             ids.isGranted(content.acl(), Acl.ADMIN)
                 ? content.acl()
-                : GuardedClient.withoutHashes(content.acl())));
+                : Acls.withoutHashes(content.acl())));
     return json;
   }
 

@@ -43,6 +43,8 @@ public record Past(
             throw switch (e.kind()) {
               case INVALID -> Kind.BAD_REQUEST.because(e.text());
               case REFUSED -> Kind.CONFLICT.because(e.text());
+              case FORBIDDEN ->
+                  Kind.FORBIDDEN.because("An ACL doesn't permit this. Log in as the super user.");
               case UNAVAILABLE -> Kind.UNAVAILABLE.because(e.text());
             };
           }

@@ -2,132 +2,198 @@ package conclave.console.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.subtree.Acls;
+import conclave.admin.subtree.Action;
+import conclave.admin.subtree.Change;
+import conclave.admin.subtree.Plan;
+import conclave.admin.subtree.PlanWriter;
+import conclave.admin.subtree.TreePaths;
+import conclave.admin.subtree.Znode;
 import conclave.admin.text.Moment;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
+import conclave.console.access.Visitors;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.web.Tokens;
+import conclave.console.znodes.VisitorSession;
+import conclave.console.znodes.ZnodeJson;
 import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
-import conclave.history.Subtree;
+import conclave.history.PastSubtree;
 import conclave.history.UndoPlan;
-import conclave.history.UndoWriter;
 import conclave.http.Page;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
+import conclave.protocol.Stat;
 import conclave.recipes.json.Json;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Plans and executes an undo. With {@code If-Match}, it writes only the plan that was shown. */
-public record UndoApi(Past past) {
+public record UndoApi(Past past, Visitors visitors) {
   /**
    * @param version identifies what the step replaces and what it writes
+   * @param details more members of its JSON
    */
-  record Step(String action, String path, String version) {}
+  record Step(String action, String path, String version, Map<String, @Nullable Object> details) {
+    Step(String action, String path, String version) {
+      this(action, path, version, Map.of());
+    }
+
+    Object toJson() {
+      var json = Json.object("action", action, "path", path);
+      json.putAll(details);
+      return json;
+    }
+  }
 
   public void addTo(Router router) {
     past.add(
         router,
         "planUndo",
         (call, archive, client) -> {
-          UndoPlan plan = plan(call, archive, client);
-          return page(steps(plan), plan.skipped(), 0);
+          try (Plan plan = plan(call, archive, VisitorSession.of(visitors, call))) {
+            return page(steps(call, plan), skipped(plan), 0);
+          }
         });
-    past.add(router, "undo", UndoApi::undoZnodes);
+    past.add(router, "undo", (call, archive, client) -> undo(call, archive));
   }
 
-  private static UndoPlan plan(Call call, Archive archive, GuardedClient client)
+  private static Plan plan(Call call, Archive archive, VisitorSession session)
       throws HistoryException {
     String top = call.path();
-    var then = Subtree.withAncestors(archive.stateAt(Moment.parse(call.query().text("to"))), top);
-    int live = Problem.tolerating(client.descendants(top), Kind.NO_NODE).join().orElse(0);
-    if (Math.max(live, then.size()) > Limits.SUBTREE_ZNODES) {
-      throw Kind.TOO_LARGE.because(
-          "The console undoes at most " + Limits.SUBTREE_ZNODES + " znodes. Use conclave undo.");
-    }
-    UndoPlan plan = UndoPlan.prepare(archive, then, top, client.unguarded(), false);
-    Identities ids = client.identities().join();
-    if (!ids.isSuper()) {
-      AclHistory acls = new AclHistory(ids, (header, change) -> {});
-      Changes.ofZnodes(
-          archive, path -> Subtree.contains(top, path) || Subtree.contains(path, top), acls);
-      if (!isPermitted(client, acls, plan)) {
-        throw Kind.FORBIDDEN.because(
-            "An ACL in " + top + " doesn't permit this undo. Log in as the super user.");
+    GuardedClient client = session.guarded();
+    Plan plan;
+    try (PastSubtree then =
+        PastSubtree.of(
+            archive.stateAt(Moment.parse(call.query().text("to"))), top, call.memory())) {
+      int live = Problem.tolerating(client.descendants(top), Kind.NO_NODE).join().orElse(0);
+      if (Math.max(live, then.znodes().count()) > Limits.SUBTREE_ZNODES) {
+        throw Kind.TOO_LARGE.because(
+            "The console undoes at most " + Limits.SUBTREE_ZNODES + " znodes. Use conclave undo.");
       }
+      plan = UndoPlan.prepare(archive, then, session.withUncheckedReads(), false);
     }
-    return plan;
+    try {
+      requirePermission(archive, client, top, plan);
+      return plan;
+    } catch (HistoryException | RuntimeException e) {
+      plan.close();
+      throw e;
+    }
   }
 
-  /**
-   * The plan is read and written without the guard, so every step is checked before it is shown.
-   */
-  private static boolean isPermitted(GuardedClient client, AclHistory acls, UndoPlan plan) {
+  /** The plan is read without the guard, so every step is checked before it is shown. */
+  private static void requirePermission(
+      Archive archive, GuardedClient client, String top, Plan plan) throws HistoryException {
     Identities ids = client.identities().join();
-    Map<String, List<Acl>> planned = new HashMap<>();
+    if (ids.isSuper()) {
+      return;
+    }
+    AclHistory acls = new AclHistory(ids, (header, change) -> {});
+    Changes.ofZnodes(
+        archive, path -> TreePaths.contains(top, path) || TreePaths.contains(path, top), acls);
+    if (!isPermitted(client, acls, top, plan)) {
+      throw Kind.FORBIDDEN.because(
+          "An ACL in " + top + " doesn't permit this undo. Log in as the super user.");
+    }
+  }
+
+  private static boolean isPermitted(GuardedClient client, AclHistory acls, String top, Plan plan) {
+    Identities ids = client.identities().join();
+    Map<String, List<Acl>> known = new HashMap<>();
+    // Within the subtree, a writer with ADMIN grants itself the other permissions for a while.
     BiPredicate<String, Integer> permits =
         (path, permission) ->
             ids.isGranted(
-                planned.computeIfAbsent(
+                known.computeIfAbsent(
                     path, live -> client.nearestExisting(live).thenCompose(client::acl).join()),
-                permission);
-    for (UndoPlan.Step step : plan.steps()) {
-      String parent = Paths.parent(step.path());
-      boolean mayWrite =
-          switch (step.action()) {
-            case CREATE -> permits.test(parent, Acl.CREATE);
-            case DELETE -> permits.test(parent, Acl.DELETE);
-            case SET_ACL -> permits.test(step.path(), Acl.ADMIN);
-            case SET_DATA -> permits.test(step.path(), Acl.WRITE);
-          };
-      if (!mayWrite || !acls.wasReadable(step.path(), step.wanted().acl())) {
-        return false;
+                permission | (TreePaths.contains(top, path) ? Acl.ADMIN : 0));
+    for (Change change : plan) {
+      String path = change.path();
+      for (Action action : change.actions()) {
+        boolean mayWrite =
+            switch (action) {
+              case CREATE -> permits.test(Paths.parent(path), Acl.CREATE);
+              case DELETE -> permits.test(Paths.parent(path), Acl.DELETE);
+              case SET_ACL -> permits.test(path, Acl.ADMIN);
+              case SET_DATA -> permits.test(path, Acl.WRITE);
+              case SET_COUNTER -> permits.test(path, Acl.CREATE);
+            };
+        if (!mayWrite || !acls.wasReadable(path, change.wanted().acl())) {
+          return false;
+        }
+        if (action == Action.CREATE || action == Action.SET_ACL) {
+          known.put(path, Acl.OPEN);
+        }
       }
-      planned.put(step.path(), step.wanted().acl());
     }
-    return plan.skipped().keySet().stream()
-        .allMatch(path -> AclHistory.isReadableNow(client, path));
+    return skipped(plan).keySet().stream().allMatch(path -> AclHistory.isReadableNow(client, path));
   }
 
-  private static Page undoZnodes(Call call, Archive archive, GuardedClient client)
-      throws HistoryException {
-    UndoPlan plan = plan(call, archive, client);
-    requireAsShown(call, steps(plan));
-    Map<String, String> skipped = new TreeMap<>(plan.skipped());
-    UndoWriter writer = new UndoWriter(client.unguarded(), skipped);
-    try {
-      writer.write(plan, progress -> {});
-    } catch (CompletionException e) {
-      throw Problem.ofWrite(e).after(writer.written());
+  private Page undo(Call call, Archive archive) throws HistoryException {
+    VisitorSession session = VisitorSession.of(visitors, call);
+    try (Plan plan = plan(call, archive, session)) {
+      List<Step> steps = steps(call, plan);
+      requireAsShown(call, steps);
+      Map<String, String> skipped = skipped(plan);
+      PlanWriter writer =
+          new PlanWriter(
+              session.forWriting(),
+              plan,
+              PlanWriter.Mode.COMPARE_AND_CONTINUE,
+              PlanWriter.MOST_COUNTER_STEPS,
+              skipped::putIfAbsent);
+      try {
+        writer.write();
+      } catch (RuntimeException e) {
+        throw Problem.of(e).after(writer.written());
+      }
+      return page(steps, skipped, writer.written());
     }
-    return page(steps(plan), skipped, writer.written());
   }
 
-  private static List<Step> steps(UndoPlan plan) {
-    return plan.steps().stream()
-        .map(
-            step ->
-                new Step(
-                    Replies.word(step.action()),
-                    step.path(),
-                    version(step.current()) + version(step.wanted())))
-        .toList();
+  private static Map<String, String> skipped(Plan plan) {
+    Map<String, String> skipped = new TreeMap<>();
+    plan.skipped().forEach(finding -> skipped.put(finding.path(), finding.reason()));
+    return skipped;
   }
 
-  private static String version(Subtree.@Nullable Znode znode) {
-    return znode == null ? "" : znode.stat().mzxid() + "-" + znode.stat().aversion() + " ";
+  private static List<Step> steps(Call call, Plan plan) {
+    List<Step> steps = new ArrayList<>();
+    for (Change change : plan) {
+      for (Action action : change.steps()) {
+        String version = version(change.current()) + version(change.wanted());
+        call.memory().reserve(CallMemory.bytesOf(List.of(change.path(), version)));
+        Map<String, @Nullable Object> details =
+            action == Action.SET_ACL && steps.size() < Limits.PAGE_ITEMS
+                ? Json.object(
+                    "currentAcl",
+                    ZnodeJson.acl(Acls.withoutHashes(change.currentAcl())),
+                    "acl",
+                    ZnodeJson.acl(Acls.withoutHashes(change.wanted().acl())))
+                : Map.of();
+        steps.add(new Step(Replies.word(action), change.path(), version, details));
+      }
+    }
+    return steps;
+  }
+
+  private static String version(@Nullable Znode znode) {
+    Stat stat = znode == null ? null : znode.stat();
+    return stat == null ? "" : stat.mzxid() + "-" + stat.aversion() + " ";
   }
 
   private static String tag(List<Step> steps) {
@@ -152,10 +218,7 @@ public record UndoApi(Past past) {
         "written",
         written,
         "steps",
-        steps.stream()
-            .limit(Limits.PAGE_ITEMS)
-            .map(step -> Json.object("action", step.action(), "path", step.path()))
-            .toList(),
+        steps.stream().limit(Limits.PAGE_ITEMS).map(Step::toJson).toList(),
         "skipped",
         skipped.entrySet().stream()
             .limit(Limits.PAGE_ITEMS)

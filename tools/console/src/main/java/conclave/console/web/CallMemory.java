@@ -1,5 +1,6 @@
 package conclave.console.web;
 
+import conclave.admin.subtree.Memory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -7,14 +8,12 @@ import org.jspecify.annotations.Nullable;
  * The memory of one request, or of a part of its work. Handlers reserve what depends on stored data
  * before they allocate it. Everything is released with the answer. Thread-safe.
  */
-public final class CallMemory implements AutoCloseable {
+public final class CallMemory implements Memory, AutoCloseable {
   /** Data passes through so many copies of its size on its way into JSON. */
   public static final int JSON_COPIES = 5;
 
   /** Needs no reservation, so that small requests succeed beside large ones. */
   private static final int FREE_BYTES = 64 << 10;
-
-  private static final int STRING_BYTES = 48;
 
   private final SharedHeap heap;
   private final @Nullable CallMemory whole;
@@ -36,7 +35,7 @@ public final class CallMemory implements AutoCloseable {
   }
 
   public static long bytesOf(String text) {
-    return (long) STRING_BYTES + text.length();
+    return Memory.bytesOf(text);
   }
 
   public static long bytesOf(List<String> texts) {
@@ -48,16 +47,22 @@ public final class CallMemory implements AutoCloseable {
     return new CallMemory(heap, this);
   }
 
-  /** What all requests may have together. */
+  @Override
   public long limitBytes() {
     return heap.limitBytes().getAsLong();
   }
 
   /** Reserves more memory, or ends the request with a {@link Problem}. */
+  @Override
   public void reserve(long moreBytes) {
     if (!tryReserve(moreBytes, Long.MAX_VALUE)) {
       throw refusal(moreBytes);
     }
+  }
+
+  @Override
+  public boolean tryReserve(long moreBytes) {
+    return tryReserve(moreBytes, Long.MAX_VALUE);
   }
 
   /** Reserves more memory if it is free, and if this part then has at most {@code mostBytes}. */
@@ -88,6 +93,7 @@ public final class CallMemory implements AutoCloseable {
         : Kind.LIMIT.because("Other requests occupy the console's memory. Try again later.");
   }
 
+  @Override
   public synchronized void release(long fewerBytes) {
     if (isClosed) {
       return;

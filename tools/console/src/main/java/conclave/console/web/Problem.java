@@ -3,6 +3,7 @@ package conclave.console.web;
 import static java.util.Objects.requireNonNullElse;
 
 import conclave.admin.keys.KeyException;
+import conclave.admin.subtree.SubtreeException;
 import conclave.client.ConclaveException;
 import conclave.client.RefusedException;
 import conclave.client.SessionEndedException;
@@ -47,6 +48,17 @@ public final class Problem extends RuntimeException {
     }
     if (cause instanceof KeyException keys) {
       return ofKeys(keys);
+    }
+    if (cause instanceof SubtreeException subtree) {
+      Kind kind =
+          switch (subtree.kind()) {
+            case INVALID -> Kind.BAD_REQUEST;
+            case INVALID_ACL -> Kind.INVALID_ACL;
+            case FORBIDDEN -> Kind.FORBIDDEN;
+            case TOO_LARGE -> Kind.TOO_LARGE;
+            case DISK -> Kind.LIMIT;
+          };
+      return kind.because(subtree.text());
     }
     if (cause instanceof TooLargeException) {
       return Kind.TOO_LARGE.because(cause.getMessage() + ".");

@@ -15,9 +15,8 @@ import java.util.function.Predicate;
  *
  * @param after the name that precedes the range; empty at the start
  * @param offset the number of children before the range
- * @param greatest the last of all names; empty without children
  */
-record NameWindow(String after, List<String> names, int offset, int total, String greatest) {
+record NameWindow(String after, List<String> names, int offset, int total) {
   /** The children that one request asks for. */
   static final int PAGE = 10_000;
 
@@ -42,7 +41,6 @@ record NameWindow(String after, List<String> names, int offset, int total, Strin
   static NameWindow read(ChildPage first, String after, Predicate<String> wanted, long maxBytes) {
     TreeSet<String> kept = new TreeSet<>();
     String firstDropped = null;
-    String greatest = "";
     long bytes = 0;
     int offset = 0;
     int total = 0;
@@ -51,7 +49,6 @@ record NameWindow(String after, List<String> names, int offset, int total, Strin
         page = page.hasMore() ? page.next().join().orNullIf(Refusal.NO_NODE) : null) {
       for (String name : page.names().stream().filter(wanted).toList()) {
         total++;
-        greatest = name.compareTo(greatest) > 0 ? name : greatest;
         if (name.compareTo(after) <= 0) {
           offset++;
         } else if (firstDropped == null || name.compareTo(firstDropped) < 0) {
@@ -65,7 +62,7 @@ record NameWindow(String after, List<String> names, int offset, int total, Strin
         bytes -= CallMemory.bytesOf(firstDropped);
       }
     }
-    return new NameWindow(after, List.copyOf(kept), offset, total, greatest);
+    return new NameWindow(after, List.copyOf(kept), offset, total);
   }
 
   boolean hasMore() {

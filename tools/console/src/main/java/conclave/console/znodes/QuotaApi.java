@@ -1,15 +1,15 @@
 package conclave.console.znodes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.subtree.TreeWalk;
+import conclave.admin.subtree.Write;
 import conclave.admin.text.Quota;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.GuardedWriter;
 import conclave.console.access.Visitors;
-import conclave.console.access.Write;
 import conclave.console.web.Call;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
@@ -114,19 +114,16 @@ public final class QuotaApi {
   }
 
   /** Servers apply only one quota between a znode and the root. */
-  private static void refuseNesting(Call call, GuardedClient client, String path) {
+  private void refuseNesting(Call call, GuardedClient client, String path) {
     String other = limitedAtOrAbove(client, path);
     if (other == null && client.exists(Quota.place(path)).join()) {
-      TreeWalk<Boolean> walk =
-          new TreeWalk<>(
-              client,
-              call.memory(),
-              Quota.place(path),
-              "",
-              (each, children) -> completedFuture(true));
-      for (var visit = walk.next(); visit != null && other == null; visit = walk.next()) {
-        other =
-            visit.children().stream().anyMatch(Quota::isLimits) ? Quota.pathOf(visit.path()) : null;
+      try (var walk = TreeWalk.ofStats(VisitorSession.of(visitors, call), Quota.place(path))) {
+        for (var visit = walk.next(); visit != null && other == null; visit = walk.next()) {
+          other =
+              visit.children().stream().anyMatch(Quota::isLimits)
+                  ? Quota.pathOf(visit.path())
+                  : null;
+        }
       }
     }
     if (other != null) {

@@ -2,11 +2,10 @@ package conclave.console.znodes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.client.ConclaveClient;
+import conclave.admin.subtree.TreeDeletion;
+import conclave.admin.subtree.TreeWalk;
 import conclave.console.access.GuardedClient;
-import conclave.console.access.GuardedWriter;
 import conclave.console.access.Visitors;
-import conclave.console.access.Write;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
@@ -21,7 +20,6 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -48,30 +46,29 @@ public final class SubtreeApi {
     TextMatch match = new TextMatch(call.query().text("text"));
     boolean readsData = call.isSet("values");
     boolean isPath = match.wanted().contains("/");
-    GuardedClient client = visitors.client(call);
-    TreeWalk<Boolean> walk =
-        new TreeWalk<>(
-            client,
-            call.memory(),
-            call.path(),
-            call.query().text("after", ""),
-            (path, children) ->
-                readsData && children.stat().dataLength() > 0
-                    ? client.node(path).thenApply(node -> match.isInData(node.data()))
-                    : completedFuture(false));
+    VisitorSession session = VisitorSession.of(visitors, call);
+    TreeWalk.Reader<Boolean> isInData =
+        (path, children) ->
+            readsData && children.stat().dataLength() > 0
+                ? session.node(path).thenApply(node -> match.isInData(node.data()))
+                : completedFuture(false);
     SearchResult result = new SearchResult(call.memory());
-    return result.page(
-        walk.visitForAWhile(
-            visit -> {
-              if (visit.value() == null && !visit.path().equals(Paths.KEYS)) {
-                result.countUnreadable();
-              }
-              result.add(
-                  visit.path(),
-                  match.isIn(isPath ? visit.path() : Paths.name(visit.path())),
-                  Boolean.TRUE.equals(visit.value()));
-              return !result.isFull();
-            }));
+    try (TreeWalk<Boolean> walk = new TreeWalk<>(session, call.path(), isInData)) {
+      return result.page(
+          TreeSearch.visitForAWhile(
+              call,
+              walk,
+              visit -> {
+                if (visit.value() == null && !visit.path().equals(Paths.KEYS)) {
+                  result.countUnreadable();
+                }
+                result.add(
+                    visit.path(),
+                    match.isIn(isPath ? visit.path() : Paths.name(visit.path())),
+                    Boolean.TRUE.equals(visit.value()));
+                return !result.isFull();
+              }));
+    }
   }
 
   private Page delete(Call call) {
@@ -80,44 +77,45 @@ public final class SubtreeApi {
     if (List.of(Paths.ROOT, Paths.ZOOKEEPER, Paths.QUOTA).contains(top)) {
       throw Kind.BAD_REQUEST.because(top + " can't be deleted.");
     }
-    GuardedClient client = visitors.client(call);
-    GuardedWriter writer = client.writer();
+    VisitorSession session = VisitorSession.of(visitors, call).forWriting();
+    GuardedClient client = session.guarded();
     if (count(client, top) > Limits.SUBTREE_ZNODES) {
       throw Kind.TOO_LARGE.because(
           "A request deletes at most "
               + Limits.SUBTREE_ZNODES
               + " znodes. Use conclave delete -r.");
     }
-    List<Write> writes = deletions(call, client, top);
-    int count = writes.size();
+    // The whole list comes first, so that no ACL stops the deletion halfway.
+    requireDeletion(client, Paths.parent(top)).join();
+    TreeDeletion deletion = new TreeDeletion(session, TreeDeletion.BATCH, new EndOfRequest());
+    List<String> paths = new ArrayList<>();
+    deletion.list(
+        top,
+        parent -> requireDeletion(client, parent),
+        path -> {
+          call.memory().reserve(CallMemory.bytesOf(path));
+          paths.add(path);
+        });
+    int count = paths.size();
     if (call.query().number("count", count, 0, Integer.MAX_VALUE) != count) {
       throw Kind.CHANGED.because(top + " has " + count + " znodes, not the expected number.");
     }
-    writer.commitInBatches(writes);
+    paths.forEach(deletion::delete);
+    deletion.finish();
     return Replies.object("count", count);
   }
 
-  /** Returns the deletions, children first. Fails if an ACL would stop them halfway. */
-  private static List<Write> deletions(Call call, GuardedClient client, String top) {
-    requireDeletion(client, Paths.parent(top)).join();
-    TreeWalk<Boolean> walk =
-        new TreeWalk<>(
-            client,
-            call.memory(),
-            top,
-            "",
-            (path, children) ->
-                children.names().isEmpty() ? completedFuture(true) : requireDeletion(client, path));
-    List<Write> writes = new ArrayList<>();
-    for (var visit = walk.next(); visit != null; visit = walk.next()) {
-      if (visit.value() == null) {
-        throw Problem.of(ErrorCode.NO_AUTH, visit.path());
-      }
-      call.memory().reserve(2 * CallMemory.bytesOf(visit.path()));
-      writes.add(new Write.Delete(visit.path(), ConclaveClient.ANY_VERSION));
+  /** Ends the request at the first obstacle. */
+  private static final class EndOfRequest implements TreeDeletion.Obstacles {
+    @Override
+    public void unreadable(String path) {
+      throw Problem.of(ErrorCode.NO_AUTH, path);
     }
-    Collections.reverse(writes);
-    return writes;
+
+    @Override
+    public void refused(RuntimeException refusal) {
+      throw refusal;
+    }
   }
 
   private static CompletableFuture<Boolean> requireDeletion(GuardedClient client, String parent) {

@@ -1,10 +1,10 @@
 package conclave.console.znodes;
 
+import conclave.admin.subtree.Write;
 import conclave.client.ConclaveClient;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.GuardedWriter;
 import conclave.console.access.Visitors;
-import conclave.console.access.Write;
 import conclave.console.web.Call;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;

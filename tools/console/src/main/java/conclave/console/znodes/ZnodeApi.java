@@ -2,6 +2,7 @@ package conclave.console.znodes;
 
 import static java.util.Objects.requireNonNullElse;
 
+import conclave.admin.subtree.Write;
 import conclave.admin.text.DataJson;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
@@ -9,7 +10,6 @@ import conclave.client.TransactionOutcome;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.GuardedWriter;
 import conclave.console.access.Visitors;
-import conclave.console.access.Write;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;

@@ -33,10 +33,7 @@ class NameWindowTest {
         assertThat(window.covers(window.after(), 61)).isEqualTo(!window.hasMore());
         read.addAll(window.names());
       } while (window.hasMore());
-      assertThat(read)
-          .isEqualTo(names.stream().filter(wanted).toList())
-          .hasSize(window.total())
-          .endsWith(window.greatest());
+      assertThat(read).isEqualTo(names.stream().filter(wanted).toList()).hasSize(window.total());
     }
   }
 }

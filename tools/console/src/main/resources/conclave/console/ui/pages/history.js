@@ -25,6 +25,7 @@ const STEPS = {
   create: "create",
   "set-data": "restore value",
   "set-acl": "restore ACL",
+  "set-counter": "restore sequence counter",
   delete: "delete",
 };
 /** @type {Record<Api["Change"]["operation"], [string, string?]>} */

@@ -1,0 +1,46 @@
+package conclave.protocol;
+
+/**
+ * A znode's counter of created children, which is the next number of a sequential child.
+ *
+ * <p>A Conclave leader raises the counter to N when a client with ADMIN permission on the parent
+ * creates the child {@link #nameThatRaisesTo nameThatRaisesTo(N)}. For other leaders, this is an
+ * ordinary name.
+ */
+public final class SequenceCounter {
+  private static final String PREFIX = "conclave-counter-";
+  private static final int DIGITS = 10;
+
+  private SequenceCounter() {}
+
+  /**
+   * Returns the counter, without its sign after an overflow. A stat's cversion also counts
+   * deletions.
+   */
+  public static int of(Stat stat) {
+    return (stat.cversion() + stat.numChildren()) >>> 1;
+  }
+
+  /** Returns the name of the child that raises its parent's counter to this number, from 0. */
+  public static String nameThatRaisesTo(int counter) {
+    String digits = Integer.toString(counter);
+    return PREFIX + "0".repeat(DIGITS - digits.length()) + digits;
+  }
+
+  /** Returns the counter that the creation of this path asks for; 0 for an ordinary name. */
+  public static int requestedBy(String path) {
+    int name = path.length() - DIGITS - PREFIX.length();
+    if (name < 1 || path.charAt(name - 1) != '/' || !path.startsWith(PREFIX, name)) {
+      return 0;
+    }
+    long counter = 0;
+    for (int i = path.length() - DIGITS; i < path.length(); i++) {
+      char digit = path.charAt(i);
+      if (digit < '0' || digit > '9') {
+        return 0;
+      }
+      counter = 10 * counter + digit - '0';
+    }
+    return counter > Integer.MAX_VALUE ? 0 : (int) counter;
+  }
+}

@@ -1,0 +1,47 @@
+package conclave.admin.subtree;
+
+import conclave.protocol.Acl;
+import conclave.protocol.Id;
+import java.util.List;
+import java.util.Set;
+
+/** Questions about ACLs as clients see them. */
+public final class Acls {
+  private static final String DIGEST = "digest";
+  private static final String HIDDEN_HASH = ":x";
+
+  private Acls() {}
+
+  /** Whether a server has replaced a password hash, because the reader lacks ADMIN permission. */
+  static boolean hidesHash(List<Acl> acl) {
+    return acl.stream()
+        .map(Acl::id)
+        .anyMatch(id -> id.scheme().equals(DIGEST) && id.id().endsWith(HIDDEN_HASH));
+  }
+
+  /** Returns the id as a client without ADMIN permission sees it. */
+  public static Id withoutHash(Id id) {
+    return id.scheme().equals(DIGEST)
+        ? new Id(DIGEST, id.id().replaceFirst(":.*", HIDDEN_HASH))
+        : id;
+  }
+
+  /** Returns the ACL as a client without ADMIN permission sees it. */
+  public static List<Acl> withoutHashes(List<Acl> acl) {
+    return acl.stream().map(entry -> new Acl(entry.perms(), withoutHash(entry.id()))).toList();
+  }
+
+  /** Whether every client has all of these permissions. */
+  static boolean grantsAnyone(List<Acl> acl, int permissions) {
+    int granted = 0;
+    for (Acl entry : acl) {
+      granted |= entry.id().equals(Id.ANYONE) ? entry.perms() : 0;
+    }
+    return (granted & permissions) == permissions;
+  }
+
+  /** Whether the ACLs have the same entries, in any order. */
+  static boolean areSame(List<Acl> left, List<Acl> right) {
+    return left.equals(right) || Set.copyOf(left).equals(Set.copyOf(right));
+  }
+}

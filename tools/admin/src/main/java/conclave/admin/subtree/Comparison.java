@@ -1,0 +1,143 @@
+package conclave.admin.subtree;
+
+import conclave.protocol.Acl;
+import conclave.protocol.Paths;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The plan that would make a destination equal to a source, and what no plan can copy. */
+public final class Comparison implements AutoCloseable {
+  private final Place source;
+  private final Place destination;
+  private final Findings omitted;
+  private final Plan plan;
+  private int znodes;
+
+  /** The top of the subtree that is being left alone. */
+  private @Nullable String skipped;
+
+  Comparison(Place source, Place destination) {
+    this.source = source;
+    this.destination = destination;
+    this.omitted = new Findings(source.session().memory());
+    Futures.await(source.session().client().sync(Paths.ROOT));
+    Futures.await(destination.session().client().sync(Paths.ROOT));
+    try (ZnodeReader originals = ZnodeReader.of(source.session(), source.top());
+        ZnodeReader copies = ZnodeReader.ifPresent(destination.session(), destination.top())) {
+      Pairs.Source wanted = originals::next;
+      plan =
+          Planner.plan(
+              destination.session(),
+              destination.top(),
+              planner ->
+                  Pairs.join(
+                      wanted.moved(source.top(), destination.top()),
+                      copies::next,
+                      (path, original, copy) -> compare(planner, path, original, copy)));
+    }
+  }
+
+  private void compare(
+      Planner planner, String path, @Nullable Znode original, @Nullable Znode copy) {
+    if (skipped != null && TreePaths.contains(skipped, path)) {
+      return;
+    }
+    String obstacle = obstacle(planner, path, original, copy);
+    if (obstacle != null) {
+      planner.skip(path, obstacle);
+      skipped = path;
+    } else if (original == null || original.isEphemeral()) {
+      if (original != null) {
+        omitted.add(path, "it is ephemeral");
+      }
+      if (copy != null && !copy.isEphemeral()) {
+        planner.delete(copy);
+      }
+    } else if (copy == null) {
+      znodes++;
+      if (path.equals(destination.top())) {
+        planner.createAncestors(original.acl());
+      }
+      planner.create(original);
+    } else {
+      znodes++;
+      if (copy.counter() > original.counter() && !destination.session().isKeeper()) {
+        omitted.add(
+            path,
+            "its counter for sequential names is %s, and can't be lowered to %s"
+                .formatted(copy.counter(), original.counter()));
+      }
+      planner.update(original, copy, actions(original, copy));
+    }
+  }
+
+  /** Returns the reason to leave a znode and its descendants alone, or null. */
+  private @Nullable String obstacle(
+      Planner planner, String path, @Nullable Znode original, @Nullable Znode copy) {
+    if (copy != null && !copy.hasData()) {
+      return "no permission to read it at the destination";
+    }
+    if (original == null || original.isEphemeral()) {
+      return null;
+    }
+    if (!original.hasData()) {
+      return "no permission to read it at the source";
+    }
+    if (Acls.hidesHash(original.acl())) {
+      return "the source hides a password hash in its ACL; log in with ADMIN permission";
+    }
+    if (destination.session().isServersOwn(destination.top(), path)) {
+      return "this path belongs to the destination's servers";
+    }
+    if (copy != null && copy.isEphemeral()) {
+      return Planner.EPHEMERAL_IN_PLACE;
+    }
+    return planner.fits(original) ? null : Planner.TOO_LARGE;
+  }
+
+  private Set<Action> actions(Znode original, Znode copy) {
+    Set<Action> actions = EnumSet.noneOf(Action.class);
+    List<Acl> visible =
+        Acls.hidesHash(copy.acl()) ? Acls.withoutHashes(original.acl()) : original.acl();
+    if (!Acls.areSame(visible, copy.acl())) {
+      actions.add(Action.SET_ACL);
+    }
+    // Keeper stores null as empty data.
+    boolean isSameData =
+        source.session().isKeeper() || destination.session().isKeeper()
+            ? Arrays.equals(orEmpty(original.data()), orEmpty(copy.data()))
+            : Arrays.equals(original.data(), copy.data());
+    if (!isSameData) {
+      actions.add(Action.SET_DATA);
+    }
+    return actions;
+  }
+
+  private static byte[] orEmpty(byte @Nullable [] data) {
+    return data == null ? new byte[0] : data;
+  }
+
+  /** Its paths are those of the destination. */
+  public Plan plan() {
+    return plan;
+  }
+
+  /** The differences that don't make a copy incomplete: ephemerals, and higher counters. */
+  public Findings omitted() {
+    return omitted;
+  }
+
+  /** The number of the source's znodes that were compared. */
+  public int znodes() {
+    return znodes;
+  }
+
+  @Override
+  public void close() {
+    plan.close();
+    omitted.close();
+  }
+}

@@ -1,0 +1,142 @@
+package conclave.admin.subtree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conclave.admin.text.DataJson;
+import conclave.protocol.Acl;
+import conclave.protocol.Id;
+import conclave.protocol.Paths;
+import conclave.recipes.json.Json;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The JSON of exported subtrees, which docs/copy.md describes. Each znode has its own line, parents
+ * first, with a path relative to the top.
+ */
+public final class ExportFormat {
+  public static final String NAME = "conclave-export-1";
+  static final String END = "]}";
+  static final String END_OF_HEAD = "\"znodes\":[";
+
+  private static final Set<String> MEMBERS = Set.of("path", "data", "dataBase64", "acl", "counter");
+
+  private ExportFormat() {}
+
+  static String head(String top) {
+    return "{\"format\":" + Json.line(NAME) + ",\"path\":" + Json.line(top) + "," + END_OF_HEAD;
+  }
+
+  static String line(Znode znode) {
+    Map<String, @Nullable Object> object = Json.object("path", znode.path());
+    DataJson.put(object, znode.data());
+    object.put("acl", json(znode.acl()));
+    if (znode.counter() > 0) {
+      object.put("counter", znode.counter());
+    }
+    return Json.line(object);
+  }
+
+  static List<?> json(List<Acl> acl) {
+    return acl.stream()
+        .map(
+            each ->
+                Json.object(
+                    "scheme", each.id().scheme(), "id", each.id().id(), "perms", each.perms()))
+        .toList();
+  }
+
+  /**
+   * Converts an element of {@code znodes}.
+   *
+   * @param number its index, for messages
+   * @throws IllegalArgumentException if it is not valid
+   */
+  static Znode znode(@Nullable Object item, int number) {
+    if (!(item instanceof Map<?, ?> object)) {
+      throw new IllegalArgumentException("znode " + number + " is not an object");
+    }
+    if (!(object.get("path") instanceof String path) || !Paths.isValid(path)) {
+      throw new IllegalArgumentException("znode " + number + " has no valid \"path\"");
+    }
+    for (Object member : object.keySet()) {
+      if (!MEMBERS.contains(String.valueOf(member))) {
+        throw new IllegalArgumentException(path + " has the unknown member " + Json.line(member));
+      }
+    }
+    return new Znode(
+        path,
+        object.containsKey("data") || object.containsKey("dataBase64"),
+        data(object, path),
+        acl(object.get("acl"), path),
+        counter(object.get("counter"), path),
+        0,
+        null);
+  }
+
+  private static byte @Nullable [] data(Map<?, ?> object, String path) {
+    Object text = object.get("data");
+    Object base64 = object.get("dataBase64");
+    if (text != null && base64 != null) {
+      throw new IllegalArgumentException(path + " has both \"data\" and \"dataBase64\"");
+    }
+    if (text instanceof String string) {
+      return string.getBytes(UTF_8);
+    }
+    if (base64 instanceof String string) {
+      try {
+        return Base64.getDecoder().decode(string);
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("the data of " + path + " is not valid base64", e);
+      }
+    }
+    if (text != null || base64 != null) {
+      throw new IllegalArgumentException("the data of " + path + " is not a string in quotes");
+    }
+    return null;
+  }
+
+  private static List<Acl> acl(@Nullable Object value, String path) {
+    if (value == null) {
+      return List.of();
+    }
+    List<Acl> acl = new ArrayList<>();
+    for (Object item : value instanceof List<?> list ? list : List.of(value)) {
+      if (item instanceof Map<?, ?> entry
+          && entry.get("scheme") instanceof String scheme
+          && entry.get("id") instanceof String id
+          && entry.get("perms") instanceof Long perms
+          && (perms & Acl.ALL) == perms) {
+        acl.add(new Acl(perms.intValue(), new Id(scheme, id)));
+      } else {
+        throw new IllegalArgumentException("the \"acl\" of " + path + " is not valid");
+      }
+    }
+    if (acl.isEmpty()) {
+      throw new IllegalArgumentException("the \"acl\" of " + path + " is empty");
+    }
+    if (Acls.hidesHash(acl)) {
+      throw new IllegalArgumentException(
+          "the \"acl\" of "
+              + path
+              + " has x for a password hash, which would lock that user out; export again with"
+              + " ADMIN permission");
+    }
+    return acl;
+  }
+
+  private static int counter(@Nullable Object value, String path) {
+    if (value == null) {
+      return Znode.UNKNOWN;
+    }
+    if (value instanceof Long number && number >= 0 && number <= Integer.MAX_VALUE) {
+      return number.intValue();
+    }
+    throw new IllegalArgumentException(
+        "the \"counter\" of " + path + " is not a number from 0 to " + Integer.MAX_VALUE);
+  }
+}

@@ -1,0 +1,160 @@
+package conclave.admin.subtree;
+
+import conclave.protocol.Acl;
+import conclave.protocol.Paths;
+import conclave.protocol.Stat;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a {@link Plan} from znodes in the order of a {@link TreeWalk}, and adds their counters. */
+public final class Planner {
+  /** The reason for skipping a znode that doesn't {@link #fits fit}. */
+  public static final String TOO_LARGE = "it exceeds the servers' jute.maxbuffer";
+
+  /** The reason for skipping a znode whose path is taken. */
+  public static final String EPHEMERAL_IN_PLACE = "an ephemeral znode has this path";
+
+  /** Ten digits that begin with another digit are more likely a time than a sequence number. */
+  private static final Pattern SEQUENCE_NUMBER = Pattern.compile("(?<!\\d)0\\d{9}$");
+
+  /** A znode whose children may still follow. */
+  private static final class Parent {
+    final Znode wanted;
+    final @Nullable Znode current;
+    final EnumSet<Action> actions = EnumSet.noneOf(Action.class);
+    int newChildren;
+    boolean losesChildren;
+    int afterHighestChild;
+
+    Parent(Znode wanted, @Nullable Znode current) {
+      this.wanted = wanted;
+      this.current = current;
+    }
+  }
+
+  private final TreeSession session;
+  private final Plan plan;
+  private final Deque<Parent> parents = new ArrayDeque<>();
+
+  private Planner(TreeSession session, Plan plan) {
+    this.session = session;
+    this.plan = plan;
+  }
+
+  /**
+   * @param session where the plan will be written
+   * @param top the writer may widen ACLs in this subtree while it works
+   */
+  public static Plan plan(TreeSession session, String top, Consumer<Planner> steps) {
+    Planner planner = new Planner(session, new Plan(top, session.memory()));
+    try {
+      steps.accept(planner);
+      while (!planner.parents.isEmpty()) {
+        planner.finish(planner.parents.pop());
+      }
+      return planner.plan;
+    } catch (RuntimeException e) {
+      planner.plan.close();
+      throw e;
+    }
+  }
+
+  /** Whether the servers accept the znode's data under its path. */
+  public boolean fits(Znode znode) {
+    return Batch.fitsAlone(session, new Write.SetData(znode.path(), znode.data(), 0));
+  }
+
+  public void create(Znode wanted) {
+    open(wanted, null).actions.add(Action.CREATE);
+  }
+
+  /**
+   * Keeps a znode, and raises its counter if necessary.
+   *
+   * @param actions any of {@link Action#SET_ACL} and {@link Action#SET_DATA}
+   */
+  public void update(Znode wanted, Znode current, Set<Action> actions) {
+    open(actions.contains(Action.SET_DATA) ? wanted : wanted.dropData(), current.dropData())
+        .actions
+        .addAll(actions);
+  }
+
+  public void delete(Znode current) {
+    Parent parent = parentOf(current.path());
+    if (parent != null) {
+      parent.losesChildren = true;
+    }
+    Znode known = current.dropData();
+    plan.add(new Change(known, known, EnumSet.of(Action.DELETE), 0, false));
+  }
+
+  public void skip(String path, String reason) {
+    plan.skipped().add(path, reason);
+  }
+
+  /** Creates the missing ancestors of the top, which is added next, with its ACL. */
+  int createAncestors(List<Acl> acl) {
+    Deque<String> missing = new ArrayDeque<>();
+    for (String path = Paths.parent(plan.top());
+        !path.equals(Paths.ROOT) && Futures.await(session.find(path)).isEmpty();
+        path = Paths.parent(path)) {
+      missing.push(path);
+    }
+    missing.forEach(path -> create(Znode.of(path, null, acl)));
+    return missing.size();
+  }
+
+  /** Whether the parent of the next znode was added. */
+  boolean hasParentOf(String path) {
+    return parentOf(path) != null;
+  }
+
+  private Parent open(Znode wanted, @Nullable Znode current) {
+    Parent parent = parentOf(wanted.path());
+    if (parent != null) {
+      parent.newChildren += current == null ? 1 : 0;
+      if (parent.wanted.counter() == Znode.UNKNOWN) {
+        Matcher number = SEQUENCE_NUMBER.matcher(wanted.path());
+        if (number.find()) {
+          parent.afterHighestChild =
+              Math.max(parent.afterHighestChild, Integer.parseInt(number.group()) + 1);
+        }
+      }
+    }
+    parents.push(new Parent(wanted, current));
+    return parents.element();
+  }
+
+  /** Finishes the znodes whose subtrees have ended. */
+  private @Nullable Parent parentOf(String path) {
+    while (!parents.isEmpty() && !TreePaths.contains(parents.element().wanted.path(), path)) {
+      finish(parents.pop());
+    }
+    Parent nearest = parents.peek();
+    return nearest != null && nearest.wanted.path().equals(Paths.parent(path)) ? nearest : null;
+  }
+
+  private void finish(Parent znode) {
+    Znode wanted =
+        znode.wanted.withCounter(Math.max(znode.wanted.counter(), znode.afterHighestChild));
+    int needed = wanted.counter() - znode.newChildren;
+    Stat stat = znode.current == null ? null : znode.current.stat();
+    if (needed > 0 && znode.current != null && stat == null) {
+      skip(wanted.path(), "no permission to read its counter for sequential names");
+    } else if (needed > 0
+        && (stat == null || !Counters.hasReached(session, wanted.path(), stat, needed))) {
+      znode.actions.add(Action.SET_COUNTER);
+    }
+    if (!znode.actions.isEmpty()) {
+      plan.add(
+          new Change(wanted, znode.current, znode.actions, znode.newChildren, znode.losesChildren));
+    }
+  }
+}

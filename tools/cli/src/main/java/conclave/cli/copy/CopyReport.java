@@ -1,0 +1,62 @@
+package conclave.cli.copy;
+
+import conclave.admin.subtree.Copy;
+import conclave.admin.subtree.Findings;
+import conclave.cli.common.PlanOutput;
+import conclave.recipes.json.Json;
+import java.util.stream.StreamSupport;
+
+/** Prints the plan of a copy and its result. */
+record CopyReport(Copy copy, PlanOutput out) {
+  void plan(String path, String servers, String newPath, String newServers) {
+    out.print("Plan for %s on %s, from %s on %s:".formatted(newPath, newServers, path, servers));
+    out.put("source", Json.object("path", path, "servers", servers));
+    out.put("destination", Json.object("path", newPath, "servers", newServers));
+    out.begin("steps");
+    showSteps();
+    out.put("total", copy.steps());
+    out.begin("notes");
+    copy.notes().forEach(note -> out.item(note, note));
+  }
+
+  private void showSteps() {
+    out.show(copy.comparison().plan());
+    copy.forEachQuota(
+        path -> out.item("  setQuota " + path, Json.object("action", "setQuota", "path", path)));
+  }
+
+  /** Returns whether the copy is complete, or after a dry run, whether it could be. */
+  boolean result(boolean dryRun, boolean hasWritten) {
+    out.print(
+        hasWritten
+            ? copy.written() + " changes written."
+            : copy.steps() == 0 ? "Nothing to write." : copy.steps() + " changes to write.");
+    out.put("written", copy.written());
+    Findings omitted = copy.comparison().omitted();
+    out.begin("leftOut");
+    out.show(
+        "leave out",
+        omitted.count(),
+        StreamSupport.stream(omitted.spliterator(), false),
+        finding -> finding.path() + ": " + finding.reason(),
+        Findings.Finding::toJson);
+    out.begin("skipped");
+    copy.problems().forEach(each -> each.forEach(found -> out.skip(found.path(), found.reason())));
+    if (dryRun) {
+      return !copy.hasProblems();
+    }
+    out.begin("remaining");
+    if (copy.steps() > 0) {
+      out.print("These changes remain. If clients have changed znodes meanwhile, repeat the copy.");
+      showSteps();
+    }
+    boolean isEqual = copy.steps() == 0 && !copy.hasProblems();
+    int znodes = copy.comparison().znodes();
+    out.print(
+        "Compared %s znodes: the copy is %s."
+            .formatted(znodes, isEqual ? "complete" : "INCOMPLETE"));
+    out.put("compared", znodes);
+    out.put("complete", isEqual);
+    return isEqual;
+  }
+}
