@@ -63,10 +63,19 @@ public final class KeyImport {
     return pass(actions, changes -> {});
   }
 
-  /** Has the server check all sizes and permissions, and then writes. */
+  /** Has the server check all sizes and permissions, and then writes in small transactions. */
   public Result run() throws IOException {
+    return checkAndWrite(writer::write);
+  }
+
+  /** Does the same, but gives each key a revision of its own, as the HTTP API promises. */
+  public Result runKeyByKey() throws IOException {
+    return checkAndWrite(changes -> changes.forEach(change -> writer.write(List.of(change))));
+  }
+
+  private Result checkAndWrite(Consumer<List<KeyChange>> write) throws IOException {
     pass((action, key) -> {}, client::rehearse);
-    return pass((action, key) -> {}, writer::write);
+    return pass((action, key) -> {}, write);
   }
 
   /** Returns the number of keys that are written, also after a failure. */

@@ -153,7 +153,7 @@ public record PrefixApi(Gateway gateway) {
       KeyExport file = KeyExport.read(() -> new ByteArrayInputStream(call.body()));
       KeyImport work = new KeyImport(gateway.keys(call), file, KeyText.parse(prefix), policy);
       try {
-        return Replies.json(200, work.run().toJson());
+        return Replies.json(200, work.runKeyByKey().toJson());
       } catch (KeyException | Problem e) {
         throw Problem.of(e).after(work.written());
       }
