@@ -6,13 +6,14 @@ import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyExport;
 import conclave.admin.keys.KeyJson;
 import conclave.admin.keys.KeyText;
+import conclave.admin.subtree.Memory;
+import conclave.admin.subtree.Spool;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.PrivateFile;
 import conclave.keyspace.KeyValue;
 import conclave.recipes.json.Json;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -56,11 +57,11 @@ final class KeyExportCommand extends KeySubcommand {
 
   /** Replaces the file only when the export is complete. */
   private long exportTo(Path path, KeyClient client) throws CommandFailure {
-    try (TemporaryFile complete = new TemporaryFile()) {
-      long exported = export(client, (bytes, text) -> complete.append(text.get().getBytes(UTF_8)));
-      PrivateFile.write(path, complete.open());
+    try (Spool complete = new Spool(Memory.UNLIMITED)) {
+      long exported = export(client, (bytes, text) -> complete.add(text.get().getBytes(UTF_8)));
+      PrivateFile.write(path, complete.concatenated());
       return exported;
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "The file " + path + " can't be written: " + e + ".", e);
     }

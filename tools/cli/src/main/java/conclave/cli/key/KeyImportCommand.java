@@ -6,6 +6,8 @@ import conclave.admin.keys.KeyExport;
 import conclave.admin.keys.KeyImport;
 import conclave.admin.keys.KeyImport.Existing;
 import conclave.admin.keys.KeyText;
+import conclave.admin.subtree.Memory;
+import conclave.admin.subtree.Spool;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.KeyFailure;
@@ -31,6 +33,8 @@ import picocli.CommandLine.Parameters;
       "  conclave key import -u --dry-run config.json /staging/config/"
     })
 final class KeyImportCommand extends KeySubcommand {
+  private static final int PART_BYTES = 64 << 10;
+
   @Parameters(
       index = "0",
       paramLabel = "FILE",
@@ -61,15 +65,14 @@ final class KeyImportCommand extends KeySubcommand {
       throw new CommandFailure(ExitCode.USAGE, "Use either -u or --skip-existing.");
     }
     // The import reads several times, and a pipe can be read only once. A file might change.
-    try (TemporaryFile copy = new TemporaryFile()) {
-      if (file.equals("-")) {
-        copy.append(System.in);
-      } else {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-          copy.append(in);
-        }
+    try (Spool copy = new Spool(Memory.UNLIMITED);
+        InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
+      for (byte[] part = in.readNBytes(PART_BYTES);
+          part.length > 0;
+          part = in.readNBytes(PART_BYTES)) {
+        copy.add(part);
       }
-      importAll(client, KeyExport.read(copy::open), out);
+      importAll(client, KeyExport.read(copy::concatenated), out);
     } catch (IOException e) {
       throw KeyFiles.unreadable(file, e);
     }

@@ -2,9 +2,11 @@ package conclave.cli.key;
 
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyException;
+import conclave.admin.subtree.SubtreeException;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.KeyFailure;
+import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
@@ -26,6 +28,8 @@ abstract class KeySubcommand implements Callable<Integer> {
       run(KeyClient.of(target.target()), out);
     } catch (KeyException e) {
       throw KeyFailure.of(e);
+    } catch (SubtreeException ofTemporaryFile) {
+      throw SubtreeFailure.of(ofTemporaryFile);
     } finally {
       out.flush();
     }

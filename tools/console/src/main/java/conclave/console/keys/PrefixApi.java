@@ -10,7 +10,7 @@ import conclave.admin.keys.KeyText;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
-import conclave.console.web.Download;
+import conclave.console.web.ExportFile;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
@@ -140,7 +140,7 @@ public record PrefixApi(Gateway gateway) {
   }
 
   private Page export(Call call) {
-    Download file = new Download(call.memory());
+    ExportFile file = new ExportFile(call.memory());
     KeyExport.write(gateway.keys(call), KeyText.parse(prefix(call)), file::append, leased -> {});
     return file.finish();
   }

@@ -6,6 +6,7 @@ import conclave.http.Page;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Collects the lines of an export. It is never too large to be imported. */
 public final class ExportFile {
@@ -21,8 +22,20 @@ public final class ExportFile {
   }
 
   public void add(String line) {
-    byte[] encoded = line.getBytes(UTF_8);
-    bytes += encoded.length + 1;
+    append(line + "\n");
+  }
+
+  /** Appends text that encodes so many bytes of names and data. */
+  public void append(long dataBytes, Supplier<String> text) {
+    try (CallMemory encoding = memory.part()) {
+      encoding.reserve(CallMemory.JSON_COPIES * dataBytes);
+      append(text.get());
+    }
+  }
+
+  private void append(String text) {
+    byte[] encoded = text.getBytes(UTF_8);
+    bytes += encoded.length;
     if (bytes > Limits.BODY_BYTES) {
       throw Kind.TOO_LARGE.because(
           "An export may have "
@@ -36,7 +49,7 @@ public final class ExportFile {
   public Page finish() {
     memory.reserve(bytes);
     ByteBuffer file = ByteBuffer.allocate(bytes);
-    lines.forEach(line -> file.put(line).put((byte) '\n'));
+    lines.forEach(file::put);
     return Replies.download(Replies.JSON, file.array());
   }
 }
