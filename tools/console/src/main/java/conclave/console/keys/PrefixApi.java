@@ -10,7 +10,7 @@ import conclave.admin.keys.KeyText;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
-import conclave.console.web.Download;
+import conclave.console.web.ExportFile;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
@@ -140,7 +140,7 @@ public record PrefixApi(Gateway gateway) {
   }
 
   private Page export(Call call) {
-    Download file = new Download(call.memory());
+    ExportFile file = new ExportFile(call.memory());
     KeyExport.write(gateway.keys(call), KeyText.parse(prefix(call)), file::append, leased -> {});
     return file.finish();
   }
@@ -153,7 +153,7 @@ public record PrefixApi(Gateway gateway) {
       KeyExport file = KeyExport.read(() -> new ByteArrayInputStream(call.body()));
       KeyImport work = new KeyImport(gateway.keys(call), file, KeyText.parse(prefix), policy);
       try {
-        return Replies.json(200, work.run().toJson());
+        return Replies.json(200, work.runKeyByKey().toJson());
       } catch (KeyException | Problem e) {
         throw Problem.of(e).after(work.written());
       }
