@@ -1,7 +1,9 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
+import conclave.protocol.Acl;
 import conclave.protocol.Paths;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -13,8 +15,12 @@ public final class Membership implements AutoCloseable {
   private final PersistentEphemeralNode node;
 
   Membership(ConclaveClient client, String path, byte[] data, Runnable onChange) {
+    this(client, path, data, Acl.OPEN, onChange);
+  }
+
+  Membership(ConclaveClient client, String path, byte[] data, List<Acl> acl, Runnable onChange) {
     this.id = Paths.name(path);
-    this.node = new PersistentEphemeralNode(client, path, data, onChange);
+    this.node = new PersistentEphemeralNode(client, path, data, acl, onChange);
   }
 
   CompletableFuture<Membership> start() {

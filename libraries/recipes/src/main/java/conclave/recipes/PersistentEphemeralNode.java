@@ -6,6 +6,7 @@ import conclave.client.Refusal;
 import conclave.client.Registration;
 import conclave.client.SessionEvent;
 import conclave.client.SessionState;
+import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
@@ -36,6 +37,7 @@ final class PersistentEphemeralNode {
   private record Write(int revision, CompletableFuture<Void> done) {}
 
   private final ConclaveClient client;
+  private final List<Acl> acl;
   private final String path;
   private final Runnable onChange;
   private final Retries retries;
@@ -65,6 +67,19 @@ final class PersistentEphemeralNode {
    */
   PersistentEphemeralNode(
       ConclaveClient client, String path, byte @Nullable [] data, Runnable onChange) {
+    this(client, path, data, Acl.OPEN, onChange);
+  }
+
+  /**
+   * @param acl of the znode and its missing parents
+   */
+  PersistentEphemeralNode(
+      ConclaveClient client,
+      String path,
+      byte @Nullable [] data,
+      List<Acl> acl,
+      Runnable onChange) {
+    this.acl = acl;
     this.client = client;
     this.path = path;
     this.data = data;
@@ -194,9 +209,12 @@ final class PersistentEphemeralNode {
     ownSessions.add(bound.sessionId());
     return RecipeCalls.below(
             bound,
-            () -> bound.create(path, data, CreateMode.EPHEMERAL),
+            () -> bound.create(path, data, CreateMode.EPHEMERAL, acl),
             outcome -> outcome.was(Refusal.NO_NODE),
-            () -> bound.ensureContainer(Paths.parent(path)))
+            () ->
+                acl.equals(Acl.OPEN)
+                    ? bound.ensureContainer(Paths.parent(path))
+                    : createParent(bound, path, CreateMode.CONTAINER))
         .thenCompose(
             outcome -> {
               if (outcome.was(Refusal.NODE_EXISTS)) {
@@ -294,5 +312,20 @@ final class PersistentEphemeralNode {
                 retries.later(failure, this::remove);
               }
             });
+  }
+
+  /** Creates the missing ancestors with the ACL, because an open parent permits any deletion. */
+  private CompletableFuture<Void> createParent(
+      ConclaveClient bound, String child, CreateMode mode) {
+    String parent = Paths.parent(child);
+    if (parent.equals(Paths.ROOT)) {
+      return bound.ensurePath(parent);
+    }
+    return RecipeCalls.below(
+            bound,
+            () -> bound.create(parent, null, mode, acl),
+            outcome -> outcome.was(Refusal.NO_NODE),
+            () -> createParent(bound, parent, CreateMode.PERSISTENT))
+        .thenAccept(outcome -> {});
   }
 }

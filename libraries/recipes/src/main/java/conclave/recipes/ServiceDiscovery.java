@@ -1,6 +1,7 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
+import conclave.protocol.Acl;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -32,8 +33,17 @@ public final class ServiceDiscovery {
    * future is cancelled.
    */
   public CompletableFuture<ServiceRegistration> register(ServiceInstance instance) {
+    return register(instance, Acl.OPEN);
+  }
+
+  /**
+   * Like {@link #register(ServiceInstance)}, for a provider that isn't open to all clients.
+   *
+   * @param acl of the provider's znode and its missing parents
+   */
+  public CompletableFuture<ServiceRegistration> register(ServiceInstance instance, List<Acl> acl) {
     String path = Group.childOf(Group.childOf(root, instance.service()), instance.id());
-    return new ServiceRegistration(client, path, instance).start();
+    return new ServiceRegistration(client, path, instance, List.copyOf(acl)).start();
   }
 
   /** The providers of a service, to be started. */

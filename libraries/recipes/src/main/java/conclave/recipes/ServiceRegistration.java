@@ -1,6 +1,8 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
+import conclave.protocol.Acl;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The registration of a provider, kept across lost sessions until it is closed. Thread-safe. */
@@ -8,8 +10,8 @@ public final class ServiceRegistration implements AutoCloseable {
   private final Membership membership;
   private volatile ServiceInstance instance;
 
-  ServiceRegistration(ConclaveClient client, String path, ServiceInstance instance) {
-    this.membership = new Membership(client, path, instance.toJson(), () -> {});
+  ServiceRegistration(ConclaveClient client, String path, ServiceInstance instance, List<Acl> acl) {
+    this.membership = new Membership(client, path, instance.toJson(), acl, () -> {});
     this.instance = instance;
   }
 

@@ -1,6 +1,6 @@
 package conclave.console;
 
-import conclave.console.access.Administrators;
+import conclave.console.access.Overseers;
 import conclave.console.access.Visitors;
 import conclave.console.coordination.ClaimApi;
 import conclave.console.coordination.RecipeApi;
@@ -8,6 +8,7 @@ import conclave.console.coordination.SessionApi;
 import conclave.console.ensemble.ClientsApi;
 import conclave.console.ensemble.Members;
 import conclave.console.ensemble.Sampler;
+import conclave.console.ensemble.ServerProtections;
 import conclave.console.events.EventApi;
 import conclave.console.history.HistoryApi;
 import conclave.console.history.KeyUndoApi;
@@ -53,10 +54,11 @@ final class Site implements AutoCloseable {
             port.scheme(), port.address().getHostString(), port.origins(), port.corsOrigins());
     router = new Router(workers, memory, options.heap(), port.isReadOnly());
     Members members = new Members(options.members(), options.backend().own(), workers.probes());
-    visitors = new Visitors(options.backend(), members::servers);
+    visitors =
+        new Visitors(options.backend(), members::servers, new ServerProtections(members)::get);
     sampler = new Sampler(members);
     Gateway gateway = new Gateway(options.etcd(), visitors);
-    Administrators administrators = new Administrators(visitors, gateway::isRoot);
+    Overseers overseers = new Overseers(visitors, gateway::isRoot);
 
     new LoginApi(options, visitors, gateway).addTo(router);
     new ZnodeApi(visitors).addTo(router);
@@ -73,8 +75,8 @@ final class Site implements AutoCloseable {
     new KeyApi(gateway).addTo(router);
     new PrefixApi(gateway).addTo(router);
     new LeaseApi(gateway).addTo(router);
-    new ClientsApi(administrators, members).addTo(router);
-    Past past = new Past(options.archive(), administrators, gateway, workers.replays());
+    new ClientsApi(overseers, members).addTo(router);
+    Past past = new Past(options.archive(), overseers, gateway, workers.replays());
     new HistoryApi(past, members::lastZxid).addTo(router);
     new UndoApi(past, visitors).addTo(router);
     new KeyUndoApi(past).addTo(router);

@@ -88,14 +88,16 @@ final class Fixture implements AutoCloseable {
         new Member(
             new InetSocketAddress("127.0.0.1", server.port()),
             endpoint(server.server().adminPort(), "/commands"));
+    return open(port, Backend.of(servers), List.of(member));
+  }
+
+  Api open(ConsoleOptions.Port port, Backend backend, List<Member> members) {
     // The first session begins the log.
     connect().close();
     try {
       Archive archive = DataDirectory.open(server.dataDir(), server.dataDir());
       Console console =
-          new Console(
-              new ConsoleOptions(
-                  port, Backend.of(servers), () -> List.of(member), keysAt(etcd), archive));
+          new Console(new ConsoleOptions(port, backend, () -> members, keysAt(etcd), archive));
       consoles.add(console);
       return new Api(console.url(), Map.of());
     } catch (IOException | HistoryException e) {

@@ -76,11 +76,42 @@ class HistoryTest {
   }
 
   @Test
-  void anOpenRootMakesNoAdministratorIfAChildIsProtected() {
+  void theShapeOfTheTreeMakesNoAdministrator() {
     api.as("kafka:k").post("znodes/kafka?acl=auth::cdrwa&acl=world:anyone:r", "").ok();
     api.get("clients").refused("forbidden");
     api.get("history/").refused("forbidden");
-    api.as("kafka:k").get("clients").ok();
+    api.as("kafka:k").get("clients").refused("forbidden");
+  }
+
+  @Test
+  void openZnodesBelowAClosedOneAreHiddenFromHistoryClientsAndEvents() throws Exception {
+    Api owner = api.as("app:a").inSession();
+    String open = "acl=world:anyone:cdrwa";
+    api.post("znodes/apps", "").ok();
+    String zxid;
+    try (Events events = new Events(api, "path=/apps&recursive")) {
+      owner.post("znodes/apps/vault?acl=auth::cdrwa", "").ok();
+      owner.post("znodes/apps/vault/open/kept?parents&" + open, "secret").ok();
+      zxid =
+          owner
+              .post("znodes/apps/vault/open/name?mode=ephemeral&" + open, "secret")
+              .json()
+              .object("stat")
+              .text("mzxid");
+      api.post("znodes/apps/public", "shown").ok();
+      assertThat(List.of(events.next(), events.next()))
+          .containsExactly("ready", "created /apps/public");
+    }
+    String details = "client?session=" + owner.put("session", "").json().text("id");
+    Await.until("the owner sees it", () -> owner.get(details).text().contains("/open/name"));
+    assertThat(api.get(details).json().list("ephemerals")).isEmpty();
+    assertThat(api.get("history/?recursive").ok().text()).contains("shown").doesNotContain("vault");
+
+    owner.delete("subtrees/apps/vault").ok();
+    assertThat(api.get("history/?recursive").ok().text()).doesNotContain("vault");
+    assertThat(api.get("history/apps/vault/open/kept").ok().text()).doesNotContain("secret");
+    api.get("undo/apps/vault/open?to=" + zxid).refused("forbidden");
+    assertThat(owner.get("history/?recursive").ok().text()).contains("secret");
   }
 
   @Test

@@ -98,6 +98,28 @@ interface PermissionContract {
   }
 
   @Test
+  default void newZnodesAndServicesGetTheirParentsAcl() {
+    Api owner = api().as("heir:password").inSession();
+    owner.post("znodes/heirs?acl=auth::cdrw", "").ok();
+    owner.post("znodes/heirs/a/b?parents", "").ok();
+    owner.put("services/heirs/db/1", json("{'address':'a'}")).ok();
+    owner
+        .post(
+            "transactions",
+            json(
+                "{'operations':[{'op':'create','path':'/heirs/t'},{'op':'create','path':'/heirs/t/u'}]}"))
+        .ok();
+    for (String path : List.of("a", "a/b", "db", "db/1", "t/u")) {
+      api().get("znodes/heirs/" + path).refused("forbidden");
+      owner.get("znodes/heirs/" + path).ok();
+    }
+    owner.put("services/heirs/db/2?acl=world:anyone:cdrwa", json("{'address':'a'}")).ok();
+    api().get("znodes/heirs/db/2").ok();
+    owner.post("znodes/heirs/shared?acl=auth::cdrwa&acl=world:anyone:cr", "").ok();
+    api().post("znodes/heirs/shared/a", "").refused("invalid-acl");
+  }
+
+  @Test
   default void missingParentsGetTheAclOfTheZnode() {
     Api owner = api().as("owner:password");
     owner.post("znodes/owned/b/c?parents&acl=auth::cdrwa", "").ok();

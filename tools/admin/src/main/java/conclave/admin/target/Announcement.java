@@ -49,6 +49,11 @@ record Announcement(HostPort reached, Map<String, String> lines) {
         : Stream.of(atReachedHost(advertised), advertised).distinct().toList();
   }
 
+  /** Whether the AdminServer's commands need an administrator. */
+  boolean protectsCommands() {
+    return Protections.of(lines).has("commands");
+  }
+
   String etcdClusterId() {
     return lines.getOrDefault("Etcd cluster id", NONE);
   }

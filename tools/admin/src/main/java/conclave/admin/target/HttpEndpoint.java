@@ -48,6 +48,7 @@ public final class HttpEndpoint {
 
   private final URI url;
   private final @Nullable TlsOptions tls;
+  private final Map<String, String> credentials;
   private volatile @Nullable Check pending;
 
   /**
@@ -55,6 +56,14 @@ public final class HttpEndpoint {
    * @param tls for {@code https}; null for the JVM's defaults
    */
   public HttpEndpoint(URI url, @Nullable TlsOptions tls) {
+    this(url, tls, Map.of());
+  }
+
+  /**
+   * @param credentials headers for every request
+   */
+  HttpEndpoint(URI url, @Nullable TlsOptions tls, Map<String, String> credentials) {
+    this.credentials = credentials;
     this.url = url;
     this.tls = tls;
   }
@@ -75,7 +84,7 @@ public final class HttpEndpoint {
   }
 
   HttpEndpoint checkedBy(Check check) {
-    HttpEndpoint checked = new HttpEndpoint(url, tls);
+    HttpEndpoint checked = new HttpEndpoint(url, tls, credentials);
     checked.pending = check;
     return checked;
   }
@@ -131,6 +140,7 @@ public final class HttpEndpoint {
     }
     URI whole = URI.create(url.toString().replaceFirst("/$", "") + path);
     HttpURLConnection http = (HttpURLConnection) whole.toURL().openConnection(Proxy.NO_PROXY);
+    credentials.forEach(http::setRequestProperty);
     http.setInstanceFollowRedirects(false);
     http.setConnectTimeout(CONNECT_MS);
     http.setReadTimeout(timeoutMs);

@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -123,9 +125,25 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    * @return empty if the server has none that can be reached, or is older than 0.4.0
    */
   public Optional<HttpEndpoint> adminServer(HostPort server, int timeoutMs) throws IOException {
-    return Optional.ofNullable(
-            Announcement.parse(server, ask(server, "ensm", timeoutMs)).adminServer())
-        .map(this::endpoint);
+    Announcement announced = Announcement.parse(server, ask(server, "ensm", timeoutMs));
+    return Optional.ofNullable(announced.adminServer())
+        .map(
+            url ->
+                new HttpEndpoint(
+                    url, options.tls(), announced.protectsCommands() ? login(url) : Map.of()));
+  }
+
+  /** Returns the header with the digest password, unless it would leave TLS. */
+  private Map<String, String> login(URI url) {
+    boolean isDowngrade = options.tls() != null && !url.getScheme().equals("https");
+    return options.credentials().stream()
+        .filter(each -> each.scheme().equals("digest") && !isDowngrade)
+        .findFirst()
+        .map(
+            each ->
+                Map.of(
+                    "Authorization", "digest " + new String(each.secret(), StandardCharsets.UTF_8)))
+        .orElse(Map.of());
   }
 
   /**

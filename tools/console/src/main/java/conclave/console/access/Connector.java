@@ -2,6 +2,7 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.target.Protections;
 import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
@@ -14,8 +15,10 @@ import conclave.console.web.Problem;
 import conclave.console.web.Tokens;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.Id;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -26,8 +29,13 @@ final class Connector {
 
   private final Backend backend;
   private final Supplier<String> servers;
+  private final Supplier<CompletableFuture<Protections>> protections;
 
-  Connector(Backend backend, Supplier<String> servers) {
+  Connector(
+      Backend backend,
+      Supplier<String> servers,
+      Supplier<CompletableFuture<Protections>> protections) {
+    this.protections = protections;
     this.servers = servers;
     this.backend = backend;
   }
@@ -41,7 +49,8 @@ final class Connector {
               if (failure != null) {
                 throw explain(failure);
               }
-              return new GuardedClient(client, backend, () -> identify(client, credentials));
+              return new GuardedClient(
+                  client, backend, protections, () -> identify(client, credentials));
             });
   }
 
@@ -84,23 +93,34 @@ final class Connector {
                     .thenApply(isSuper -> divide(known, credentials, isSuper)));
   }
 
-  /** The console's certificate or principal may be a super user's. Another session shows that. */
+  /**
+   * The console's certificate or principal may be a super user's, too. A server lists the id {@code
+   * super} for each cause, so a session without the visitor's password must have fewer.
+   */
   private CompletableFuture<Boolean> isVisitorSuper(
       List<ClientInfo> known, Credentials credentials) {
-    if (!hasSuper(known) || credentials.equals(Credentials.NONE)) {
+    if (countSuper(known) == 0 || credentials.equals(Credentials.NONE)) {
       return completedFuture(false);
     }
     if (!backend.isAuthenticated()) {
       return completedFuture(true);
     }
-    return Target.of(servers.get(), options(Credentials.NONE))
+    ClientOptions own = options(Credentials.NONE);
+    // With enforce.auth, a server answers only after a login, but it accepts any password.
+    ClientOptions probe =
+        credentials.in(Scheme.DIGEST) == null
+            ? own
+            : own.withCredentials(
+                "digest",
+                ("conclave-console:" + UUID.randomUUID()).getBytes(StandardCharsets.UTF_8));
+    return Target.of(servers.get(), probe)
         .connect()
         .thenCompose(plain -> plain.whoAmI().whenComplete((ids, failure) -> plain.closeAsync()))
-        .handle((ids, failure) -> failure == null && !hasSuper(ids));
+        .handle((ids, failure) -> failure == null && countSuper(ids) < countSuper(known));
   }
 
-  private static boolean hasSuper(List<ClientInfo> ids) {
-    return ids.stream().anyMatch(id -> id.scheme().equals("super"));
+  private static long countSuper(List<ClientInfo> ids) {
+    return ids.stream().filter(id -> id.scheme().equals("super")).count();
   }
 
   private Identities divide(List<ClientInfo> known, Credentials credentials, boolean isSuper) {

@@ -3,6 +3,7 @@ package conclave.console.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.admin.subtree.Acls;
+import conclave.admin.target.Protections;
 import conclave.client.ChildPage;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
@@ -17,6 +18,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.state.AclRules;
+import conclave.state.TreeProtection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,14 +33,19 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedClient {
   private final ConclaveClient client;
   private final Backend backend;
+  private final Supplier<CompletableFuture<Protections>> protections;
   private final Supplier<CompletableFuture<Identities>> identify;
   private final AtomicReference<@Nullable CompletableFuture<Identities>> identities =
       new AtomicReference<>();
 
   GuardedClient(
-      ConclaveClient client, Backend backend, Supplier<CompletableFuture<Identities>> identify) {
+      ConclaveClient client,
+      Backend backend,
+      Supplier<CompletableFuture<Protections>> protections,
+      Supplier<CompletableFuture<Identities>> identify) {
     this.client = client;
     this.backend = backend;
+    this.protections = protections;
     this.identify = identify;
     // The next server may see the console under another address.
     client.onSession(event -> identities.set(null));
@@ -78,7 +85,92 @@ public final class GuardedClient {
    * @return the ACL
    */
   public CompletableFuture<List<Acl>> require(String path, int permissions) {
+    return requireReach(path).thenCompose(reached -> requireOwn(path, permissions));
+  }
+
+  private CompletableFuture<List<Acl>> requireOwn(String path, int permissions) {
     return client.getAcl(path).thenCompose(acl -> require(path, acl.orThrow(), permissions));
+  }
+
+  CompletableFuture<Protections> protections() {
+    return protections.get();
+  }
+
+  /** Fails if {@code protect.subtrees} closes the path to the visitor, whether it exists or not. */
+  public CompletableFuture<Boolean> requireReach(String path) {
+    int endOfTop = path.indexOf('/', 1);
+    return endOfTop < 0
+        ? completedFuture(true)
+        : protections()
+            .thenCompose(
+                settings ->
+                    settings.has("subtrees")
+                        ? requireListable(path.substring(0, endOfTop), path)
+                        : completedFuture(true));
+  }
+
+  /**
+   * Fails unless the visitor could find the path by listing children, beginning with {@code top}.
+   *
+   * @param top the path or one of its ancestors
+   * @return false if an ancestor is missing
+   */
+  public CompletableFuture<Boolean> requireListable(String top, String path) {
+    if (top.length() >= path.length()) {
+      return completedFuture(true);
+    }
+    int end = path.indexOf('/', top.length() + 1);
+    String next = end < 0 ? path : path.substring(0, end);
+    return Problem.tolerating(requireOwn(top, Acl.READ), Kind.NO_NODE)
+        .thenCompose(acl -> acl.isEmpty() ? completedFuture(false) : requireListable(next, path));
+  }
+
+  /** Fails if the servers reserve a change of the znode, and only the console would pass. */
+  CompletableFuture<Boolean> requireUnreserved(String path, int permission) {
+    return protections()
+        .thenCompose(
+            settings -> {
+              TreeProtection rules =
+                  new TreeProtection(
+                      settings.has("root"), settings.has("snapshots"), settings.has("subtrees"));
+              boolean isReserved =
+                  permission == Acl.ADMIN
+                      ? rules.reservesAcl(path)
+                      : permission != Acl.READ && rules.reserves(path);
+              return isReserved ? requireAdministrator(path) : completedFuture(true);
+            });
+  }
+
+  private CompletableFuture<Boolean> requireAdministrator(String path) {
+    // A connection that can't read the root's ACL is no administrator's, so the server refuses it.
+    return Problem.tolerating(client.getAcl(Paths.ROOT).thenApply(Outcome::orThrow), Kind.FORBIDDEN)
+        .thenCombine(
+            identities(),
+            (rootAcl, ids) -> {
+              if (!ids.maySendReserved(rootAcl.orElse(List.of()))) {
+                throw Problem.of(ErrorCode.NO_AUTH, path);
+              }
+              return true;
+            });
+  }
+
+  /**
+   * Returns the ACL for a new znode: that of its nearest ancestor. A root in which every client may
+   * create passes on the open ACL, because its own only keeps applications from deleting each
+   * other.
+   */
+  public CompletableFuture<List<Acl>> inheritedAcl(String path) {
+    return nearestExisting(Paths.parent(path))
+        .thenCompose(
+            parent ->
+                require(parent, Acl.READ | Acl.ADMIN)
+                    .thenCompose(
+                        acl ->
+                            acl.equals(Acl.OPEN)
+                                    || parent.equals(Paths.ROOT)
+                                        && AclRules.permits(acl, Acl.CREATE, List.of())
+                                ? completedFuture(Acl.OPEN)
+                                : identities().thenApply(ids -> ids.unmask(acl, parent))));
   }
 
   CompletableFuture<List<Acl>> require(String path, List<Acl> acl, int permissions) {
@@ -97,8 +189,9 @@ public final class GuardedClient {
 
   /** Like {@link #require} for each permission, but also fails where the server would refuse. */
   public CompletableFuture<Boolean> requireAhead(String path, List<Integer> permissions) {
-    return client
-        .getAcl(path)
+    return requireReach(Paths.child(path, "child"))
+        .thenCompose(reached -> requireUnreserved(path, Acl.CREATE))
+        .thenCompose(unreserved -> client.getAcl(path))
         .thenApply(Outcome::orThrow)
         .thenCombine(
             identities(),
@@ -168,9 +261,13 @@ public final class GuardedClient {
                             ids -> ids.maySend(acl, Acl.ADMIN) ? acl : Acls.withoutHashes(acl)));
   }
 
-  /** Whether a znode exists, which servers reveal to every client. */
+  /** Whether a znode exists, which servers reveal to every client. True for a closed path. */
   public CompletableFuture<Boolean> exists(String path) {
-    return Problem.tolerating(client.exists(path).thenApply(Optional::isPresent), Kind.FORBIDDEN)
+    return Problem.tolerating(
+            requireReach(path)
+                .thenCompose(reached -> client.exists(path))
+                .thenApply(Optional::isPresent),
+            Kind.FORBIDDEN)
         .thenApply(found -> found.orElse(true));
   }
 

@@ -71,6 +71,7 @@ public final class GuardedWriter {
         () -> {
           checkSize(List.of(Write.Create.persistent(path, null, acl)));
           reader.require(path, Acl.ADMIN).join();
+          reader.requireUnreserved(path, Acl.ADMIN).join();
           return await(client.setAcl(path, expand(acl, path), aversion)).orThrow();
         });
   }
@@ -108,11 +109,19 @@ public final class GuardedWriter {
   private void checkPermissions(List<Write> writes) {
     Map<String, CompletableFuture<List<Acl>>> acls = new HashMap<>();
     List<CompletableFuture<?>> checks = new ArrayList<>();
+    Map<String, CompletableFuture<Boolean>> reachByParent = new HashMap<>();
     for (Write write : writes) {
-      checks.add(
+      var acl =
           acls.computeIfAbsent(
-                  write.guardedBy(), path -> client.getAcl(path).thenApply(Outcome::orThrow))
-              .thenCompose(acl -> require(write, acl)));
+              write.guardedBy(), path -> client.getAcl(path).thenApply(Outcome::orThrow));
+      checks.add(
+          reachByParent
+              .computeIfAbsent(
+                  Paths.parent(write.path()), parent -> reader.requireReach(write.path()))
+              .thenCompose(
+                  reached -> reader.requireUnreserved(write.guardedBy(), write.permission()))
+              .thenCompose(unreserved -> acl)
+              .thenCompose(known -> require(write, known)));
       // A sequential znode gets another name, so its ACL says nothing about this path.
       if (write instanceof Write.Create create && !create.mode().isSequential()) {
         acls.put(create.path(), completedFuture(expand(create.acl(), create.path())));

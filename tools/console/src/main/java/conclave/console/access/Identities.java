@@ -1,15 +1,18 @@
 package conclave.console.access;
 
 import conclave.admin.subtree.Acls;
+import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.state.AclRules;
+import conclave.state.Administrators;
 import conclave.state.AuthSchemes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The ids that a server has given to a connection, divided by whom they belong to. The visitor has
@@ -29,6 +32,50 @@ public record Identities(List<Id> visitor, List<Id> console) {
     return isGranted(acl, permissions)
         || AclRules.permits(
             acl, permissions, visitor.stream().map(Acls::withoutHash).toList(), SCHEMES);
+  }
+
+  boolean isAdministrator(List<Acl> rootAcl) {
+    return Administrators.include(visitor, rootAcl, SCHEMES);
+  }
+
+  /** Like {@link #maySend}, for a request that servers reserve for administrators. */
+  boolean maySendReserved(List<Acl> rootAcl) {
+    List<Id> all = Stream.concat(visitor.stream(), console.stream()).toList();
+    boolean mayMatchAnySaslUser =
+        console.stream().anyMatch(Identities::isSasl)
+            && rootAcl.stream().anyMatch(entry -> isSasl(entry.id()));
+    return isAdministrator(rootAcl)
+        || !(mayMatchAnySaslUser || Administrators.include(all, rootAcl, SCHEMES));
+  }
+
+  /**
+   * Restores the visitor's password hash in an ACL that a server has masked.
+   *
+   * @throws Problem if the hash of another user is hidden
+   */
+  List<Acl> unmask(List<Acl> acl, String path) {
+    List<Acl> whole = new ArrayList<>();
+    for (Acl entry : acl) {
+      Id id = entry.id();
+      if (id.scheme().equals("digest") && id.equals(Acls.withoutHash(id))) {
+        id =
+            visitor.stream()
+                .filter(own -> Acls.withoutHash(own).equals(entry.id()))
+                .findFirst()
+                .orElseThrow(
+                    () ->
+                        Kind.INVALID_ACL.because(
+                            "The ACL of "
+                                + path
+                                + " can't be copied, because its password hashes are hidden from you. Give an ACL."));
+      }
+      whole.add(new Acl(entry.perms(), id));
+    }
+    return whole;
+  }
+
+  static boolean grantsAllToAnyone(List<Acl> acl) {
+    return Administrators.haveAllPermissions(List.of(), acl, SCHEMES);
   }
 
   public boolean isSuper() {
@@ -56,7 +103,7 @@ public record Identities(List<Id> visitor, List<Id> console) {
   }
 
   /** Replaces {@code auth} by the visitor's ids, because a server would add the console's. */
-  List<Acl> expand(List<Acl> acl, String path) {
+  public List<Acl> expand(List<Acl> acl, String path) {
     List<Id> own = visitor.stream().filter(id -> !id.scheme().equals("super")).toList();
     List<Acl> expanded = new ArrayList<>();
     for (Acl entry : acl) {

@@ -3,6 +3,7 @@ package conclave.console.access;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.target.Protections;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
@@ -31,9 +32,13 @@ public final class Visitors implements AutoCloseable {
 
   /**
    * @param servers returns the connection string for the next session
+   * @param protections returns the servers' settings
    */
-  public Visitors(Backend backend, Supplier<String> servers) {
-    connector = new Connector(backend, servers);
+  public Visitors(
+      Backend backend,
+      Supplier<String> servers,
+      Supplier<CompletableFuture<Protections>> protections) {
+    connector = new Connector(backend, servers, protections);
     pool = new ClientPool(connector);
   }
 

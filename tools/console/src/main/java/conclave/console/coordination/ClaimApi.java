@@ -14,6 +14,7 @@ import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
+import conclave.console.znodes.ZnodeJson;
 import conclave.http.Page;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
@@ -120,6 +121,7 @@ public final class ClaimApi {
     String path = call.path();
     ServiceInstance instance =
         instance(path, call.json().only("address", "port", "weight", "metadata"));
+    List<Acl> given = ZnodeJson.aclInQuery(call);
     return requireEntry(call, session, Paths.parent(path))
         .thenCompose(permitted -> Problem.tolerating(session.client().stat(path), Kind.NO_NODE))
         .thenCompose(
@@ -127,13 +129,18 @@ public final class ClaimApi {
               if (existing.filter(stat -> stat.ephemeralOwner() != session.id()).isPresent()) {
                 throw Problem.of(ErrorCode.NODE_EXISTS, path);
               }
-              return change(
-                  session,
-                  claims ->
-                      claims
-                          .register(path, instance)
-                          .orTimeout(Limits.REQUEST_MS, TimeUnit.MILLISECONDS));
+              return given.isEmpty()
+                  ? session.client().inheritedAcl(path)
+                  : session.client().identities().thenApply(ids -> ids.expand(given, path));
             })
+        .thenCompose(
+            acl ->
+                change(
+                    session,
+                    claims ->
+                        claims
+                            .register(path, instance, acl)
+                            .orTimeout(Limits.REQUEST_MS, TimeUnit.MILLISECONDS)))
         .thenApply(registered -> Replies.NO_CONTENT);
   }
 

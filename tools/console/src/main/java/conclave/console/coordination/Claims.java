@@ -7,6 +7,7 @@ import conclave.client.ConclaveException;
 import conclave.client.RefusedException;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
+import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.recipes.Contender;
 import conclave.recipes.Held;
@@ -198,14 +199,16 @@ final class Claims {
     return latch == null ? completedFuture(null) : latch.resign();
   }
 
-  CompletableFuture<Void> register(String path, ServiceInstance instance) {
+  /** An instance that is already registered keeps its ACL. */
+  CompletableFuture<Void> register(String path, ServiceInstance instance, List<Acl> acl) {
     services.values().removeIf(CompletableFuture::isCompletedExceptionally);
     CompletableFuture<ServiceRegistration> known = services.get(path);
     if (known != null) {
       return known.thenCompose(registration -> registration.update(instance));
     }
     ServiceDiscovery discovery = new ServiceDiscovery(client, Paths.parent(Paths.parent(path)));
-    return claim(services, path, () -> discovery.register(instance)).thenAccept(registration -> {});
+    return claim(services, path, () -> discovery.register(instance, acl))
+        .thenAccept(registration -> {});
   }
 
   CompletableFuture<Void> withdraw(String path) {

@@ -1,7 +1,7 @@
 package conclave.console.ensemble;
 
-import conclave.console.access.Administrators;
 import conclave.console.access.GuardedClient;
+import conclave.console.access.Overseers;
 import conclave.console.ensemble.MemberClients.Connection;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
@@ -75,13 +75,13 @@ public final class ClientsApi {
     }
   }
 
-  private final Administrators administrators;
+  private final Overseers overseers;
   private final Members members;
   private SoftReference<@Nullable Census> latest = new SoftReference<>(null);
   private long staleAtNanos;
 
-  public ClientsApi(Administrators administrators, Members members) {
-    this.administrators = administrators;
+  public ClientsApi(Overseers overseers, Members members) {
+    this.overseers = overseers;
     this.members = members;
   }
 
@@ -91,7 +91,7 @@ public final class ClientsApi {
   }
 
   private Page list(Call call) {
-    administrators.require(call);
+    overseers.require(call);
     Census census = census(call.memory());
     TextMatch match = new TextMatch(call.query().text("contains", ""));
     Set<String> ids = Set.copyOf(call.exchange().request().parameters("session"));
@@ -124,7 +124,7 @@ public final class ClientsApi {
   }
 
   private Page read(Call call) {
-    GuardedClient client = administrators.require(call);
+    GuardedClient client = overseers.require(call);
     long id = call.query().hex("session");
     Census census = census(call.memory());
     return Replies.object(
@@ -146,10 +146,7 @@ public final class ClientsApi {
             .map(
                 path ->
                     GuardedClient.ifVisible(
-                        client
-                            .nearestExisting(Paths.parent(path))
-                            .thenCompose(client::stat)
-                            .thenApply(stat -> path)))
+                        client.requireListable(Paths.ROOT, path).thenApply(exists -> path)))
             .toList();
     return checks.stream().flatMap(check -> check.join().stream()).toList();
   }

@@ -86,6 +86,11 @@ public final class Members {
         .orElse(0L);
   }
 
+  /** Returns the first answer of any member. */
+  <T> CompletableFuture<Optional<T>> first(Function<Member, Optional<T>> query) {
+    return CompletableFuture.supplyAsync(() -> Queries.first(all(), query), threads);
+  }
+
   /** Queries all members concurrently. Blocks. */
   <T> List<T> ask(Function<Member, T> query) {
     var answers =

@@ -122,7 +122,7 @@ public final class EventApi {
     }
 
     private CompletableFuture<GuardedClient> watch(GuardedClient client) {
-      VisibleChanges changes = new VisibleChanges(client, this);
+      VisibleChanges changes = new VisibleChanges(client, topic.paths(), this);
       return CompletableFuture.allOf(
               topic.paths().stream()
                   .map(

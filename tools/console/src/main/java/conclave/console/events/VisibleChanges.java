@@ -1,7 +1,6 @@
 package conclave.console.events;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
+import conclave.admin.subtree.TreePaths;
 import conclave.client.WatchEvent;
 import conclave.client.WatchListener;
 import conclave.console.access.GuardedClient;
@@ -10,7 +9,9 @@ import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -36,11 +37,13 @@ final class VisibleChanges implements WatchListener {
   private record Unchecked(WatchEvent event, CompletableFuture<Visibility> visibility) {}
 
   private final GuardedClient client;
+  private final Set<String> watched;
   private final Sink sink;
   private final Deque<Unchecked> unchecked = new ArrayDeque<>();
   private boolean hasDropped;
 
-  VisibleChanges(GuardedClient client, Sink sink) {
+  VisibleChanges(GuardedClient client, Set<String> watched, Sink sink) {
+    this.watched = watched;
     this.client = client;
     this.sink = sink;
   }
@@ -49,37 +52,37 @@ final class VisibleChanges implements WatchListener {
   public void changed(WatchEvent event) {
     hasDropped |= unchecked.size() >= MOST_UNCHECKED;
     if (!hasDropped) {
-      // A deleted znode has no ACL, but a reader of its parent could see its name.
-      CompletableFuture<Visibility> visibility =
-          visibility(event.path())
-              .thenCompose(
-                  own ->
-                      own == Visibility.UNKNOWN
-                          ? visibility(Paths.parent(event.path()))
-                              .thenApply(VisibleChanges::byParent)
-                          : completedFuture(own));
+      CompletableFuture<Visibility> visibility = visibility(event.path());
       unchecked.add(new Unchecked(event, visibility));
       visibility.thenRun(this::passOn);
     }
   }
 
-  private static Visibility byParent(Visibility parent) {
-    return parent == Visibility.VISIBLE ? parent : Visibility.UNKNOWN;
-  }
-
+  /** A deleted znode has no ACL, but a visitor who can list its parent could see its name. */
   private CompletableFuture<Visibility> visibility(String path) {
-    return client
-        .require(path, Acl.READ)
+    return Problem.tolerating(client.require(path, Acl.READ), Kind.NO_NODE)
+        .thenCompose(
+            own ->
+                client.requireListable(
+                    own.isPresent() ? watchedAbove(path) : watchedAbove(Paths.parent(path)), path))
         .handleAsync(
-            (acl, failure) -> {
+            (isListable, failure) -> {
               if (failure == null) {
-                return Visibility.VISIBLE;
+                return isListable ? Visibility.VISIBLE : Visibility.UNKNOWN;
               }
               return Problem.of(failure).kind() == Kind.FORBIDDEN
                   ? Visibility.HIDDEN
                   : Visibility.UNKNOWN;
             },
             client.unguarded().executor());
+  }
+
+  /** Returns the nearest path that the visitor has named, or else the path itself. */
+  private String watchedAbove(String path) {
+    return watched.stream()
+        .filter(each -> TreePaths.contains(each, path))
+        .max(Comparator.comparingInt(String::length))
+        .orElse(path);
   }
 
   @Override

@@ -2,26 +2,41 @@ package conclave.console.history;
 
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
+import conclave.console.web.Kind;
+import conclave.console.web.Problem;
 import conclave.history.Changes;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /**
  * Decides whose past a visitor may see. A znode is often created open and protected afterwards, so
- * an ACL that shuts the visitor out also hides the earlier changes, even after a deletion.
+ * an ACL that shuts the visitor out also hides the earlier changes, even after a deletion. That
+ * includes the changes below the znode, whatever their ACLs are.
  */
 final class AclHistory implements Changes.Listener<Changes.OfZnode> {
   private final Identities ids;
+  private final Predicate<String> isListed;
   private final Changes.Listener<Changes.OfZnode> next;
   private final Set<String> protectedLater = new HashSet<>();
 
-  AclHistory(Identities ids, Changes.Listener<Changes.OfZnode> next) {
+  /** The last zxid at which a znode was closed, if it was opened or deleted then. */
+  private final Map<String, Long> closedUntil = new HashMap<>();
+
+  /**
+   * @param isListed selects the changes for {@code next}; this listener needs their ancestors, too
+   */
+  AclHistory(Identities ids, Predicate<String> isListed, Changes.Listener<Changes.OfZnode> next) {
     this.ids = ids;
+    this.isListed = isListed;
     this.next = next;
   }
 
@@ -31,7 +46,15 @@ final class AclHistory implements Changes.Listener<Changes.OfZnode> {
         && !ids.isGranted(change.after().acl(), Acl.READ)) {
       protectedLater.add(change.path());
     }
-    next.changed(header, change);
+    boolean mayEndClosure =
+        change.operation() == Changes.Operation.SET_ACL
+            || change.operation() == Changes.Operation.DELETE;
+    if (mayEndClosure && !ids.isGranted(change.before().acl(), Acl.READ)) {
+      closedUntil.put(change.path(), header.zxid());
+    }
+    if (isListed.test(change.path())) {
+      next.changed(header, change);
+    }
   }
 
   @Override
@@ -44,22 +67,27 @@ final class AclHistory implements Changes.Listener<Changes.OfZnode> {
     next.branch(description);
   }
 
-  boolean wasReadable(Changes.OfZnode change) {
-    return wasReadable(change.path(), change.before().acl())
-        && wasReadable(change.path(), change.after().acl());
+  boolean wasReadable(Changes.OfZnode change, long zxid) {
+    return wasReadable(change.path(), change.before().acl(), zxid)
+        && wasReadable(change.path(), change.after().acl(), zxid);
   }
 
-  boolean wasReadable(String path, List<Acl> acl) {
+  /** Ancestors that are still closed don't count here; see {@link #isReadableNow}. */
+  boolean wasReadable(String path, List<Acl> acl, long sinceZxid) {
+    for (String below = path; !below.equals(Paths.ROOT); below = Paths.parent(below)) {
+      if (closedUntil.getOrDefault(Paths.parent(below), -1L) >= sinceZxid) {
+        return false;
+      }
+    }
     return ids.isGranted(acl, Acl.READ) && !protectedLater.contains(path);
   }
 
-  /** Whether the visitor may read the znode and list its name, as far as these exist. Blocks. */
-  static boolean isReadableNow(GuardedClient client, String path) {
-    return Stream.of(path, Paths.parent(path))
-        .allMatch(
-            each ->
-                GuardedClient.ifVisible(client.nearestExisting(each).thenCompose(client::stat))
-                    .join()
-                    .isPresent());
+  /** Whether the visitor may read the znode and list its ancestors, as far as these exist. */
+  static CompletableFuture<Boolean> isReadableNow(GuardedClient client, String path) {
+    var readable =
+        client
+            .requireListable(Paths.ROOT, path)
+            .thenCompose(listable -> Problem.tolerating(client.stat(path), Kind.NO_NODE));
+    return Problem.tolerating(readable, Kind.FORBIDDEN).thenApply(Optional::isPresent);
   }
 }

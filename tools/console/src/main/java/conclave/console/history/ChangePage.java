@@ -85,9 +85,8 @@ final class ChangePage<T> implements Changes.Listener<T> {
     notes.add(text);
   }
 
-  Page page(Predicate<T> isVisible, Function<Entry<T>, Object> json) {
-    List<Object> changes =
-        newestFirst.stream().filter(entry -> isVisible.test(entry.change())).map(json).toList();
+  Page page(Predicate<Entry<T>> isVisible, Function<Entry<T>, Object> json) {
+    List<Object> changes = newestFirst.stream().filter(isVisible).map(json).toList();
     return Replies.object(
         "changes",
         changes,

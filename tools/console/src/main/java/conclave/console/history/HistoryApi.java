@@ -22,6 +22,7 @@ import conclave.protocol.TxnHeader;
 import conclave.recipes.json.Json;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -47,20 +48,25 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
     Identities ids = client.identities().join();
     ChangePage<Changes.OfZnode> changes =
         newPage(call, change -> length(change.before().data()) + length(change.after().data()));
-    AclHistory acls = new AclHistory(ids, changes);
-    ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
-    Changes.ofZnodes(
-        reach,
+    client.requireReach(top).join();
+    Predicate<String> isListed =
         path ->
             !path.equals(Paths.KEYS)
                 && (path.equals(top)
                     || isRecursive
                         && TreePaths.contains(top, path)
-                        && !path.equals(Paths.ZOOKEEPER)),
+                        && !path.equals(Paths.ZOOKEEPER));
+    AclHistory acls = new AclHistory(ids, isListed, changes);
+    ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
+    Changes.ofZnodes(
+        reach,
+        isListed.or(path -> TreePaths.contains(path, top) || path.equals(Paths.ZOOKEEPER)),
         acls);
     reach.shortfall().ifPresent(changes::note);
     return changes.page(
-        change -> acls.wasReadable(change) && AclHistory.isReadableNow(client, change.path()),
+        entry ->
+            acls.wasReadable(entry.change(), entry.header().zxid())
+                && AclHistory.isReadableNow(client, entry.change().path()).join(),
         entry ->
             json(
                 entry.header(),

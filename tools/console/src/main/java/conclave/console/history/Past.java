@@ -2,8 +2,8 @@ package conclave.console.history;
 
 import conclave.admin.keys.KeyText;
 import conclave.admin.text.InvalidTextException;
-import conclave.console.access.Administrators;
 import conclave.console.access.GuardedClient;
+import conclave.console.access.Overseers;
 import conclave.console.keys.Gateway;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives administrators access to the archive, one request at a time. */
 public record Past(
-    @Nullable Archive archive, Administrators administrators, Gateway gateway, Executor thread) {
+    @Nullable Archive archive, Overseers overseers, Gateway gateway, Executor thread) {
   interface Handler {
     Page serve(Call call, Archive archive, GuardedClient client) throws HistoryException;
   }
@@ -31,7 +31,7 @@ public record Past(
             throw Kind.NOT_CONFIGURED.because(
                 "The console has no logs. Start it with --from, or inside a server.");
           }
-          GuardedClient client = administrators.require(call);
+          GuardedClient client = overseers.require(call);
           if (archive instanceof BoundedArchive bounded) {
             call.memory().reserve(bounded.maxStateBytes());
           }

@@ -102,7 +102,7 @@ public record UndoApi(Past past, Visitors visitors) {
     if (ids.isSuper()) {
       return;
     }
-    AclHistory acls = new AclHistory(ids, (header, change) -> {});
+    AclHistory acls = new AclHistory(ids, path -> false, (header, change) -> {});
     Changes.ofZnodes(
         archive, path -> TreePaths.contains(top, path) || TreePaths.contains(path, top), acls);
     if (!isPermitted(client, acls, top, plan)) {
@@ -114,6 +114,7 @@ public record UndoApi(Past past, Visitors visitors) {
   private static boolean isPermitted(GuardedClient client, AclHistory acls, String top, Plan plan) {
     Identities ids = client.identities().join();
     Map<String, List<Acl>> known = new HashMap<>();
+    Map<String, Boolean> listable = new HashMap<>();
     // Within the subtree, a writer with ADMIN grants itself the other permissions for a while.
     BiPredicate<String, Integer> permits =
         (path, permission) ->
@@ -123,6 +124,8 @@ public record UndoApi(Past past, Visitors visitors) {
                 permission | (TreePaths.contains(top, path) ? Acl.ADMIN : 0));
     for (Change change : plan) {
       String path = change.path();
+      listable.computeIfAbsent(
+          Paths.parent(path), parent -> client.requireListable(Paths.ROOT, path).join());
       for (Action action : change.actions()) {
         boolean mayWrite =
             switch (action) {
@@ -132,7 +135,7 @@ public record UndoApi(Past past, Visitors visitors) {
               case SET_DATA -> permits.test(path, Acl.WRITE);
               case SET_COUNTER -> permits.test(path, Acl.CREATE);
             };
-        if (!mayWrite || !acls.wasReadable(path, change.wanted().acl())) {
+        if (!mayWrite || !acls.wasReadable(path, change.wanted().acl(), 0)) {
           return false;
         }
         if (action == Action.CREATE || action == Action.SET_ACL) {
@@ -140,7 +143,8 @@ public record UndoApi(Past past, Visitors visitors) {
         }
       }
     }
-    return skipped(plan).keySet().stream().allMatch(path -> AclHistory.isReadableNow(client, path));
+    return skipped(plan).keySet().stream()
+        .allMatch(path -> AclHistory.isReadableNow(client, path).join());
   }
 
   private Page undo(Call call, Archive archive) throws HistoryException {

@@ -14,8 +14,11 @@ import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.http.Page;
 import conclave.protocol.Acl;
+import conclave.protocol.Paths;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 
 /** Applies several operations atomically. */
@@ -38,9 +41,23 @@ public final class TransactionApi {
     GuardedClient client = visitors.client(call);
     GuardedWriter writer = client.writer();
     List<Write> writes = new ArrayList<>();
+    Map<String, List<Acl>> aclOfChildren = new HashMap<>();
     for (Fields operation : operations) {
       try {
-        writes.add(parse(call, client, operation));
+        Write write = parse(call, client, operation);
+        if (write instanceof Write.Create create) {
+          List<Acl> acl =
+              operation.has("acl")
+                  ? create.acl()
+                  : aclOfChildren.computeIfAbsent(
+                      Paths.parent(create.path()),
+                      parent -> client.inheritedAcl(create.path()).join());
+          if (!create.mode().isSequential()) {
+            aclOfChildren.put(create.path(), acl);
+          }
+          write = create.with(acl);
+        }
+        writes.add(write);
       } catch (Problem | CompletionException e) {
         throw Problem.of(e).with("index", writes.size());
       }
@@ -63,7 +80,7 @@ public final class TransactionApi {
               call,
               path,
               operation.data(),
-              operation.has("acl") ? ZnodeJson.parseAcl(operation) : Acl.OPEN,
+              operation.has("acl") ? ZnodeJson.parseAcl(operation) : List.of(),
               operation.only("op", "path", "data", "dataBase64", "acl", "mode", "ttlMs"));
       case "set" ->
           new Write.SetData(

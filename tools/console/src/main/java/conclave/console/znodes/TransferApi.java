@@ -49,6 +49,7 @@ public final class TransferApi {
 
   private Page importAll(Call call) {
     Existing policy = call.query().choice("existing", Existing.FAIL);
+    visitors.client(call).requireReach(call.path()).join();
     try (ExportContent content = parse(call);
         Import job =
             new Import(

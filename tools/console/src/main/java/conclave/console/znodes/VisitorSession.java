@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.TreeSession;
 import conclave.admin.subtree.Write;
+import conclave.admin.subtree.Znode;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.Node;
@@ -22,6 +23,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Stat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,16 @@ public final class VisitorSession implements TreeSession {
   @Override
   public CompletableFuture<?> requireRead(String path) {
     return checksReads ? guarded.require(path, Acl.READ) : completedFuture(path);
+  }
+
+  @Override
+  public CompletableFuture<Optional<Znode>> find(String path) {
+    return unless(guarded.requireReach(path), ErrorCode.NO_AUTH)
+        .thenCompose(
+            reached ->
+                reached.isPresent()
+                    ? TreeSession.super.find(path)
+                    : completedFuture(Optional.of(Znode.withoutData(path, List.of(), null))));
   }
 
   @Override

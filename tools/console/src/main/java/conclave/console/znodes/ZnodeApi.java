@@ -93,16 +93,20 @@ public final class ZnodeApi {
   }
 
   private Page create(Call call) {
-    List<Acl> acl =
-        call.exchange().request().parameters("acl").stream().map(ZnodeJson::parseEntry).toList();
-    Write.Create create =
-        creation(
-            call, call.uncheckedPath(), call.body(), acl.isEmpty() ? Acl.OPEN : acl, call.query());
+    Write.Create given =
+        creation(call, call.uncheckedPath(), call.body(), ZnodeJson.aclInQuery(call), call.query());
     GuardedClient client = visitors.client(call);
+    Write.Create create = given.acl().isEmpty() ? inheriting(client, given) : given;
     TransactionOutcome.Result result =
         call.isSet("parents") ? createWithParents(client, create) : client.writer().apply(create);
     call.audit().add("createZnode", result.path());
     return tagged(Replies.json(201, ZnodeJson.result(result)), result.stat());
+  }
+
+  private static Write.Create inheriting(GuardedClient client, Write.Create create) {
+    // The parent or its ACL may be newer than this server's tree.
+    return create.with(
+        client.sync().thenCompose(synced -> client.inheritedAcl(create.path())).join());
   }
 
   /** Validates a creation whose {@code mode} and {@code ttlMs} are in {@code options}. */

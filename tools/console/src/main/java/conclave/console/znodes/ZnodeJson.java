@@ -1,6 +1,7 @@
 package conclave.console.znodes;
 
 import conclave.client.TransactionOutcome;
+import conclave.console.web.Call;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
 import conclave.console.web.Replies;
@@ -86,6 +87,11 @@ public final class ZnodeJson {
   }
 
   /** Reads {@code scheme:id:permissions}. */
+  /** Returns the entries of the parameter {@code acl}; none if it is missing. */
+  public static List<Acl> aclInQuery(Call call) {
+    return call.exchange().request().parameters("acl").stream().map(ZnodeJson::parseEntry).toList();
+  }
+
   static Acl parseEntry(String text) {
     int first = text.indexOf(':');
     int last = text.lastIndexOf(':');

@@ -17,7 +17,11 @@ const MODES = {
   container: "Container",
   "persistent-with-ttl": "With a time to live",
 };
-const ACLS = { "": "Every client", "auth::cdrwa": "Only my login" };
+const ACLS = {
+  "": "As the parent",
+  "world:anyone:cdrwa": "Every client",
+  "auth::cdrwa": "Only my login",
+};
 const EXISTING = { fail: "Import nothing", skip: "Keep it", overwrite: "Overwrite it" };
 
 /** @param {Props} props */

@@ -1,5 +1,6 @@
 package conclave.console.access;
 
+import conclave.admin.target.Protections;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
@@ -10,15 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Decides who may see the history and other clients. ACLs may be in use deeper in the tree than
- * this class looks, so callers still check each znode's.
+ * Decides who may see the history and other clients. These are the administrators, and every
+ * visitor of an open server. ACLs may be in use deeper in the tree than this class looks, so
+ * callers still check each znode's.
  *
  * @param isEtcdRoot whether etcd's users are disabled, or the visitor has their role root
  */
-public record Administrators(Visitors visitors, Predicate<Call> isEtcdRoot) {
+public record Overseers(Visitors visitors, Predicate<Call> isEtcdRoot) {
   /** Returns the client of a visitor who is an administrator, and refuses others. Blocks. */
   public GuardedClient require(Call call) {
     GuardedClient client = visitors.client(call);
@@ -26,10 +28,11 @@ public record Administrators(Visitors visitors, Predicate<Call> isEtcdRoot) {
     if (ids.isSuper()) {
       return client;
     }
-    if (!ownsTree(client, ids)) {
+    Optional<List<Acl>> root = GuardedClient.ifVisible(client.acl(Paths.ROOT)).join();
+    if (root.filter(acl -> ids.isAdministrator(acl) || isOpenServer(client, acl)).isEmpty()) {
       throw Kind.FORBIDDEN.because(
           "This is for administrators. Log in as the super user, or as a user with all"
-              + " permissions on / and its children.");
+              + " permissions on /.");
     }
     if (!isEtcdRoot.test(call)) {
       throw Kind.FORBIDDEN.because(
@@ -39,29 +42,23 @@ public record Administrators(Visitors visitors, Predicate<Call> isEtcdRoot) {
   }
 
   /** Applications often protect only their own top znode, so an open root proves nothing. */
-  private static boolean ownsTree(GuardedClient client, Identities ids) {
-    Optional<List<Acl>> root =
-        GuardedClient.ifVisible(client.acl(Paths.ROOT)).join().filter(acl -> grantsAll(ids, acl));
-    if (root.isEmpty() || !root.get().containsAll(Acl.OPEN)) {
-      return root.isPresent();
+  private static boolean isOpenServer(GuardedClient client, List<Acl> rootAcl) {
+    Protections protections = client.protections().join();
+    if (!Identities.grantsAllToAnyone(rootAcl)
+        || Stream.of("root", "subtrees", "commands").anyMatch(protections::has)) {
+      return false;
     }
     var checks =
         client.firstPage(Paths.ROOT, Limits.PAGE_ITEMS).join().names().stream()
-            .map(name -> ownsIfExists(client, ids, Paths.child(Paths.ROOT, name)))
+            .map(name -> isOpenIfExists(client, Paths.child(Paths.ROOT, name)))
             .toList();
     return checks.stream().allMatch(CompletableFuture::join);
   }
 
-  private static CompletableFuture<Boolean> ownsIfExists(
-      GuardedClient client, Identities ids, String path) {
-    var owns =
+  private static CompletableFuture<Boolean> isOpenIfExists(GuardedClient client, String path) {
+    var isOpen =
         Problem.tolerating(client.acl(path), Kind.NO_NODE)
-            .thenApply(acl -> grantsAll(ids, acl.orElse(Acl.OPEN)));
-    return Problem.tolerating(owns, Kind.FORBIDDEN).thenApply(known -> known.orElse(false));
-  }
-
-  private static boolean grantsAll(Identities ids, List<Acl> acl) {
-    return IntStream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
-        .allMatch(permission -> ids.isGranted(acl, permission));
+            .thenApply(acl -> Identities.grantsAllToAnyone(acl.orElse(Acl.OPEN)));
+    return Problem.tolerating(isOpen, Kind.FORBIDDEN).thenApply(known -> known.orElse(false));
   }
 }

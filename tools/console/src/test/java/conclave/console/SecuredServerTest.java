@@ -1,0 +1,143 @@
+package conclave.console;
+
+import static conclave.console.Api.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.admin.target.Target;
+import conclave.client.ClientOptions;
+import conclave.client.TlsOptions;
+import conclave.console.access.Backend;
+import conclave.console.ensemble.Member;
+import conclave.harness.Certificates;
+import conclave.protocol.HostPort;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A console with a certificate, which may be the administrator's. */
+@Tag("full")
+class SecuredServerTest {
+  private static final String[] PROTECTED = {
+    "X509AuthenticationProvider.superUser=CN=admin",
+    "protect.root=true",
+    "protect.subtrees=true",
+    "protect.commands=true"
+  };
+
+  @TempDir static Path dir;
+  private static Path keys;
+  private static Path trust;
+  private static TlsOptions tls;
+  @AutoClose private Fixture fixture;
+
+  @BeforeAll
+  static void makeCertificate() throws Exception {
+    keys = Certificates.keyStore(dir.resolve("admin.p12"), "CN=admin", "ip:127.0.0.1");
+    trust = Certificates.trusting(dir.resolve("trust.p12"), "PKCS12", keys);
+    KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
+    own.init(Certificates.load(keys), Certificates.PASSWORD.toCharArray());
+    TrustManagerFactory trusted = TrustManagerFactory.getInstance("PKIX");
+    trusted.init(Certificates.load(trust));
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(own.getKeyManagers(), trusted.getTrustManagers(), null);
+    tls = new TlsOptions(context, true);
+  }
+
+  private Api start(boolean knowsMembers, String... settings) {
+    Stream<String> secure =
+        Stream.of(
+            "secureClientPort=0",
+            "secureClientPortAddress=127.0.0.1",
+            "ssl.keyStore.location=" + keys,
+            "ssl.keyStore.password=" + Certificates.PASSWORD,
+            "ssl.trustStore.location=" + trust,
+            "ssl.trustStore.password=" + Certificates.PASSWORD);
+    fixture = new Fixture(Stream.concat(secure, Stream.of(settings)).toArray(String[]::new));
+    HostPort port = new HostPort("127.0.0.1", fixture.server.server().secureClientPort());
+    Target own = Target.of(port.toString(), ClientOptions.defaults().withTls(tls));
+    return fixture.open(
+        ConsoleOptions.Port.onLoopback(0),
+        new Backend(own, "SHA1", 0xfffff),
+        knowsMembers ? List.of(new Member(port, null, true)) : List.of());
+  }
+
+  @Test
+  void theSuperUserIsRecognisedWhereLoginsAreEnforced() {
+    Api api = start(true, "enforce.auth.enabled=true", "enforce.auth.schemes=digest");
+    api.as("app:a").post("znodes/app?acl=auth::cdrwa", "secret").ok();
+    Api root = api.as(Fixture.SUPER);
+    root.get("clients").ok();
+    assertThat(root.get("history/app").ok().text()).contains("secret");
+  }
+
+  @Test
+  void visitorsDoNotGetTheRightsOfTheAdministratorsCertificate() {
+    Api api = start(true, PROTECTED);
+    assertConfined(api);
+    Api root = api.as(Fixture.SUPER);
+    assertThat(root.get("clients").ok().json().list("silentServers")).isEmpty();
+    assertThat(root.get("history/app/open/a").ok().text()).contains("secret");
+  }
+
+  @Test
+  void aConsoleThatCannotLearnTheSettingsAppliesThem() {
+    assertConfined(start(false, PROTECTED));
+  }
+
+  @Test
+  void aPasswordOfTheSuperUserOpensAProtectedAdminServer() throws Exception {
+    start(true, "protect.commands=true");
+    HostPort port = new HostPort("127.0.0.1", fixture.server.server().secureClientPort());
+    Target target = Target.of(port.toString(), ClientOptions.defaults().withTls(tls));
+    assertThat(status(target, port)).isEqualTo(403);
+    assertThat(
+            status(
+                target.with(it -> it.withCredentials("digest", Fixture.SUPER.getBytes(UTF_8))),
+                port))
+        .isEqualTo(200);
+  }
+
+  private static int status(Target target, HostPort port) throws Exception {
+    try (var answer = target.adminServer(port, 60_000).orElseThrow().get("/tenants", 60_000)) {
+      return answer.status();
+    }
+  }
+
+  private static void assertConfined(Api api) {
+    Api root = api.as(Fixture.SUPER);
+    root.post("znodes/app?acl=digest:" + Api.encode(Fixture.digest("app:a")) + ":cdrw", "").ok();
+    root.post("znodes/public", "").ok();
+    api.as("app:a").post("znodes/app/open/a?parents&acl=world:anyone:cdrwa", "secret").ok();
+    api.post("znodes/public/a", "").ok();
+
+    Api eve = api.as("eve:x").inSession();
+    for (String path : List.of("/app/open", "/app/missing")) {
+      Stream.of("znodes", "children", "acls", "subtrees", "exports", "locks", "recipes", "history")
+          .forEach(kind -> eve.get(kind + path).refused("forbidden"));
+      eve.get("search" + path + "?text=secret&values").refused("forbidden");
+      eve.get("events?path=" + path).refused("forbidden");
+      eve.put("znodes" + path, "").refused("forbidden");
+      eve.put("locks" + path, "").refused("forbidden");
+      eve.post("znodes" + path + "/b?parents", "").refused("forbidden");
+      eve.post("imports" + path, api.get("exports/public").ok().text()).refused("forbidden");
+      eve.delete("subtrees" + path).refused("forbidden");
+    }
+    eve.post("znodes/mine", "").refused("forbidden");
+    eve.put("locks/mine", "").refused("forbidden");
+    eve.put("znodes/", "").refused("forbidden");
+    eve.put("acls/", json("{'acl':[{'scheme':'auth','permissions':'cdrwa'}]}"))
+        .refused("forbidden");
+    eve.put("quotas/public", json("{'count':1}")).refused("forbidden");
+    eve.delete("subtrees/public").refused("forbidden");
+    eve.get("clients").refused("forbidden");
+  }
+}
