@@ -38,8 +38,7 @@ final class KazooTest extends OneServer {
     }
   }
 
-  private static String runScript(Path folder, String resource, String... arguments)
-      throws Exception {
+  static String runScript(Path folder, String resource, String... arguments) throws Exception {
     assertTrue(
         Files.isExecutable(Path.of(PYTHON))
             && run(folder, PYTHON, "-c", "import kazoo").equals("0\n"),
