@@ -4,17 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import conclave.harness.EveryOperation;
 import conclave.harness.LogLines;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
-import conclave.protocol.ChildFilter;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
-import conclave.protocol.Stat;
 import conclave.server.auth.Identities;
 import java.io.IOException;
 import java.net.Socket;
@@ -26,7 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +41,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 class ProtectedTreeTest {
   private static final AtomicInteger APPLICATIONS = new AtomicInteger();
-  private static final Stat ANY_STAT = new Stat(-1, -1, -1, -1, -1, -1, -1, -1, -1, -1, -1);
   private static final Set<OpCode> CHECKS =
       Set.of(OpCode.CHECK, OpCode.CHECK_STAT, OpCode.CHECK_NOT_EXISTS);
 
@@ -94,44 +91,8 @@ class ProtectedTreeTest {
     }
   }
 
-  /** Has no default, so a new operation doesn't compile without an entry. */
-  private static @Nullable Request request(OpCode op, String path) {
-    return switch (op) {
-      case CREATE, CREATE2, CREATE_IF_NOT_EXISTS -> create(op, path, CreateMode.PERSISTENT, 0);
-      case CREATE_CONTAINER -> create(op, path, CreateMode.CONTAINER, 0);
-      case CREATE_TTL -> create(op, path, CreateMode.PERSISTENT_WITH_TTL, 600_000);
-      case DELETE -> new Request.Delete(path, -1);
-      case TRY_REMOVE -> new Request.TryRemove(path, -1);
-      case REMOVE_RECURSIVE -> new Request.RemoveRecursive(path, 100);
-      case SET_DATA -> new Request.SetData(path, new byte[1], -1);
-      case SET_ACL -> new Request.SetAcl(path, Acl.OPEN, -1);
-      case CHECK -> new Request.Check(path, -1);
-      case CHECK_STAT -> new Request.CheckStat(path, -1, ANY_STAT);
-      case CHECK_NOT_EXISTS -> new Request.CheckNotExists(path, -1);
-      case EXISTS -> new Request.Exists(path, false);
-      case GET_DATA -> new Request.GetData(path, false);
-      case GET_ACL -> new Request.GetAcl(path);
-      case GET_ALL_CHILDREN_NUMBER -> new Request.GetAllChildrenNumber(path);
-      case GET_CHILDREN, GET_CHILDREN2 -> new Request.GetChildren(op, path, false);
-      case FILTERED_LIST, LIST_WITH_DATA ->
-          new Request.FilteredList(op, path, false, ChildFilter.ALL, true, true);
-      case LIST_RECURSIVE -> new Request.ListRecursive(path, 100);
-      case GET_CHILDREN_PAGE -> new Request.GetChildrenPage(path, false, "", 100, true);
-      case ADD_WATCH -> new Request.AddWatch(path, Request.AddWatch.PERSISTENT);
-      case CHECK_WATCHES, REMOVE_WATCHES -> new Request.Watches(op, path, 3);
-      // Each part is tried inside these.
-      case MULTI, MULTI_READ -> null;
-      // These have tests of their own; RECONFIG has it in ProtectionTest of the module state.
-      case SYNC, GET_EPHEMERALS, SET_WATCHES, SET_WATCHES2, RECONFIG -> null;
-      // These name no znode.
-      case PING, AUTH, SASL, WHO_AM_I, CLOSE_SESSION -> null;
-      // Clients can't send these.
-      case NOTIFICATION, ERROR, CREATE_SESSION, DELETE_CONTAINER -> null;
-    };
-  }
-
   static Stream<OpCode> operations() {
-    return Stream.of(OpCode.values()).filter(op -> request(op, "/a") != null);
+    return Stream.of(OpCode.values()).filter(op -> EveryOperation.on(op, "/a") != null);
   }
 
   static Stream<OpCode> changes() {
@@ -171,7 +132,7 @@ class ProtectedTreeTest {
     String path = op.createsZnode() ? inner + "/new" : inner;
     try (LogLines log = new LogLines(Level.INFO)) {
       for (RawClient client : List.of(other, owner)) {
-        client.call(request(op, path));
+        client.call(EveryOperation.on(op, path));
         // The line is written after the reply.
         client.ok(new Request.Sync("/"));
       }
@@ -224,12 +185,12 @@ class ProtectedTreeTest {
     owner.ok(new Request.AddWatch(inner, Request.AddWatch.PERSISTENT));
     owner.call(new Request.Exists(inner + "/later", true));
     owner.ok(new Request.GetChildren(OpCode.GET_CHILDREN, top + "/open", true));
-    admin.ok(request(OpCode.SET_DATA, inner));
+    admin.ok(EveryOperation.on(OpCode.SET_DATA, inner));
     assertThat(names(owner, new Request.GetEphemerals("/"))).containsExactly(inner + "/mine");
     assertThat(eventPaths(owner)).containsExactly(inner);
 
     admin.ok(new Request.SetAcl(top, only("other"), -1));
-    admin.ok(request(OpCode.SET_DATA, inner));
+    admin.ok(EveryOperation.on(OpCode.SET_DATA, inner));
     admin.ok(create(inner + "/later", Acl.OPEN));
     assertThat(names(owner, new Request.GetEphemerals("/"))).isEmpty();
     admin.ok(new Request.RemoveRecursive(top, 100));
@@ -261,7 +222,7 @@ class ProtectedTreeTest {
   private static List<ErrorCode> errors(RawClient client, OpCode op, String path)
       throws IOException {
     List<ErrorCode> errors = new ArrayList<>();
-    Request request = request(op, path);
+    Request request = EveryOperation.on(op, path);
     if (op.isClientRequest()) {
       errors.add(ErrorCode.of(client.call(request).error()));
     }

@@ -1,0 +1,148 @@
+package conclave.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.admin.target.HttpEndpoint;
+import conclave.admin.target.Target;
+import conclave.cli.common.TargetOptions;
+import conclave.harness.Await;
+import conclave.harness.ChildProcess;
+import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Runs the commands of the manual's pages on security in a directory. Their hosts become loopback
+ * addresses, and their ports free ones. Nothing else is changed.
+ */
+final class ManualEnsemble implements AutoCloseable {
+  final Path home;
+  final int clientPort = FreePorts.next();
+  final int etcdPort = FreePorts.next();
+  final int adminPort = FreePorts.next();
+  final int quorumPort = FreePorts.next();
+  final int electionPort = FreePorts.next();
+
+  /** The servers by their hosts. */
+  final Map<String, ChildProcess> servers = new LinkedHashMap<>();
+
+  private final List<ChildProcess> processes = new ArrayList<>();
+
+  /** A fenced block of a page. */
+  record Block(String language, List<String> lines) {}
+
+  ManualEnsemble(Path home) {
+    this.home = home;
+  }
+
+  static List<Block> blocks(String page) throws IOException {
+    return Pattern.compile("(?s)```(\\w+)\n(.*?)```")
+        .matcher(Files.readString(Path.of("../../docs", page)))
+        .results()
+        .map(each -> new Block(each.group(1), each.group(2).replace("\\\n", "").lines().toList()))
+        .toList();
+  }
+
+  /** Returns the line of a page that contains a text. */
+  static String line(String page, String text) throws IOException {
+    return blocks(page).stream()
+        .flatMap(block -> block.lines().stream())
+        .filter(line -> line.contains(text))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  static String host(int id) {
+    return "127.0.0." + id;
+  }
+
+  String localised(String text) {
+    return text.replaceAll("zk(\\d)\\.example\\.com", "127.0.0.$1")
+        .replace("backup.example.com", host(1))
+        .replace(":2888:3888", ":" + quorumPort + ":" + electionPort)
+        .replace("=2281", "=" + clientPort);
+  }
+
+  /** Runs a line to its end, and returns its output. A server continues in the background. */
+  String follow(String line) throws Exception {
+    if (line.startsWith("conclave server ")) {
+      servers.put(localised(line).replaceAll(".* |/zoo.cfg", ""), start(line));
+      return "";
+    }
+    if (!line.startsWith("conclave init ")) {
+      awaitServers();
+      return run(0, line);
+    }
+    return run(
+        0,
+        line
+            + " --client-port %d --etcd-port %d --admin-port %d --quorum-port %d --election-port %d"
+                .formatted(clientPort, etcdPort, adminPort, quorumPort, electionPort));
+  }
+
+  String run(int exitCode, String line) throws Exception {
+    ChildProcess process = start(line);
+    assertThat(process.awaitEnd()).as(() -> line + "\n" + process.log()).isEqualTo(exitCode);
+    return process.log();
+  }
+
+  ChildProcess start(String line) throws IOException {
+    List<String> words = List.of(localised(line).split(" +"));
+    assertThat(words.get(0)).isEqualTo("conclave");
+    List<String> command = Jvm.conclave();
+    command.addAll(words.subList(1, words.size()));
+    return start(command);
+  }
+
+  ChildProcess start(List<String> command) throws IOException {
+    ChildProcess process = new ChildProcess(home.resolve("process-" + processes.size() + ".log"));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
+    builder.environment().keySet().removeIf(name -> name.matches("(?i).*_proxy|CONCLAVE_.*"));
+    process.start(builder);
+    processes.add(process);
+    return process;
+  }
+
+  /** Waits until the probe of each running server succeeds, without TLS and credentials. */
+  void awaitServers() throws Exception {
+    for (Map.Entry<String, ChildProcess> server : servers.entrySet()) {
+      Await.until(server.getKey() + " is ready", 120_000, () -> isReady(server));
+    }
+  }
+
+  private boolean isReady(Map.Entry<String, ChildProcess> server) {
+    assertThat(server.getValue().alive()).as(server.getValue()::log).isTrue();
+    URI url = URI.create("http://" + server.getKey() + ":" + adminPort);
+    try (var response = new HttpEndpoint(url, null).get("/ready", 10_000)) {
+      return response.status() == 200;
+    } catch (IOException notYet) {
+      return false;
+    }
+  }
+
+  /** Returns the target of a profile in the directory. */
+  Target target(String profile) throws Exception {
+    return TargetOptions.ofProfile(home.resolve(profile), null);
+  }
+
+  /** Returns the audit lines of the servers that run. */
+  List<String> auditLines() {
+    return servers.values().stream()
+        .flatMap(server -> server.log().lines())
+        .filter(line -> line.contains("\toperation="))
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    processes.forEach(ChildProcess::close);
+  }
+}
