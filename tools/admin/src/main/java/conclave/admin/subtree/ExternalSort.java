@@ -25,6 +25,7 @@ public final class ExternalSort implements Iterable<String>, AutoCloseable {
   private record Head(String text, Supplier<@Nullable String> rest) {}
 
   private final Share share;
+  private final Share cursors;
   private final List<String> unwritten = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
   private @Nullable Spool file;
@@ -33,6 +34,7 @@ public final class ExternalSort implements Iterable<String>, AutoCloseable {
 
   ExternalSort(Memory memory) {
     share = new Share(memory);
+    cursors = new Share(memory);
   }
 
   void add(String text) {
@@ -66,6 +68,7 @@ public final class ExternalSort implements Iterable<String>, AutoCloseable {
     unwritten.clear();
     share.remove(unwrittenBytes);
     unwrittenBytes = 0;
+    cursors.add(Spool.BLOCK_BYTES);
   }
 
   @Override
@@ -107,6 +110,7 @@ public final class ExternalSort implements Iterable<String>, AutoCloseable {
   public void close() {
     unwritten.clear();
     share.close();
+    cursors.close();
     if (file != null) {
       file.close();
     }

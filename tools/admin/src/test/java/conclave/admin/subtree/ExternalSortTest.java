@@ -32,7 +32,7 @@ class ExternalSortTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {40_000, 1_000_000, 100_000_000})
+  @ValueSource(ints = {80_000, 1_000_000, 100_000_000})
   void sortsWithAnyNumberOfRuns(int limitBytes) {
     List<String> names =
         new Random(1).ints(3000, 0, 5000).mapToObj(i -> i + "水".repeat(i % 3)).toList();
