@@ -56,6 +56,9 @@ final class CopyTest {
   @Test
   @Tag("slow")
   void olderMembersApplyARaisedCounterAndLeadWithIt() throws Exception {
+    for (ReleaseBuild release : ReleaseBuild.values()) {
+      release.ensureBuilt();
+    }
     raiseAndLoseTheLeader("123AC");
   }
 
