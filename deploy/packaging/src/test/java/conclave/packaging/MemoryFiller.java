@@ -1,6 +1,6 @@
 package conclave.packaging;
 
-import conclave.admin.target.FourLetterWord;
+import conclave.admin.connection.FourLetterWord;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;

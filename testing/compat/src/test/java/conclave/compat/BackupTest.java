@@ -311,7 +311,7 @@ final class BackupTest {
 
   private static KeyClient gateway(ServerProcess server) {
     return KeyClient.of(
-        conclave.admin.target.Target.of(
+        conclave.admin.connection.Target.of(
             "http://127.0.0.1:" + server.spec().config().get(KeyLoad.PORT)));
   }
 

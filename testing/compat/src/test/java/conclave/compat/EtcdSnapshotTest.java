@@ -86,7 +86,8 @@ class EtcdSnapshotTest {
 
   private static void importAllButTheLastStep(EtcdStore store) throws Exception {
     KeyClient client =
-        KeyClient.of(conclave.admin.target.Target.of("http://127.0.0.1:" + store.ports().get(0)));
+        KeyClient.of(
+            conclave.admin.connection.Target.of("http://127.0.0.1:" + store.ports().get(0)));
     List<ImportStep> steps = ImportStep.of(EtcdSnapshotReader.read(snapshot).keyspace(), 150_000);
     for (ImportStep step : steps.subList(0, steps.size() - 1)) {
       client.importStep(step);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberChanges;
-import conclave.admin.target.FourLetterWord;
-import conclave.admin.target.Target;
+import conclave.admin.connection.FourLetterWord;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.harness.Await;

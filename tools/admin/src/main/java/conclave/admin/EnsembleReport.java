@@ -1,7 +1,7 @@
 package conclave.admin;
 
-import conclave.admin.target.Queries;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;

@@ -2,7 +2,7 @@ package conclave.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.DeadlineException;

@@ -1,6 +1,6 @@
 package conclave.admin;
 
-import conclave.admin.target.FourLetterWord;
+import conclave.admin.connection.FourLetterWord;
 import conclave.client.TlsOptions;
 import conclave.protocol.Zxid;
 import java.io.EOFException;

@@ -2,7 +2,7 @@ package conclave.cli;
 
 import static java.util.Objects.requireNonNullElse;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;

@@ -1,8 +1,8 @@
 package conclave.cli;
 
-import conclave.admin.target.Hosts;
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Hosts;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.Console;

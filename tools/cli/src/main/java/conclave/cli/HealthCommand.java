@@ -1,8 +1,8 @@
 package conclave.cli;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Queries;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;

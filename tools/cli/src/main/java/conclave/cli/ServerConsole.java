@@ -1,6 +1,6 @@
 package conclave.cli;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.Console;

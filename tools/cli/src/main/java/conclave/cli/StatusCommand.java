@@ -1,7 +1,7 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;

@@ -179,7 +179,7 @@ class ArchitectureTest {
         .that()
         .resideInAnyPackage(TOOLS)
         .and()
-        .resideOutsideOfPackage("conclave.admin.target")
+        .resideOutsideOfPackage("conclave.admin.connection")
         .should()
         .accessTargetWhere(describe("a connection is opened", ArchitectureTest::opensConnection))
         .check(classes);

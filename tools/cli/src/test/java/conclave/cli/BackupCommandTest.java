@@ -3,10 +3,10 @@ package conclave.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyChange;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyText;
-import conclave.admin.target.Target;
 import conclave.cli.common.Captured;
 import conclave.harness.ChildProcess;
 import conclave.harness.FreePorts;

@@ -4,11 +4,11 @@ import static conclave.cli.SubtreeTools.ANONYMOUS;
 import static conclave.cli.SubtreeTools.OWNER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.Target;
 import conclave.admin.subtree.Copy;
 import conclave.admin.subtree.DirectSession;
 import conclave.admin.subtree.Place;
 import conclave.admin.subtree.TreeSession;
-import conclave.admin.target.Target;
 import conclave.cli.common.Captured;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;

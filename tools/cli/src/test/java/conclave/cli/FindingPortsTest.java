@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.harness.Await;
 import conclave.harness.ClosedPort;
 import conclave.testkit.TestEnsemble;

@@ -3,7 +3,7 @@ package conclave.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.target.HttpEndpoint;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;

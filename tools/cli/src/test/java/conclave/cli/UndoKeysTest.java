@@ -2,7 +2,7 @@ package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.target.HttpEndpoint;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.text.Moment;
 import conclave.cli.common.Captured;
 import conclave.client.TlsOptions;

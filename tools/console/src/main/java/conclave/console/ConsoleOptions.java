@@ -1,6 +1,6 @@
 package conclave.console;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.web.SharedHeap;

@@ -3,8 +3,8 @@ package conclave.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;

@@ -2,7 +2,7 @@ package conclave.admin.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.HttpEndpoint;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.keyspace.Refusal;
 import conclave.recipes.json.Json;
 import java.io.IOException;

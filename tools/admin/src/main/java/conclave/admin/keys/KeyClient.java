@@ -1,7 +1,7 @@
 package conclave.admin.keys;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyException.Kind;
-import conclave.admin.target.Target;
 import conclave.keyspace.ImportStep;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;

@@ -1,8 +1,8 @@
 package conclave.admin.keys;
 
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyException.Kind;
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
 import conclave.client.ClientOptions;
 import conclave.keyspace.KeyRange;
 import java.io.IOException;

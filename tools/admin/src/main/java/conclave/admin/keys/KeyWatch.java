@@ -2,8 +2,8 @@ package conclave.admin.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.keys.KeyException.Kind;
-import conclave.admin.target.HttpEndpoint;
 import conclave.keyspace.Event;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.Refusal;

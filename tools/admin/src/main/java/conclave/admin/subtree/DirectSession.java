@@ -3,7 +3,7 @@ package conclave.admin.subtree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.ConnectString;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.keys.KeyException.Kind;
-import conclave.admin.target.HttpEndpoint;
 import conclave.client.ClientOptions;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -2,8 +2,8 @@ package conclave.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.Hosts;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Hosts;
+import conclave.admin.connection.Target;
 import conclave.backup.capture.DirectorySource;
 import conclave.backup.capture.EnsembleSource;
 import conclave.backup.capture.Source;

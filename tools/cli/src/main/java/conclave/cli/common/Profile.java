@@ -1,6 +1,6 @@
 package conclave.cli.common;
 
-import conclave.admin.target.HttpEndpoint;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.protocol.FileText;
 import java.io.IOException;
 import java.io.StringReader;

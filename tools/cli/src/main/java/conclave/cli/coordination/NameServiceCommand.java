@@ -2,7 +2,7 @@ package conclave.cli.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;

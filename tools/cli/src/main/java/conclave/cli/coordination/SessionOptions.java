@@ -1,6 +1,6 @@
 package conclave.cli.coordination;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.Explain;
@@ -48,16 +48,6 @@ public final class SessionOptions {
   /** Connects to the ensemble. */
   public ConclaveClient connect() throws CommandFailure {
     return TargetOptions.connect(target());
-  }
-
-  /** TEMPORARY */
-  public String servers() throws CommandFailure {
-    return target().servers();
-  }
-
-  /** TEMPORARY */
-  public ConclaveClient connect(String hosts) throws CommandFailure {
-    return TargetOptions.connect(target().at(hosts));
   }
 
   /** Converts the failure of a future to a message for the user. */

@@ -1,10 +1,10 @@
 package conclave.cli.copy;
 
+import conclave.admin.connection.Target;
 import conclave.admin.subtree.Copy;
 import conclave.admin.subtree.DirectSession;
 import conclave.admin.subtree.Place;
 import conclave.admin.subtree.PlanWriter;
-import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.Confirmation;
 import conclave.cli.common.ExitCode;

@@ -1,12 +1,12 @@
 package conclave.cli.history;
 
+import conclave.admin.connection.Target;
 import conclave.admin.subtree.DirectSession;
 import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.Plan;
 import conclave.admin.subtree.PlanWriter;
 import conclave.admin.subtree.SubtreeException;
 import conclave.admin.subtree.TreeSession;
-import conclave.admin.target.Target;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;

@@ -1,8 +1,8 @@
 package conclave.cli.history;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyChange;
 import conclave.admin.keys.KeyClient;
-import conclave.admin.target.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DataText;
 import conclave.history.HistoryException;

@@ -1,7 +1,7 @@
 package conclave.cli.member;
 
 import conclave.admin.MemberChanges;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;

@@ -2,9 +2,9 @@ package conclave.cli.recover;
 
 import conclave.admin.DataPosition;
 import conclave.admin.MemberStatus;
-import conclave.admin.target.Hosts;
-import conclave.admin.target.Queries;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Hosts;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.recover.SurvivorList.Address;

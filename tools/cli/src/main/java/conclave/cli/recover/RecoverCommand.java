@@ -1,6 +1,6 @@
 package conclave.cli.recover;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.backup.repository.Failures;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;

@@ -2,6 +2,9 @@ package conclave.cli.shell;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.Credentials;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.terminal.Console;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,5 +1,35 @@
 package conclave.cli.shell;
 
+import conclave.cli.shell.servers.ConfigCommand;
+import conclave.cli.shell.servers.ReconfigCommand;
+import conclave.cli.shell.servers.TopCommand;
+import conclave.cli.shell.session.CommandSet;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.subtrees.DelQuotaCommand;
+import conclave.cli.shell.subtrees.DeleteAllCommand;
+import conclave.cli.shell.subtrees.DiffCommand;
+import conclave.cli.shell.subtrees.ExportCommand;
+import conclave.cli.shell.subtrees.FindCommand;
+import conclave.cli.shell.subtrees.ImportCommand;
+import conclave.cli.shell.subtrees.ListQuotaCommand;
+import conclave.cli.shell.subtrees.SetQuotaCommand;
+import conclave.cli.shell.subtrees.TreeCommand;
+import conclave.cli.shell.watches.AddWatchCommand;
+import conclave.cli.shell.watches.PrintWatchesCommand;
+import conclave.cli.shell.watches.RemoveWatchesCommand;
+import conclave.cli.shell.watches.WatchCommand;
+import conclave.cli.shell.znodes.CreateCommand;
+import conclave.cli.shell.znodes.DeleteCommand;
+import conclave.cli.shell.znodes.EditCommand;
+import conclave.cli.shell.znodes.GetAclCommand;
+import conclave.cli.shell.znodes.GetAllChildrenNumberCommand;
+import conclave.cli.shell.znodes.GetCommand;
+import conclave.cli.shell.znodes.GetEphemeralsCommand;
+import conclave.cli.shell.znodes.LsCommand;
+import conclave.cli.shell.znodes.SetAclCommand;
+import conclave.cli.shell.znodes.SetCommand;
+import conclave.cli.shell.znodes.StatCommand;
+import conclave.cli.shell.znodes.SyncCommand;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +44,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** The commands of the shell, by name. */
-final class Commands {
+final class Commands implements CommandSet {
   /** Alternative names that users know from other shells and older versions of zkCli. */
   private static final Map<String, String> ALIASES =
       Map.of("rm", "delete", "rmr", "deleteall", "cat", "get", "?", "help");
@@ -86,7 +116,8 @@ final class Commands {
   }
 
   /** Returns the command with this name, ignoring case, or null. */
-  @Nullable CommandLine find(String name) {
+  @Override
+  public @Nullable CommandLine find(String name) {
     return has(name) ? made.computeIfAbsent(byName.floorKey(canonical(name)), this::make) : null;
   }
 
@@ -109,20 +140,16 @@ final class Commands {
   }
 
   /** The names of all commands, sorted. */
-  Set<String> names() {
+  @Override
+  public Set<String> names() {
     return Collections.unmodifiableSet(byName.keySet());
   }
 
   /** All commands, sorted by name. */
-  List<CommandSpec> all() {
+  @Override
+  public List<CommandSpec> all() {
     return byName.keySet().stream()
         .map(name -> made.computeIfAbsent(name, this::make).getCommandSpec())
         .toList();
-  }
-
-  /** Returns the usage line of a command in zkCli's format. */
-  static String usage(CommandSpec command) {
-    return (command.name() + " " + String.join("", command.usageMessage().customSynopsis()))
-        .strip();
   }
 }

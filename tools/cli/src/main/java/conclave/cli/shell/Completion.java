@@ -1,6 +1,7 @@
 package conclave.cli.shell;
 
 import conclave.cli.common.HelpLayout;
+import conclave.cli.shell.session.Shell;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
 import conclave.protocol.Paths;

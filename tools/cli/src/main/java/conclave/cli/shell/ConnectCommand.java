@@ -1,6 +1,9 @@
 package conclave.cli.shell;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.terminal.Console;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

@@ -2,12 +2,14 @@ package conclave.cli.shell;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.HelpLayout;
-import java.util.Locale;
+import conclave.cli.shell.session.CommandHelp;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.terminal.Console;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
 @Command(customSynopsis = "[command]", header = "List the commands, or show the help of one")
@@ -22,26 +24,14 @@ final class HelpCommand implements ShellCommand {
       if (found == null) {
         throw shell.wrong("unknown command " + command);
       }
-      explain(found.getCommandSpec(), shell);
+      CommandHelp.explain(found.getCommandSpec(), shell);
       return;
     }
     for (CommandSpec each : shell.commands().all()) {
       String name = each.name();
       shell.printStyled(
-          shell.console().style().strong(name) + Commands.usage(each).substring(name.length()));
+          shell.console().style().strong(name) + CommandHelp.usage(each).substring(name.length()));
       shell.print("    " + HelpLayout.summary(each));
-    }
-  }
-
-  /** Prints a command's usage, purpose and options. */
-  static void explain(CommandSpec command, Shell shell) throws Console.Stopped {
-    shell.print(Commands.usage(command));
-    shell.print("    " + HelpLayout.summary(command));
-    for (OptionSpec option : command.options()) {
-      String label = option.arity().max() == 0 ? "" : " " + option.paramLabel();
-      shell.print(
-          String.format(
-              Locale.ROOT, "    %-16s %s", option.longestName() + label, option.description()[0]));
     }
   }
 }

@@ -1,7 +1,12 @@
 package conclave.cli.shell;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.shell.session.Format;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.terminal.Console;
+import conclave.cli.shell.terminal.Style;
+import conclave.cli.shell.terminal.TerminalConsole;
 import conclave.client.ConclaveClient;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package conclave.cli.shell;
 
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
 import picocli.CommandLine.Command;
 
 @Command(header = "Close the session and exit the shell")

@@ -1,6 +1,6 @@
 package conclave.cli.shell;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
@@ -8,6 +8,10 @@ import conclave.cli.common.StandardOutput;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
 import conclave.cli.common.Tty;
+import conclave.cli.shell.session.Format;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.terminal.Console;
+import conclave.cli.shell.terminal.PipeConsole;
 import conclave.protocol.FileText;
 import java.io.BufferedReader;
 import java.io.IOException;

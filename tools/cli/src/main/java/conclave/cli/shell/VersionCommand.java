@@ -1,5 +1,8 @@
 package conclave.cli.shell;
 
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.terminal.Console;
 import conclave.recipes.json.Json;
 import picocli.CommandLine.Command;
 

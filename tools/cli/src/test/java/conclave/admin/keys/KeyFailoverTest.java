@@ -3,8 +3,8 @@ package conclave.admin.keys;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.harness.Await;
 import conclave.keyspace.Event;

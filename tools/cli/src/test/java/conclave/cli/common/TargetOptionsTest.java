@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.SaslOptions;
 import conclave.harness.Certificates;
 import java.net.URI;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.cli.common.Captured;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.shell.session.Format;
+import conclave.cli.shell.session.Shell;
 import conclave.client.SessionState;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.Relay;
@@ -199,7 +201,7 @@ class BadInputTest {
                 SERVER.connectString(),
                 "ls",
                 "/"))
-        .contains(file.toString(), "can't be read");
+        .contains(file.toString(), "does not exist");
     Files.writeString(file, "zookeeper.client.secure=true\n");
     assertThat(
             failing(

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.shell.servers.EnsembleText;
+import conclave.cli.shell.session.LineSplitter;
+import conclave.cli.shell.session.Mistake;
+import conclave.cli.shell.terminal.Style;
 import conclave.server.config.Guess;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 
 /** Tests splitting of lines, parsing of arguments, and suggestions. */
 class LinesTest {
@@ -26,31 +30,29 @@ class LinesTest {
     assertThatThrownBy(() -> LineSplitter.of("get \"/a")).isInstanceOf(CommandFailure.class);
   }
 
-  private static <T> T parsed(String name, String... arguments) {
-    CommandLine command = Commands.all("1.2.3", variable -> null).find(name);
-    command.parseArgs(arguments);
-    return command.getCommand();
+  private static ParseResult parsed(String name, String... arguments) {
+    return Commands.all("1.2.3", variable -> null).find(name).parseArgs(arguments);
   }
 
   @Test
   void optionsCanBeCombinedAndPlacedAnywhere() {
-    LsCommand ls = parsed("ls", "-sR", "/a", "-w", "-w");
-    assertThat(ls.stat && ls.recursive && ls.watch).isTrue();
-    assertThat(ls.path).isEqualTo("/a");
-    FindCommand find = parsed("find", "--name", "-x*", "/a");
-    assertThat(find.glob).isEqualTo("-x*");
+    ParseResult ls = parsed("ls", "-sR", "/a", "-w", "-w");
+    assertThat(List.of("-s", "-R", "-w")).allMatch(option -> ls.matchedOptionValue(option, false));
+    assertThat(ls.matchedPositionalValue(0, "")).isEqualTo("/a");
+    assertThat(parsed("find", "--name", "-x*", "/a").matchedOptionValue("-name", ""))
+        .isEqualTo("-x*");
   }
 
   @Test
   void negativeNumbersAndWordsAfterTwoDashesAreArguments() {
-    SetCommand set = parsed("set", "/a", "-5", "-v", "-1");
-    assertThat(set.data).isEqualTo("-5");
-    assertThat(set.version).isEqualTo(-1);
+    ParseResult set = parsed("set", "/a", "-5", "-v", "-1");
+    assertThat(set.matchedPositionalValue(1, "")).isEqualTo("-5");
+    assertThat(set.matchedOptionValue("-v", 0)).isEqualTo(-1);
     set = parsed("set", "/a", "--", "-s");
-    assertThat(set.data).isEqualTo("-s");
-    assertThat(set.stat).isFalse();
+    assertThat(set.matchedPositionalValue(1, "")).isEqualTo("-s");
+    assertThat(set.hasMatchedOption("-s")).isFalse();
     set = parsed("set", "/a", "@/etc/hostname");
-    assertThat(set.data).isEqualTo("@/etc/hostname");
+    assertThat(set.matchedPositionalValue(1, "")).isEqualTo("@/etc/hostname");
   }
 
   @ParameterizedTest

@@ -1,5 +1,7 @@
 package conclave.cli.shell;
 
+import conclave.cli.shell.terminal.Console;
+import conclave.cli.shell.terminal.Style;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

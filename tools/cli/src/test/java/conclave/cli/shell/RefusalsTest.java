@@ -3,6 +3,9 @@ package conclave.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.ExitCode;
+import conclave.cli.shell.session.Format;
+import conclave.cli.shell.session.Refusals;
+import conclave.cli.shell.session.Shell;
 import conclave.protocol.ErrorCode;
 import conclave.testkit.TestServer;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.cli.common.Credentials;
 import conclave.cli.common.TargetOptions;
+import conclave.cli.shell.servers.ReconfigCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

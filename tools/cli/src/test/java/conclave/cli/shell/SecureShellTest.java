@@ -3,10 +3,13 @@ package conclave.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.admin.target.FourLetterWord;
-import conclave.admin.target.Target;
+import conclave.admin.connection.FourLetterWord;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.TargetOptions;
+import conclave.cli.shell.session.Format;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.terminal.Console;
 import conclave.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.ExitCode;
+import conclave.cli.shell.session.Format;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.terminal.Console;
 import conclave.harness.FreePorts;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.TestServer;

@@ -1,6 +1,6 @@
 package conclave.cli.shell;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 
 /** Targets as the shell's options produce them. */

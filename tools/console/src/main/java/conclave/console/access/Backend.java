@@ -1,6 +1,6 @@
 package conclave.console.access;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ConnectString;
 
 /**

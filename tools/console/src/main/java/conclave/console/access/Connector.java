@@ -2,7 +2,7 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.SaslOptions;

@@ -1,10 +1,10 @@
 package conclave.console.keys;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.AnswerMemory;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyLogin;
 import conclave.admin.keys.KeyPorts;
-import conclave.admin.target.Target;
 import conclave.console.access.Credentials;
 import conclave.console.access.Credentials.Account;
 import conclave.console.access.Visitors;

@@ -2,7 +2,7 @@ package conclave.console.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.HttpEndpoint;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.recipes.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

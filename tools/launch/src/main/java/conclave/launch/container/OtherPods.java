@@ -1,7 +1,7 @@
 package conclave.launch.container;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.server.config.ServerConfig;
 import conclave.server.http.WaitingProbes;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package conclave.launch.container;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;

@@ -3,7 +3,7 @@ package conclave.launch.ensemble;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberChanges;
 import conclave.admin.MemberStatus;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.launch.LaunchException;

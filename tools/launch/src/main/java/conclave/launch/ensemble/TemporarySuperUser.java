@@ -2,7 +2,7 @@ package conclave.launch.ensemble;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.protocol.Acl;

@@ -1,0 +1,191 @@
+package conclave.admin.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conclave.client.ConnectString;
+import conclave.protocol.HostPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members' ports for etcd's clients, from client ports or from such ports.
+ *
+ * <p>Behind a tunnel or a container's port mapping, an address that a server names may lead to
+ * another cluster. So every port that the user hasn't named must show the same cluster id first.
+ */
+final class EtcdPorts {
+  private static final int TIMEOUT_MS = 3_000;
+
+  /** A client port answers the first four letters, and an HTTP port refuses the request at once. */
+  private static final String WORD_OR_REQUEST = "ensm / HTTP/1.0\r\n\r\n";
+
+  /** A port that answers, and what it knows about its cluster. */
+  private record Contact(HttpEndpoint port, @Nullable String clusterId, List<URI> members) {}
+
+  private final Target target;
+
+  /** Why client ports that have answered lead to no port for etcd. */
+  private final Queue<String> obstacles = new ConcurrentLinkedQueue<>();
+
+  EtcdPorts(Target target) {
+    this.target = target;
+  }
+
+  /** See {@link Target#etcdPorts}. */
+  List<HttpEndpoint> find() {
+    List<String> entries =
+        Stream.of(target.servers().split(","))
+            .map(String::strip)
+            .filter(e -> !e.isEmpty())
+            .toList();
+    List<URI> named =
+        target.etcd().isEmpty() ? entries.stream().map(this::url).toList() : target.etcd();
+    Optional<Contact> contact =
+        target.etcd().isEmpty()
+            ? Queries.first(entries, this::contactEntry)
+            : Queries.first(named, url -> contact(target.endpoint(url)))
+                .or(() -> Queries.first(entries, this::contactEntry).filter(this::hasNamedHost));
+    if (contact.isEmpty()) {
+      if (target.etcd().isEmpty() && !obstacles.isEmpty()) {
+        throw new IllegalArgumentException(obstacles.element());
+      }
+      // The caller's requests report why they fail.
+      return named.stream().map(target::endpoint).toList();
+    }
+    return ports(contact.get());
+  }
+
+  private List<HttpEndpoint> ports(Contact contact) {
+    List<HttpEndpoint> ports = new ArrayList<>(List.of(contact.port()));
+    target.etcd().forEach(url -> ports.add(target.endpoint(url)));
+    for (URI url : contact.members()) {
+      // A session that has begun with TLS must not continue without it.
+      if (url.getScheme().equals(contact.port().url().getScheme())) {
+        HttpEndpoint port = target.endpoint(url);
+        ports.add(port.checkedBy(() -> requireCluster(port, contact.clusterId())));
+      }
+    }
+    return ports.stream().distinct().toList();
+  }
+
+  /** The named port may belong to a separate cluster of etcd, for which members can't stand in. */
+  private boolean hasNamedHost(Contact contact) {
+    return contact.members().stream()
+        .anyMatch(
+            member ->
+                target.etcd().stream()
+                    .anyMatch(url -> Hosts.isSame(url.getHost(), member.getHost())));
+  }
+
+  private URI url(String entry) {
+    URI url =
+        HttpEndpoint.parse(
+            entry.contains("://")
+                ? entry
+                : (target.options().tls() == null ? "http://" : "https://") + address(entry));
+    if (url == null || url.getPath().length() > 1) {
+      throw new IllegalArgumentException(
+          "\"" + entry + "\" is not an address of etcd's port, such as zk1:2379");
+    }
+    return url;
+  }
+
+  /** Keys have no chroot. */
+  private static HostPort address(String entry) {
+    List<InetSocketAddress> parsed = ConnectString.parse(entry).servers();
+    if (parsed.isEmpty()) {
+      throw new IllegalArgumentException("List the servers; keys aren't found by srv: names");
+    }
+    return new HostPort(parsed.get(0).getHostString(), parsed.get(0).getPort());
+  }
+
+  private Optional<Contact> contactEntry(String entry) {
+    if (!entry.contains("://")) {
+      HostPort address = address(entry);
+      try {
+        Announcement said =
+            Announcement.parse(address, target.ask(address, WORD_OR_REQUEST, TIMEOUT_MS));
+        if (said.isFromClientPort()) {
+          return contactAnnounced(said);
+        }
+      } catch (IOException unreachable) {
+        return Optional.empty();
+      }
+    }
+    return contact(target.endpoint(url(entry)));
+  }
+
+  private Optional<Contact> contactAnnounced(Announcement said) {
+    Optional<Contact> contact =
+        Queries.first(
+            said.etcdCandidates(),
+            url ->
+                contact(target.endpoint(url))
+                    .filter(found -> said.etcdClusterId().equals(found.clusterId())));
+    if (contact.isEmpty()) {
+      obstacles.add(said.reached() + obstacle(said));
+    }
+    return contact;
+  }
+
+  private static String obstacle(Announcement said) {
+    List<URI> candidates = said.etcdCandidates();
+    if (!said.namesPorts()) {
+      return " is older than 0.4.0, and doesn't name its port for etcd; give that port instead";
+    }
+    return candidates.isEmpty()
+        ? " has no port for etcd's clients; set etcdClientPort"
+        : " has its port for etcd at %s, which can't be reached from here; check its address and TLS"
+            .formatted(candidates.get(candidates.size() - 1));
+  }
+
+  private static void requireCluster(HttpEndpoint port, @Nullable String clusterId)
+      throws IOException {
+    if (clusterId == null || !clusterId.equals(listMembers(port).clusterId())) {
+      throw new IOException("it belongs to another cluster");
+    }
+  }
+
+  private static Optional<Contact> contact(HttpEndpoint port) {
+    try {
+      return Optional.of(listMembers(port));
+    } catch (IOException unreachable) {
+      return Optional.empty();
+    }
+  }
+
+  /** A server of etcd may refuse the list without a login. Its port is still usable. */
+  private static Contact listMembers(HttpEndpoint port) throws IOException {
+    try (HttpEndpoint.Response response =
+        port.post("/v3/cluster/member/list", Map.of(), "{}".getBytes(UTF_8), TIMEOUT_MS)) {
+      Map<?, ?> answer = response.json();
+      List<URI> urls = new ArrayList<>();
+      for (Object member : list(answer, "members")) {
+        for (Object text : list(member, "clientURLs")) {
+          Optional.ofNullable(HttpEndpoint.parse(String.valueOf(text))).ifPresent(urls::add);
+        }
+      }
+      String clusterId =
+          answer.get("header") instanceof Map<?, ?> header
+                  && header.get("cluster_id") instanceof String id
+              ? id
+              : null;
+      return new Contact(port, clusterId, urls);
+    }
+  }
+
+  private static List<?> list(@Nullable Object json, String field) {
+    return json instanceof Map<?, ?> object && object.get(field) instanceof List<?> list
+        ? list
+        : List.of();
+  }
+}

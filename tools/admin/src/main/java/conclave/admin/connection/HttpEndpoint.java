@@ -1,0 +1,168 @@
+package conclave.admin.connection;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conclave.client.TlsOptions;
+import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Map;
+import javax.net.ssl.HttpsURLConnection;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An HTTP port of a server: its AdminServer, or its port for etcd. Requests block, use no proxy and
+ * follow no redirect. Endpoints with the same URL are equal. Thread-safe.
+ */
+public final class HttpEndpoint {
+  private static final int CONNECT_MS = 2_000;
+  private static final int MAX_JSON_BYTES = 32 << 20;
+
+  /** A status, and a body that the caller reads as it arrives. */
+  public record Response(int status, InputStream body) implements AutoCloseable {
+    /** Reads the body; returns an empty map unless it is a JSON object. */
+    public Map<?, ?> json() throws IOException {
+      try {
+        return Json.parseObject(new String(body.readNBytes(MAX_JSON_BYTES), UTF_8));
+      } catch (IllegalArgumentException notJson) {
+        return Map.of();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      body.close();
+    }
+  }
+
+  /** What must succeed once before the first request is sent. */
+  interface Check {
+    void run() throws IOException;
+  }
+
+  private final URI url;
+  private final @Nullable TlsOptions tls;
+  private volatile @Nullable Check pending;
+
+  /**
+   * @param url to which the paths of requests are appended
+   * @param tls for {@code https}; null for the JVM's defaults
+   */
+  public HttpEndpoint(URI url, @Nullable TlsOptions tls) {
+    this.url = url;
+    this.tls = tls;
+  }
+
+  /** Returns null unless the text is a URL of HTTP or HTTPS with a host. */
+  public static @Nullable URI parse(String text) {
+    try {
+      URI url = new URI(text);
+      boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
+      return isHttp && url.getHost() != null && url.getPort() <= 65_535 ? url : null;
+    } catch (URISyntaxException e) {
+      return null;
+    }
+  }
+
+  public URI url() {
+    return url;
+  }
+
+  HttpEndpoint checkedBy(Check check) {
+    HttpEndpoint checked = new HttpEndpoint(url, tls);
+    checked.pending = check;
+    return checked;
+  }
+
+  /**
+   * Requests a page.
+   *
+   * @param timeoutMs for each read; 0 for no limit
+   */
+  public Response get(String path, int timeoutMs) throws IOException {
+    return response(open(path, timeoutMs));
+  }
+
+  /**
+   * Sends a request at most once.
+   *
+   * @param timeoutMs for each read; 0 for no limit
+   * @throws ConnectException if the request was not sent
+   */
+  public Response post(String path, Map<String, String> headers, byte[] body, int timeoutMs)
+      throws IOException {
+    HttpURLConnection http = open(path, timeoutMs);
+    headers.forEach(http::setRequestProperty);
+    http.setDoOutput(true);
+    // In any other mode, the JDK repeats a POST whose answer is lost.
+    http.setFixedLengthStreamingMode(body.length);
+    try {
+      http.connect();
+    } catch (IOException e) {
+      throw unsent(e);
+    }
+    try (OutputStream out = http.getOutputStream()) {
+      out.write(body);
+    }
+    return response(http);
+  }
+
+  private ConnectException unsent(IOException cause) {
+    ConnectException unsent = new ConnectException(url + ": " + cause.getMessage());
+    unsent.initCause(cause);
+    return unsent;
+  }
+
+  private HttpURLConnection open(String path, int timeoutMs) throws IOException {
+    Check check = pending;
+    if (check != null) {
+      try {
+        check.run();
+      } catch (IOException e) {
+        throw unsent(e);
+      }
+      pending = null;
+    }
+    URI whole = URI.create(url.toString().replaceFirst("/$", "") + path);
+    HttpURLConnection http = (HttpURLConnection) whole.toURL().openConnection(Proxy.NO_PROXY);
+    http.setInstanceFollowRedirects(false);
+    http.setConnectTimeout(CONNECT_MS);
+    http.setReadTimeout(timeoutMs);
+    if (tls != null && http instanceof HttpsURLConnection https) {
+      https.setSSLSocketFactory(tls.context().getSocketFactory());
+      // The JDK would keep the connection, but reuse it only with the same factory.
+      https.setRequestProperty("Connection", "close");
+      if (!tls.verifyHostname()) {
+        https.setHostnameVerifier((host, session) -> true);
+      }
+    }
+    return http;
+  }
+
+  private static Response response(HttpURLConnection http) throws IOException {
+    int status = http.getResponseCode();
+    InputStream body = status < 400 ? http.getInputStream() : http.getErrorStream();
+    return new Response(status, body == null ? InputStream.nullInputStream() : body);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof HttpEndpoint endpoint && url.equals(endpoint.url);
+  }
+
+  @Override
+  public int hashCode() {
+    return url.hashCode();
+  }
+
+  @Override
+  public String toString() {
+    return url.toString();
+  }
+}

@@ -1,0 +1,140 @@
+package conclave.admin.connection;
+
+import conclave.client.ClientOptions;
+import conclave.client.ConclaveClient;
+import conclave.client.ConnectString;
+import conclave.client.SaslOptions;
+import conclave.client.TlsOptions;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.HostPort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * An ensemble as a tool reaches it. All connections of the tools are opened here.
+ *
+ * @param servers a connection string
+ * @param options TLS, SASL, credentials and timeouts
+ * @param etcd ports for etcd's clients that the user has named
+ */
+public record Target(String servers, ClientOptions options, List<URI> etcd) {
+  public static Target of(String servers) {
+    return of(servers, ClientOptions.defaults());
+  }
+
+  public static Target of(String servers, ClientOptions options) {
+    return new Target(servers, options, List.of());
+  }
+
+  /** Returns other servers with the same options. */
+  public Target at(String otherServers) {
+    return of(otherServers, options);
+  }
+
+  /** Returns the same servers with changed options. */
+  public Target with(UnaryOperator<ClientOptions> change) {
+    return new Target(servers, change.apply(options), etcd);
+  }
+
+  public Target withEtcd(List<URI> ports) {
+    return new Target(servers, options, List.copyOf(ports));
+  }
+
+  /**
+   * Opens a session.
+   *
+   * @throws IllegalArgumentException if the connection string is malformed
+   */
+  public CompletableFuture<ConclaveClient> connect() {
+    return ConclaveClient.connect(servers, options);
+  }
+
+  public HttpEndpoint endpoint(URI url) {
+    return new HttpEndpoint(url, options.tls());
+  }
+
+  /** Returns the target for sessions that must not have the user's rights. TLS and SASL stay. */
+  public Target withoutCredentials() {
+    ClientOptions plain =
+        ClientOptions.defaults()
+            .withSessionTimeoutMs(options.sessionTimeoutMs())
+            .withConnectTimeoutMs(options.connectTimeoutMs())
+            .withFirstConnectWithinMs(options.firstConnectWithinMs())
+            .withRequestTimeoutMs(options.requestTimeoutMs())
+            .withAcceptReadOnly(options.acceptReadOnly())
+            .withRenewSession(options.renewSession())
+            .withMaxReplyBytes(options.maxReplyBytes());
+    TlsOptions tls = options.tls();
+    plain = tls == null ? plain : plain.withTls(tls);
+    SaslOptions sasl = options.sasl();
+    return new Target(servers, sasl == null ? plain : plain.withSasl(sasl), etcd);
+  }
+
+  /**
+   * Returns the client ports in the connection string; none for {@code srv:NAME}.
+   *
+   * @throws IllegalArgumentException if the connection string is malformed
+   */
+  public List<HostPort> listed() {
+    return ConnectString.parse(servers).servers().stream()
+        .map(at -> new HostPort(at.getHostString(), at.getPort()))
+        .toList();
+  }
+
+  /**
+   * Returns where a member's client port may be. Its line names only the port without TLS, or none.
+   * Then it probably has the port of a listed server.
+   */
+  public List<HostPort> clientPortsOf(EnsembleMember member) {
+    HostPort client = member.client();
+    String host =
+        client == null || Hosts.isWildcard(client.host())
+            ? member.addresses().get(0).host()
+            : client.host();
+    return client != null && options.tls() == null
+        ? List.of(new HostPort(host, client.port()))
+        : listed().stream().map(at -> new HostPort(host, at.port())).distinct().toList();
+  }
+
+  /** Sends a four-letter word; the answer is empty if the server closes the connection. Blocks. */
+  public String ask(HostPort server, String word, int timeoutMs) throws IOException {
+    return FourLetterWord.ask(server.host(), server.port(), options.tls(), word, timeoutMs);
+  }
+
+  /** Whether a port accepts connections. Blocks. */
+  public static boolean isOpen(HostPort port, int timeoutMs) {
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(port.host(), port.port()), timeoutMs);
+      return true;
+    } catch (IOException unreachable) {
+      return false;
+    }
+  }
+
+  /**
+   * Asks a client port for the URL of its AdminServer's commands. Blocks.
+   *
+   * @return empty if the server has none that can be reached, or is older than 0.4.0
+   */
+  public Optional<HttpEndpoint> adminServer(HostPort server, int timeoutMs) throws IOException {
+    return Optional.ofNullable(
+            Announcement.parse(server, ask(server, "ensm", timeoutMs)).adminServer())
+        .map(this::endpoint);
+  }
+
+  /**
+   * Returns the members' ports for etcd's clients, beginning with one that has answered. The
+   * servers may be client ports, ports for etcd, or URLs of those. Blocks.
+   *
+   * @throws IllegalArgumentException if an address is malformed, or the servers have no such port
+   */
+  public List<HttpEndpoint> etcdPorts() {
+    return new EtcdPorts(this).find();
+  }
+}

@@ -1,0 +1,89 @@
+package conclave.cli.shell.subtrees;
+
+import conclave.admin.subtree.TreeDeletion;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.PathText;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.terminal.Console;
+import conclave.client.ConclaveException;
+import conclave.client.RefusedException;
+import conclave.protocol.ErrorCode;
+import conclave.protocol.Paths;
+import conclave.recipes.json.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    customSynopsis = "[-n] path [-b batch size]",
+    header = "Delete a znode and its descendants")
+public final class DeleteAllCommand implements ShellCommand {
+
+  @Option(
+      names = "-b",
+      paramLabel = "N",
+      description = "Number of znodes to delete per transaction. Default: 1000.")
+  int batch = TreeDeletion.BATCH;
+
+  @Option(
+      names = {"-n", "--dry-run"},
+      description = "Only print what would be deleted.")
+  boolean dryRun;
+
+  @Parameters(paramLabel = "PATH", converter = PathText.class, description = "The znode.")
+  String path = "";
+
+  @Override
+  public void run(Shell shell) throws CommandFailure, Console.Stopped {
+    delete(shell, path, Math.max(1, batch), dryRun);
+  }
+
+  /** Deletes a subtree in transactions of {@code batch} znodes. */
+  public static void delete(Shell shell, String top, int batch, boolean dryRun)
+      throws CommandFailure, Console.Stopped {
+    if (top.equals(Paths.ROOT)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "The root can't be deleted; delete its children instead.");
+    }
+    Trees.run(
+        shell,
+        session -> {
+          TreeDeletion deletion = new TreeDeletion(session, batch, new Reporter(shell));
+          if (dryRun) {
+            deletion.list(top, Trees.printing(path -> printPlanned(shell, path)));
+          } else if (!deletion.run(top)) {
+            throw new CommandFailure(
+                ExitCode.REFUSED,
+                "Failed to delete some node(s) in the subtree! Another client may be creating znodes, or an ACL"
+                    + " forbids the deletion. Run the command again.");
+          } else if (shell.json()) {
+            shell.printJson(Json.object("deleted", top, "znodes", deletion.znodes()));
+          }
+        });
+  }
+
+  public static void printPlanned(Shell shell, String path) throws Console.Stopped {
+    if (shell.json()) {
+      shell.printJson(Json.object("wouldDelete", path));
+    } else {
+      shell.print("would delete " + path);
+    }
+  }
+
+  private record Reporter(Shell shell) implements TreeDeletion.Obstacles {
+    @Override
+    public void unreadable(String path) {
+      Trees.skipped(shell, path);
+    }
+
+    @Override
+    public void refused(RuntimeException refusal) {
+      if (ConclaveException.causeOf(refusal) instanceof RefusedException refused
+          && refused.error() == ErrorCode.NO_AUTH) {
+        shell.tell("Insufficient permission : " + refused.path());
+      }
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package conclave.cli.shell.znodes;
+
+import conclave.cli.common.AclText;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.PathText;
+import conclave.cli.common.StatText;
+import conclave.cli.shell.session.Shell;
+import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.terminal.Console;
+import conclave.protocol.Acl;
+import conclave.protocol.Stat;
+import conclave.recipes.json.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(customSynopsis = "[-s] path", header = "Print the ACL of a znode")
+public final class GetAclCommand implements ShellCommand {
+  @Option(names = "-s", description = "Also print the metadata.")
+  boolean stat;
+
+  @Parameters(paramLabel = "PATH", converter = PathText.class, description = "The znode.")
+  String path = "";
+
+  @Override
+  public void run(Shell shell) throws CommandFailure, Console.Stopped {
+    List<Acl> acl = shell.ask(client -> client.getAcl(path));
+    Optional<Stat> found = stat ? shell.await(shell.client().exists(path)) : Optional.empty();
+    if (shell.json()) {
+      Map<String, @Nullable Object> object = Json.object("path", path, "acl", AclText.text(acl));
+      found.ifPresent(it -> object.put("stat", StatText.object(it)));
+      shell.printJson(object);
+      return;
+    }
+    for (Acl each : acl) {
+      // This odd format, with its line break, is that of ZooKeeper's Id.toString.
+      shell.print("'" + each.id().scheme() + ",'" + each.id().id());
+      shell.print(": " + AclText.permissions(each.perms()));
+    }
+    if (found.isPresent()) {
+      shell.printStat(found.get());
+    }
+  }
+}
