@@ -2,8 +2,8 @@ package conclave.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.client.TlsOptions;
 import conclave.etcd.call.RpcMethods;
 import conclave.harness.EveryOperation;

@@ -2,8 +2,8 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.target.HttpEndpoint;
-import conclave.admin.target.Target;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
 import conclave.cli.common.TargetOptions;
 import conclave.harness.Await;
 import conclave.harness.ChildProcess;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.keys.KeyClient;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.harness.Await;
 import conclave.harness.ChildProcess;

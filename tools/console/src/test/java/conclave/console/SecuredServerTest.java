@@ -4,7 +4,7 @@ import static conclave.console.Api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.access.Backend;

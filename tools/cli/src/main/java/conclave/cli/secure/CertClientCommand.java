@@ -3,7 +3,7 @@ package conclave.cli.secure;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
-import conclave.admin.target.Target;
+import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;

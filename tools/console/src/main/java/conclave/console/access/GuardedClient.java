@@ -3,7 +3,7 @@ package conclave.console.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.admin.subtree.Acls;
-import conclave.admin.target.Protections;
+import conclave.admin.connection.Protections;
 import conclave.client.ChildPage;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;

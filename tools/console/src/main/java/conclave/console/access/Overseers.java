@@ -1,6 +1,6 @@
 package conclave.console.access;
 
-import conclave.admin.target.Protections;
+import conclave.admin.connection.Protections;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;

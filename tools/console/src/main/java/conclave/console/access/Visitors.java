@@ -3,7 +3,7 @@ package conclave.console.access;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.target.Protections;
+import conclave.admin.connection.Protections;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;

@@ -1,7 +1,7 @@
 package conclave.console.ensemble;
 
-import conclave.admin.target.FourLetterWord;
-import conclave.admin.target.Protections;
+import conclave.admin.connection.FourLetterWord;
+import conclave.admin.connection.Protections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
