@@ -71,6 +71,9 @@ class EveryCommandTest {
           entry("stat", () -> says(0, "dataLength", znode())),
           entry("delete", () -> says(0, "", znode())),
           entry("shell", () -> says(0, "sasl: op", "whoami")),
+          entry("cert client", this::grantAndRevoke),
+          entry("cert revoke", this::grantAndRevoke),
+          entry("cert member", () -> says(0, "member add", "--dir", operatorFolder(), "127.0.0.9")),
           entry("copy", this::copy),
           entry("key get", () -> says(0, "value", key())),
           entry("key put", () -> says(0, "", "put", "value")),
@@ -236,6 +239,20 @@ class EveryCommandTest {
     return HttpClient.newHttpClient()
         .send(HttpRequest.newBuilder(url).build(), HttpResponse.BodyHandlers.ofString())
         .body();
+  }
+
+  /** The options replace all of its profile. */
+  private Path operatorFolder() {
+    assertThat(Main.execute("init", "--dir", dir.toString(), "--client-port", "1", "127.0.0.1")).isZero();
+    return dir;
+  }
+
+  private void grantAndRevoke() {
+    Path folder = operatorFolder();
+    run(0, "cert client", "--dir", folder, unique(), "--path", "/" + unique(), "--prefix", "a/");
+    assertThat(run(0, "shell", "getAcl", "/" + unique())).contains("CN=" + unique());
+    run(0, "cert revoke", "--dir", folder, unique());
+    assertThat(run(0, "shell", "getAcl", "/" + unique())).doesNotContain("CN=" + unique());
   }
 
   private void copy() {

@@ -51,6 +51,10 @@ class PageExamplesTest {
     List<String> examples = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
+        if (page.endsWith("checklist.md")) {
+          // Its blocks build on each other. SecurityChecklistTest runs them.
+          continue;
+        }
         String[] parts = Files.readString(page).split("(?m)^ *```.*\\n");
         for (int i = 1; i < parts.length; i += 2) {
           if (parts[i].matches("([\\w.-]+=.*\\n)+")

@@ -117,7 +117,7 @@ final class CertClientCommand extends FolderCommand {
               : "Subtrees: " + String.join(", ", client.paths()));
       print("ZooKeeper's Java client, with the connection string " + chrooted + ":");
       print(
-          "  new ZKClientConfig(" + Json.line(home.resolve("client.properties").toString()) + ")");
+          "  new ZKClientConfig(new File(" + Json.line(home.resolve("client.properties").toString()) + "))");
       print("kazoo:");
       print(
           "  KazooClient(%s, use_ssl=True, ca=%s, certfile=%s, keyfile=%3$s)"
