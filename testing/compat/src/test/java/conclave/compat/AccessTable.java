@@ -124,7 +124,8 @@ final class AccessTable {
       }
       RawClient.Frame reply = client.call(request);
       int error = reply.error();
-      if (error == 0 && (request instanceof Request.Multi || request instanceof Request.MultiRead)) {
+      if (error == 0
+          && (request instanceof Request.Multi || request instanceof Request.MultiRead)) {
         // The header of the first result: its type, whether it is the last, and its error.
         reply.body().readInt();
         reply.body().readBool();

@@ -3,8 +3,8 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.keys.KeyClient;
 import conclave.admin.connection.Target;
+import conclave.admin.keys.KeyClient;
 import conclave.client.ConclaveClient;
 import conclave.harness.Await;
 import conclave.harness.ChildProcess;
@@ -208,7 +208,8 @@ class SecuredEnsembleTest {
   @Test
   void theLinesForOtherClientsWork() throws Exception {
     String servers = advised("ZooKeeper's Java client").replaceAll(".* |:$", "");
-    ZKClientConfig config = new ZKClientConfig(Path.of(advised("new ZKClientConfig").split("\"")[1]));
+    ZKClientConfig config =
+        new ZKClientConfig(Path.of(advised("new ZKClientConfig").split("\"")[1]));
     try (ZooKeeper java = new ZooKeeper(servers, 30_000, event -> {}, config)) {
       java.create(
           "/java",

@@ -1,7 +1,6 @@
 package conclave.cli;
 
 import conclave.admin.connection.Target;
-import conclave.client.ClientOptions;
 import conclave.console.ConsoleOptions;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;

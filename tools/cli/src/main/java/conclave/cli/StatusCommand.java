@@ -1,8 +1,8 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.security.SecurityReport;
 import conclave.admin.connection.Target;
+import conclave.admin.security.SecurityReport;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;

@@ -243,7 +243,8 @@ class EveryCommandTest {
 
   /** The options replace all of its profile. */
   private Path operatorFolder() {
-    assertThat(Main.execute("init", "--dir", dir.toString(), "--client-port", "1", "127.0.0.1")).isZero();
+    assertThat(Main.execute("init", "--dir", dir.toString(), "--client-port", "1", "127.0.0.1"))
+        .isZero();
     return dir;
   }
 

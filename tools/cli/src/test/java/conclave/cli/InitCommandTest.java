@@ -25,7 +25,9 @@ class InitCommandTest {
 
   private String run(int exitCode, String line) {
     captured.reset();
-    String[] words = Stream.concat(Stream.of(line.split(" ")), Stream.of("--dir", dir.toString())).toArray(String[]::new);
+    String[] words =
+        Stream.concat(Stream.of(line.split(" ")), Stream.of("--dir", dir.toString()))
+            .toArray(String[]::new);
     assertThat(Main.execute(words)).as(captured::err).isEqualTo(exitCode);
     return captured.out() + captured.err();
   }
@@ -50,12 +52,14 @@ class InitCommandTest {
     assertThat(config.warnings()).isEmpty();
     assertThat(config.directories().serverId()).isEqualTo(2);
     assertThat(config.clientTls().keyStore().location()).startsWith(moved).exists();
-    assertThat(config.security().protection()).isEqualTo(new Protection(true, true, true, true, true));
+    assertThat(config.security().protection())
+        .isEqualTo(new Protection(true, true, true, true, true));
     assertThat(Files.readString(moved.resolve("members-ca.pem")))
         .doesNotContain("PRIVATE")
         .isNotEqualTo(Files.readString(moved.resolve("clients-ca.pem")));
     for (Path file : files().keySet()) {
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve(file)))).isEqualTo("rw-------");
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve(file))))
+          .isEqualTo("rw-------");
     }
   }
 
@@ -94,7 +98,9 @@ class InitCommandTest {
 
     Map<Path, String> after = files();
     after.entrySet().removeAll(before.entrySet());
-    assertThat(after.keySet()).map(Path::toString).containsExactly("authority/issued/soon.json", "soon/client.pem");
+    assertThat(after.keySet())
+        .map(Path::toString)
+        .containsExactly("authority/issued/soon.json", "soon/client.pem");
     assertThat(run(0, "cert renew --within 30d")).contains("No certificate");
     assertThat(run(0, "cert list --json").lines()).hasSize(3);
   }

@@ -32,7 +32,9 @@ class SecurityStatusTest {
 
   private String run(int exitCode, String line) {
     captured.reset();
-    assertThat(Main.execute(line.split(" "))).as(() -> captured.out() + captured.err()).isEqualTo(exitCode);
+    assertThat(Main.execute(line.split(" ")))
+        .as(() -> captured.out() + captured.err())
+        .isEqualTo(exitCode);
     return captured.out();
   }
 
@@ -43,12 +45,17 @@ class SecurityStatusTest {
   @Test
   void everyPortOfADefaultServerIsNamedWithItsCure() throws Exception {
     try (TestServer server =
-        TestServer.start("admin.enableServer=true", "admin.serverAddress=127.0.0.1", "admin.serverPort=0", "etcdClientPort=0")) {
+        TestServer.start(
+            "admin.enableServer=true",
+            "admin.serverAddress=127.0.0.1",
+            "admin.serverPort=0",
+            "etcdClientPort=0")) {
       run(0, "create --server " + server.connectString() + " /open");
       String admin = ":" + server.server().adminPort();
       assertThat(security(1, server.connectString()))
           .contains(admin, ":" + server.server().etcdClientPort())
-          .contains("admin.serverPort: downloads or replaces all data", "cure: set protect.snapshots")
+          .contains(
+              "admin.serverPort: downloads or replaces all data", "cure: set protect.snapshots")
           .contains("every client may change /open")
           .endsWith("Data is exposed.\n");
       assertThat(run(1, "status --security --json --timeout 20s " + server.connectString()))
@@ -63,7 +70,9 @@ class SecurityStatusTest {
   @Test
   void anOpenPortForEtcdBesideRequiredLoginsIsReported() {
     try (LogLines log = new LogLines();
-        TestServer server = TestServer.start("etcdClientPort=0", "enforce.auth.enabled=true", "enforce.auth.schemes=digest")) {
+        TestServer server =
+            TestServer.start(
+                "etcdClientPort=0", "enforce.auth.enabled=true", "enforce.auth.schemes=digest")) {
       String open = "etcd's port " + server.server().etcdClientPort() + " is open";
       assertThat(log.messages()).anyMatch(line -> line.contains(open));
       assertThat(run(0, "status --timeout 20s " + server.connectString())).contains(open);
@@ -83,7 +92,8 @@ class SecurityStatusTest {
       String create = "create --auth digest:super:secret --server " + server.connectString();
       run(0, create + " /closed data auth::cdrwa");
       security(0, server.connectString());
-      assertThat(security(3, server.connectString() + "," + down.address())).contains("not checked");
+      assertThat(security(3, server.connectString() + "," + down.address()))
+          .contains("not checked");
 
       run(0, create + " /readable data world:anyone:r");
       assertThat(security(1, server.connectString())).contains("may read the data of /readable");
@@ -140,11 +150,19 @@ class SecurityStatusTest {
   @Tag("slow")
   void aSecureTestEnsembleExposesNothing() throws Exception {
     List<String> command = Jvm.conclave();
-    command.addAll(List.of("ensemble", "--secure", "--dir", dir.resolve("e").toString(), "--base-port", "" + FreePorts.next()));
+    command.addAll(
+        List.of(
+            "ensemble",
+            "--secure",
+            "--dir",
+            dir.resolve("e").toString(),
+            "--base-port",
+            "" + FreePorts.next()));
     try (ChildProcess ensemble = new ChildProcess(dir.resolve("log"))) {
       ensemble.start(new ProcessBuilder(command));
       try {
-        Await.until("it runs", 180_000, () -> !ensemble.alive() || ensemble.log().contains("leads, epoch"));
+        Await.until(
+            "it runs", 180_000, () -> !ensemble.alive() || ensemble.log().contains("leads, epoch"));
         assertThat(ensemble.log()).contains("leads, epoch", "https://127.0.0.1:");
         run(0, "cert client app --path /app --prefix app/ --dir " + dir.resolve("e"));
         run(0, "key put app/a b --profile " + dir.resolve("e/app/client.profile"));

@@ -2,9 +2,9 @@ package conclave.admin.security;
 
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberStatus;
-import conclave.admin.security.SecurityFinding.Level;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.security.SecurityFinding.Level;
 import conclave.protocol.MembershipText;
 import conclave.recipes.json.Json;
 import java.io.IOException;

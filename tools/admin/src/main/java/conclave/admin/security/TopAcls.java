@@ -1,7 +1,7 @@
 package conclave.admin.security;
 
-import conclave.admin.security.SecurityFinding.Level;
 import conclave.admin.connection.Target;
+import conclave.admin.security.SecurityFinding.Level;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.Outcome;

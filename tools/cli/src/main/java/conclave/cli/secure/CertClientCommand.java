@@ -1,9 +1,9 @@
 package conclave.cli.secure;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
-import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;
@@ -117,7 +117,9 @@ final class CertClientCommand extends FolderCommand {
               : "Subtrees: " + String.join(", ", client.paths()));
       print("ZooKeeper's Java client, with the connection string " + chrooted + ":");
       print(
-          "  new ZKClientConfig(new File(" + Json.line(home.resolve("client.properties").toString()) + "))");
+          "  new ZKClientConfig(new File("
+              + Json.line(home.resolve("client.properties").toString())
+              + "))");
       print("kazoo:");
       print(
           "  KazooClient(%s, use_ssl=True, ca=%s, certfile=%s, keyfile=%3$s)"

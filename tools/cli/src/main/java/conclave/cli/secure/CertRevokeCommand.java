@@ -1,8 +1,8 @@
 package conclave.cli.secure;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyUsers;
-import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;

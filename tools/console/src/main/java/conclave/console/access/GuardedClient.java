@@ -2,8 +2,8 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.subtree.Acls;
 import conclave.admin.connection.Protections;
+import conclave.admin.subtree.Acls;
 import conclave.client.ChildPage;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
