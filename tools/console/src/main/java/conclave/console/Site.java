@@ -8,6 +8,7 @@ import conclave.console.coordination.SessionApi;
 import conclave.console.ensemble.ClientsApi;
 import conclave.console.ensemble.Members;
 import conclave.console.ensemble.Sampler;
+import conclave.console.ensemble.SecurityApi;
 import conclave.console.ensemble.ServerProtections;
 import conclave.console.events.EventApi;
 import conclave.console.history.HistoryApi;
@@ -76,6 +77,7 @@ final class Site implements AutoCloseable {
     new PrefixApi(gateway).addTo(router);
     new LeaseApi(gateway).addTo(router);
     new ClientsApi(overseers, members).addTo(router);
+    new SecurityApi(overseers, members).addTo(router);
     Past past = new Past(options.archive(), overseers, gateway, workers.replays());
     new HistoryApi(past, members::lastZxid).addTo(router);
     new UndoApi(past, visitors).addTo(router);

@@ -283,6 +283,13 @@ class PagesTest {
   }
 
   @Test
+  void securityNamesOpenPortsAndTheirCures() throws Exception {
+    open("security")
+        .sees("Data is exposed.", "clientPort", "use secureClientPort")
+        .inspect("security");
+  }
+
+  @Test
   void markupStaysTextOnEveryPage() throws Exception {
     api.create("/markup", "");
     String name = MARKUP + " 100% #?+";

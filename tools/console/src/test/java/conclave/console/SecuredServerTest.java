@@ -13,10 +13,13 @@ import conclave.harness.Certificates;
 import conclave.protocol.HostPort;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -80,11 +83,49 @@ class SecuredServerTest {
   }
 
   @Test
+  void theSuperUserIsRecognisedWhereSaslIsEnforced() {
+    AppConfigurationEntry users =
+        new AppConfigurationEntry(
+            "org.apache.zookeeper.server.auth.DigestLoginModule",
+            AppConfigurationEntry.LoginModuleControlFlag.REQUIRED,
+            Map.of("user_boss", "secret", "user_bob", "secret"));
+    Configuration.setConfiguration(
+        new Configuration() {
+          @Override
+          public AppConfigurationEntry[] getAppConfigurationEntry(String section) {
+            return new AppConfigurationEntry[] {users};
+          }
+        });
+    try {
+      Api api =
+          start(
+              true,
+              "enforce.auth.enabled=true",
+              "enforce.auth.schemes=sasl",
+              "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+              "fips-mode=false",
+              "superUser=boss",
+              "X509AuthenticationProvider.superUser=CN=admin",
+              "protect.root=true");
+      bySasl(api, "bob").get("clients").refused("forbidden");
+      bySasl(api, "boss").get("clients").ok();
+    } finally {
+      Configuration.setConfiguration(null);
+    }
+  }
+
+  private static Api bySasl(Api api, String user) {
+    String account = json("{'scheme':'sasl','user':'" + user + "','password':'secret'}");
+    return api.with("Conclave-Login", api.post("login", account).json().text("token"));
+  }
+
+  @Test
   void visitorsDoNotGetTheRightsOfTheAdministratorsCertificate() {
     Api api = start(true, PROTECTED);
     assertConfined(api);
     Api root = api.as(Fixture.SUPER);
     assertThat(root.get("clients").ok().json().list("silentServers")).isEmpty();
+    assertThat(root.get("security").ok().text()).contains("nothing: it needs a certificate");
     assertThat(root.get("history/app/open/a").ok().text()).contains("secret");
   }
 
@@ -139,5 +180,6 @@ class SecuredServerTest {
     eve.put("quotas/public", json("{'count':1}")).refused("forbidden");
     eve.delete("subtrees/public").refused("forbidden");
     eve.get("clients").refused("forbidden");
+    eve.get("security").refused("forbidden");
   }
 }

@@ -9,11 +9,12 @@ import { Coordination } from "./pages/coordination.js";
 import { Data } from "./pages/data/page.js";
 import { History } from "./pages/history.js";
 import { Overview } from "./pages/overview.js";
+import { Security } from "./pages/security.js";
 import { badge, choices, empty } from "./parts/basics.js";
 import { LoginDialog, logOut } from "./parts/login.js";
 import { Failure, whenLoaded } from "./parts/states.js";
 
-const PAGES = Object.entries({ Overview, Data, Coordination, Clients, History });
+const PAGES = Object.entries({ Overview, Data, Coordination, Clients, History, Security });
 const TITLES = Object.fromEntries(PAGES.map(([title]) => [title.toLowerCase(), title]));
 const THEME = "conclave-theme";
 

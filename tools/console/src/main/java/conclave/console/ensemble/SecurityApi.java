@@ -1,0 +1,22 @@
+package conclave.console.ensemble;
+
+import conclave.admin.security.SecurityReport;
+import conclave.console.access.Overseers;
+import conclave.console.web.Call;
+import conclave.console.web.Replies;
+import conclave.console.web.Router;
+import conclave.http.Page;
+
+/** Reports what is open to clients without credentials. For administrators. */
+public record SecurityApi(Overseers overseers, Members members) {
+  public void addTo(Router router) {
+    router.scanning("readSecurity", this::read);
+  }
+
+  private Page read(Call call) {
+    overseers.require(call);
+    SecurityReport report =
+        SecurityReport.ask(members.target().at(members.servers()), Member.TIMEOUT_MS);
+    return Replies.json(200, report.fields());
+  }
+}
