@@ -117,7 +117,7 @@
                 <data>
                   <src>${project.basedir}/src/conf/zoo_sample.cfg</src>
                   <type>file</type>
-                  <dst>/etc/conclave/zoo.cfg</dst>
+                  <dst>/etc/conclave/zoo_sample.cfg</dst>
                 </data>
                 <data>
                   <src>${project.basedir}/src/deb/copyright</src>

@@ -66,6 +66,9 @@ stop() {
 
 chroot "$root" apt-get update -qq
 install
+config=$root/etc/conclave/zoo.cfg
+grep -qx protect.snapshots=true "$config" || fail "a new installation leaves snapshots open"
+sed -i /^protect.snapshots/d "$config"
 start
 inside 'conclave create /kept value; zkServer.sh status; zkCli.sh -server localhost:2181 get /kept' | tee "$work/out.log"
 grep -q '^Mode: standalone$' "$work/out.log" || fail "no mode"
@@ -76,6 +79,7 @@ inside 'conclave get /kept' | grep -qx value || fail "the restart lost the data"
 stop
 chroot "$root" apt-get remove -y -qq conclave >"$work/apt.log" 2>&1 || fail "apt-get remove; see $work/apt.log"
 install
+! grep -q ^protect.snapshots "$config" || fail "the package changed an existing zoo.cfg"
 start
 inside 'conclave get /kept' | grep -qx value || fail "lost at a removal and a new installation"
 stop

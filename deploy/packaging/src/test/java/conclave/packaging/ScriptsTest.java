@@ -52,6 +52,14 @@ class ScriptsTest {
   }
 
   @Test
+  void initFindsItsLibraries() throws Exception {
+    Result result = run(Map.of(), "conclave", "init", "127.0.0.1");
+    assertThat(result.exitCode()).as(result.err()).isZero();
+    assertThat(dir.resolve("127.0.0.1/member.pem")).isNotEmptyFile();
+    assertThat(BIN.resolveSibling("lib")).isDirectoryNotContaining("glob:**/bcprov*");
+  }
+
+  @Test
   void startsChecksAndStopsAServer() throws Exception {
     int port = FreePorts.next();
     Files.writeString(
