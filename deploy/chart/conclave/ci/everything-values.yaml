@@ -1,4 +1,4 @@
-# Every option, for tests.
+# Every option, for tests, except "secure", which excludes tls.enabled.
 replicaCount: 5
 image: {repository: registry.example.com/conclave, tag: "1", pullPolicy: Always}
 imagePullSecrets: [{name: registry}]

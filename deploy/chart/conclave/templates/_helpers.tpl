@@ -8,8 +8,48 @@
 {{ include "conclave.name" $ }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
+{{/* "true" or nothing. With --reuse-values, an earlier release has no value "secure". */}}
+{{- define "conclave.usesTls" -}}
+{{ if or .Values.tls.enabled (.Values.secure).enabled }}true{{ end }}
+{{- end }}
+
+{{- define "conclave.clientPort" -}}
+{{ include "conclave.usesTls" . | empty | ternary 2181 2281 }}
+{{- end }}
+
 {{- define "conclave.tlsSecret" -}}
+{{- if (.Values.secure).enabled -}}
+{{ .Values.secure.existingSecret | default (printf "%s-certificates" (include "conclave.name" .)) }}
+{{- else -}}
 {{ .Values.tls.existingSecret | default (printf "%s-tls" (include "conclave.name" .)) }}
+{{- end }}
+{{- end }}
+
+{{/* The files of that secret, by their purpose. */}}
+{{- define "conclave.tlsFiles" -}}
+{{- if (.Values.secure).enabled }}
+member: /tls/member.pem
+client: /tls/client.pem
+membersTrust: /tls/members-ca.pem
+clientsTrust: /tls/clients-ca.pem
+{{- else }}
+member: /tls/tls.key
+client: /tls/tls.key
+membersTrust: /tls/ca.crt
+clientsTrust: /tls/ca.crt
+{{- end }}
+{{- end }}
+
+{{/* The names of the pods and the services, as a list. */}}
+{{- define "conclave.dnsNames" -}}
+- "*.{{ include "conclave.domain" . }}"
+{{- range list "" "-etcd" }}
+{{- $service := print (include "conclave.name" $) . }}
+- {{ $service }}
+- {{ $service }}.{{ $.Release.Namespace }}
+- {{ $service }}.{{ $.Release.Namespace }}.svc
+- {{ $service }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
+{{- end }}
 {{- end }}
 
 {{- define "conclave.superSecret" -}}
@@ -18,10 +58,10 @@
 
 {{/* The ports for ZooKeeper's clients, by name. */}}
 {{- define "conclave.clientPorts" -}}
-{{- if or (not .Values.tls.enabled) .Values.tls.allowPlaintext }}
+{{- if or (not (include "conclave.usesTls" .)) .Values.tls.allowPlaintext }}
 tcp-client: 2181
 {{- end }}
-{{- if .Values.tls.enabled }}
+{{- if include "conclave.usesTls" . }}
 tls-client: 2281
 {{- end }}
 {{- end }}
@@ -68,7 +108,7 @@ securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
 volumes:
   - name: tmp
     emptyDir: {}
-  {{- if .Values.tls.enabled }}
+  {{- if include "conclave.usesTls" . }}
   - name: tls
     secret:
       secretName: {{ include "conclave.tlsSecret" . }}
@@ -88,7 +128,7 @@ terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
 volumeMounts:
   - {name: tmp, mountPath: /tmp}
-  {{- if .Values.tls.enabled }}
+  {{- if include "conclave.usesTls" . }}
   - {name: tls, mountPath: /tls, readOnly: true}
   {{- end }}
   {{- with .Values.extraVolumeMounts }}

@@ -4,25 +4,35 @@ dataDir: /data
 dataLogDir: /data
 quorumListenOnAllIPs: true
 metricsProvider.className: org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
-{{- if or (not .Values.tls.enabled) .Values.tls.allowPlaintext }}
+{{- if or (not (include "conclave.usesTls" .)) .Values.tls.allowPlaintext }}
 clientPort: 2181
 {{- end }}
 {{- if .Values.etcd.enabled }}
 etcdClientPort: 2379
 etcdClientPortAddress: 0.0.0.0
-sslEtcd: {{ .Values.tls.enabled }}
+sslEtcd: {{ include "conclave.usesTls" . | default false }}
 {{- end }}
-{{- if .Values.tls.enabled }}
+{{- if include "conclave.usesTls" . }}
+{{- $files := include "conclave.tlsFiles" . | fromYaml }}
 secureClientPort: 2281
 client.certReload: true
 ssl.clientAuth: {{ .Values.tls.clientAuth }}
-ssl.keyStore.location: /tls/tls.key
-ssl.trustStore.location: /tls/ca.crt
+ssl.keyStore.location: {{ $files.member }}
+ssl.trustStore.location: {{ $files.clientsTrust }}
 sslQuorum: {{ ne .Values.tls.quorum "accept" }}
 portUnification: {{ ne .Values.tls.quorum "require" }}
 sslQuorumReloadCertFiles: true
-ssl.quorum.keyStore.location: /tls/tls.key
-ssl.quorum.trustStore.location: /tls/ca.crt
+ssl.quorum.keyStore.location: {{ $files.member }}
+ssl.quorum.trustStore.location: {{ $files.membersTrust }}
+{{- end }}
+{{- if (.Values.secure).enabled }}
+X509AuthenticationProvider.superUser: CN=admin
+protect.root: true
+protect.subtrees: true
+protect.snapshots: true
+protect.commands: true
+protect.keys: true
+audit.enable: true
 {{- end }}
 {{- end }}
 

@@ -1,3 +1,9 @@
+{{- if and (.Values.secure).enabled .Values.tls.enabled }}
+{{- fail "secure.enabled has its own certificates: remove tls.enabled and its secret or issuer" }}
+{{- end }}
+{{- if and (.Values.secure).existingSecret (not .Values.secure.enabled) }}
+{{- fail "secure.existingSecret needs secure.enabled" }}
+{{- end }}
 {{- $sources := list .Values.tls.existingSecret .Values.tls.certManager.issuerRef | compact | len }}
 {{- if ne $sources (ternary 1 0 .Values.tls.enabled) }}
 {{- fail "TLS needs tls.enabled, and either tls.existingSecret or tls.certManager.issuerRef" }}
@@ -18,14 +24,7 @@ spec:
     encoding: PKCS8
     rotationPolicy: Always
   dnsNames:
-    - "*.{{ include "conclave.domain" . }}"
-    {{- range list "" "-etcd" }}
-    {{- $service := print (include "conclave.name" $) . }}
-    - {{ $service }}
-    - {{ $service }}.{{ $.Release.Namespace }}
-    - {{ $service }}.{{ $.Release.Namespace }}.svc
-    - {{ $service }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
-    {{- end }}
+    {{- include "conclave.dnsNames" . | nindent 4 }}
     {{- with .Values.tls.certManager.extraDnsNames }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

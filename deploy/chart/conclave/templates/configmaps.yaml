@@ -17,14 +17,15 @@ metadata:
 data:
   {{- $servers := list }}
   {{- range until (int .Values.replicaCount) }}
-  {{- $servers = printf "%s-%d.%s:%d" (include "conclave.name" $) . (include "conclave.domain" $) (ternary 2281 2181 $.Values.tls.enabled) | append $servers }}
+  {{- $servers = printf "%s-%d.%s:%s" (include "conclave.name" $) . (include "conclave.domain" $) (include "conclave.clientPort" $) | append $servers }}
   {{- end }}
   CONCLAVE_SERVER: {{ join "," $servers | quote }}
   CONCLAVE_REPLICAS: {{ quote .Values.replicaCount }}
   CONCLAVE_DOMAIN: {{ include "conclave.domain" . }}
-  {{- if .Values.tls.enabled }}
+  {{- if include "conclave.usesTls" . }}
+  {{- $files := include "conclave.tlsFiles" . | fromYaml }}
   CLIENT_JVMFLAGS: >-
     -Dzookeeper.client.secure=true
-    -Dzookeeper.ssl.keyStore.location=/tls/tls.key
-    -Dzookeeper.ssl.trustStore.location=/tls/ca.crt
+    -Dzookeeper.ssl.keyStore.location={{ $files.client }}
+    -Dzookeeper.ssl.trustStore.location={{ $files.membersTrust }}
   {{- end }}

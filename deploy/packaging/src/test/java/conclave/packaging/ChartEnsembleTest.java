@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.harness.Await;
 import conclave.harness.ChildProcess;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -164,6 +167,62 @@ class ChartEnsembleTest {
     live = null;
     release(3, "");
     assertThat(pods.get(2).exec("conclave get /kept").orFail()).contains("yes");
+  }
+
+  private static void write(Map<String, String> files, Path folder) throws IOException {
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      Files.writeString(folder.resolve(file.getKey()), file.getValue());
+    }
+  }
+
+  @Test
+  void aSecureReleaseAdmitsOnlyApplicationsWithAccess() throws Exception {
+    String flags =
+        "--set secure.enabled=true,backup.enabled=true,backup.repository=/backup/a,backup.existingClaim=backups";
+    RenderedChart secrets = RenderedChart.with(flags);
+    write(secrets.secret("conclave-certificates"), engine.volume("conclave-certificates"));
+    release(3, flags);
+    Container backup = live.run(live.object("Deployment", "conclave-backup"), "backup", engine);
+
+    // The operator works in a pod's /tmp, where the ports are as after "kubectl port-forward".
+    Container pod = pods.get(0);
+    write(secrets.secret("conclave-authority"), engine.volume("tmp-" + host(0) + "/authority"));
+    pod.exec("cd /tmp; mv authority/admin.profile .").orFail();
+    pod.exec("conclave cert client app --path /app --prefix app/ --dir /tmp").orFail();
+    String app = " --profile /tmp/app/client.profile";
+    pod.exec("conclave create /app/saved yes" + app).orFail();
+    assertThat(put("app/a", "app/client.pem")).contains("revision");
+    assertThat(put("other", "app/client.pem")).contains("permission denied");
+    assertThat(pod.exec("conclave get /app/saved").exitCode()).isNotZero();
+    Await.until(
+        "the backup has the write",
+        90_000,
+        () ->
+            backup
+                .exec("conclave get /app/saved --from /backup/a --at '1s ago'")
+                .out()
+                .contains("yes"));
+    pod.exec("conclave cert revoke app --dir /tmp").orFail();
+    assertThat(pod.exec("conclave get /app/saved" + app).exitCode()).isNotZero();
+
+    assertThat(pod.exec("conclave status --security --timeout 20000").orFail())
+        .contains("No data is exposed.");
+    assertThat(put("app/a", "")).startsWith("curl: (");
+    assertThat(put("app/a", "authority/admin.pem")).contains("revision");
+  }
+
+  /** Puts a key at pod 0, with a certificate in its /tmp or with none, and returns the answer. */
+  private String put(String key, String certificate) throws Exception {
+    Path folder = engine.volume("tmp-" + host(0));
+    List<String> curl = new ArrayList<>(List.of("curl", "-sS", "--noproxy", "*"));
+    curl.addAll(List.of("--cacert", folder.resolve("authority/members-ca.pem").toString()));
+    if (!certificate.isEmpty()) {
+      curl.addAll(List.of("--cert", folder.resolve(certificate).toString()));
+    }
+    String encoded = Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
+    curl.addAll(List.of("-d", "{\"key\":\"" + encoded + "\"}", "https://127.0.0.1:2379/v3/kv/put"));
+    Programs.Result result = Programs.run(pods.get(0).network.command(curl));
+    return result.out() + result.err();
   }
 
   @Test

@@ -13,6 +13,7 @@ import conclave.harness.FreePorts;
 import conclave.harness.KubeApiServer;
 import conclave.recipes.json.Json;
 import conclave.server.config.Environment;
+import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import conclave.testkit.TestServer;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(600)
 class ChartTest {
   private static final String EVERYTHING = "-f " + CHART + "/ci/everything-values.yaml";
+  private static final String SECURE = "--set secure.enabled=true";
   private static final String NAMESPACE = "/api/v1/namespaces/test";
 
   @TempDir Path dir;
@@ -44,6 +46,7 @@ class ChartTest {
   void lintersPass() throws Exception {
     helm("lint --strict " + CHART).orFail();
     helm("lint --strict " + CHART + " " + EVERYTHING).orFail();
+    helm("lint --strict " + CHART + " " + SECURE).orFail();
     Programs.run("sh", "-c", "shellcheck ../image/*.sh " + CHART + "/*.sh").orFail();
     assertThat(RenderedChart.with("").yaml())
         .contains("conclave:" + System.getProperty("conclave.version"));
@@ -55,6 +58,9 @@ class ChartTest {
     "replicas=3, replicas",
     "tls.enabled=true, tls.existingSecret",
     "tls.existingSecret=a, tls.enabled",
+    "secure.existingSecret=a, secure.enabled",
+    "'secure.enabled=true,tls.enabled=true', its own certificates",
+    "'secure.enabled=true,config.protect\\.keys=false', the chart depends on it",
     "backup.enabled=true, backup.repository",
     "config.standaloneEnabled=true, the chart depends on it"
   })
@@ -79,6 +85,7 @@ class ChartTest {
     for (Path defaults : recorded) {
       Files.write(chart.resolve("values.yaml"), Files.readAllBytes(defaults));
       helm("template conclave " + chart).orFail();
+      helm("template conclave " + chart + " " + SECURE).orFail();
       helm("template conclave "
               + chart
               + " -f "
@@ -113,17 +120,34 @@ class ChartTest {
 
   @Test
   void theServerUnderstandsAllSettings() throws Exception {
-    ServerConfig config =
-        ZooCfg.withoutFile(
-            Map.of(),
-            Map.of(),
-            new Environment(
-                texts(
-                    RenderedChart.with(EVERYTHING).object("ConfigMap", "conclave-settings"),
-                    "data")));
+    ServerConfig config = settings(RenderedChart.with(EVERYTHING));
     assertThat(config.warnings()).isEmpty();
     assertThat(config.limits().growth().treeBytes()).isEqualTo(300_000_000);
     assertThat(config.storage().digestEnabled()).isFalse();
+  }
+
+  private static ServerConfig settings(RenderedChart chart) throws Exception {
+    Object settings = chart.object("ConfigMap", "conclave-settings");
+    return ZooCfg.withoutFile(Map.of(), Map.of(), new Environment(texts(settings, "data")));
+  }
+
+  @Test
+  void aSecureReleaseProtectsEverythingAndMountsNoAuthority() throws Exception {
+    RenderedChart chart = RenderedChart.with(SECURE);
+    ServerConfig config = settings(chart);
+    assertThat(config.warnings()).isEmpty();
+    assertThat(config.security().protection())
+        .isEqualTo(new Protection(true, true, true, true, true));
+    assertThat(config.ports().client()).isNull();
+    assertThat(chart.yaml()).containsOnlyOnce("conclave-authority");
+    Map<String, String> mounted = chart.secret("conclave-certificates");
+    assertThat(mounted.get("members-ca.pem") + mounted.get("clients-ca.pem")).doesNotContain("KEY");
+    assertThat(mounted.get("members-ca.pem")).isNotEqualTo(mounted.get("clients-ca.pem"));
+    assertThat(template(SECURE))
+        .isEqualTo(at(chart.object("StatefulSet", "conclave"), "spec.template"));
+    assertThat(RenderedChart.with(SECURE + ",secure.existingSecret=own").yaml())
+        .contains("secretName: own")
+        .doesNotContain("conclave-authority");
   }
 
   @Test
@@ -134,7 +158,7 @@ class ChartTest {
         KubeApiServer api = new KubeApiServer(dir)) {
       api.start(List.of(port));
       prepare(api);
-      for (String flags : List.of("", EVERYTHING)) {
+      for (String flags : List.of("", EVERYTHING, SECURE)) {
         String yaml = RenderedChart.with(flags).yaml();
         kubectl(
             api,
@@ -155,7 +179,24 @@ class ChartTest {
                       .object("StatefulSet", "conclave")))
           .contains("violates PodSecurity");
       upgradeNeedsItsJobAndKeepsThePassword(api);
+      upgradeKeepsTheAuthoritiesAndRenewsTheCertificates(api);
     }
+  }
+
+  private static void upgradeKeepsTheAuthoritiesAndRenewsTheCertificates(KubeApiServer api)
+      throws Exception {
+    String release = " conclave " + CHART + " --kubeconfig " + api.kubeconfig() + " " + SECURE;
+    String authorities =
+        "get secret/conclave-authority -o jsonpath={.data.members\\.pem},{.data.clients\\.pem}";
+    String member = "get secret/conclave-certificates -o jsonpath={.data.member\\.pem}";
+    helm("upgrade" + release + " --no-hooks").orFail();
+    String kept = kubectl(api, authorities);
+    String renewed = kubectl(api, member);
+    helm("upgrade" + release + " --no-hooks").orFail();
+    assertThat(kubectl(api, authorities)).matches(".{500,},.{500,}").isEqualTo(kept);
+    assertThat(kubectl(api, member)).isNotEqualTo(renewed);
+    assertThat(helm("template" + release + " --dry-run=server -s templates/secure.yaml").orFail())
+        .contains(kept.split(","));
   }
 
   /** No job completes without a kubelet. */

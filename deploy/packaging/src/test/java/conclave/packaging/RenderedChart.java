@@ -4,11 +4,13 @@ import static conclave.packaging.Documents.at;
 import static conclave.packaging.Documents.list;
 import static conclave.packaging.Documents.text;
 import static conclave.packaging.Documents.texts;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.harness.KubeApiServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,13 @@ record RenderedChart(String yaml) {
                         .replaceAll(name -> variables.get(name.group(1))))
             .toList();
     return engine.run(new Container.Spec(host, variables, mounts, arguments));
+  }
+
+  /** Returns the files of a secret that the chart generates. */
+  Map<String, String> secret(String name) {
+    Map<String, String> files = new HashMap<>(texts(object("Secret", name), "data"));
+    files.replaceAll((file, data) -> new String(Base64.getDecoder().decode(data), UTF_8));
+    return files;
   }
 
   private Map<String, String> configMap(String name) {

@@ -33,6 +33,7 @@ import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -73,10 +74,12 @@ record Authority(PrivateKey key, X509Certificate certificate) {
     }
   }
 
-  /** Reads the text of {@link Signed#both}. */
+  /** Reads the text of {@link Signed#both}, or the same with a key in SEC 1, as Helm writes it. */
   static Authority parse(String pem) throws IOException {
     try (PEMParser parser = new PEMParser(new StringReader(pem))) {
-      if (parser.readObject() instanceof PrivateKeyInfo key
+      Object first = parser.readObject();
+      if ((first instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : first)
+              instanceof PrivateKeyInfo key
           && parser.readObject() instanceof X509CertificateHolder certificate) {
         return new Authority(
             new JcaPEMKeyConverter()
@@ -122,8 +125,7 @@ record Authority(PrivateKey key, X509Certificate certificate) {
               .addExtension(
                   Extension.authorityKeyIdentifier,
                   false,
-                  new JcaX509ExtensionUtils()
-                      .createAuthorityKeyIdentifier(certificate.getPublicKey()));
+                  new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate));
       if (!hosts.isEmpty()) {
         builder.addExtension(
             Extension.subjectAlternativeName,
