@@ -99,10 +99,13 @@ final class Connector {
    */
   private CompletableFuture<Boolean> isVisitorSuper(
       List<ClientInfo> known, Credentials credentials) {
-    if (countSuper(known) == 0 || credentials.equals(Credentials.NONE)) {
+    if (count(known, "super") == 0 || credentials.equals(Credentials.NONE)) {
       return completedFuture(false);
     }
-    if (!backend.isAuthenticated()) {
+    // A visitor's SASL login replaces the console's, so only a certificate can add one more.
+    boolean exceedsCertificate =
+        credentials.in(Scheme.SASL) != null && count(known, "super") > count(known, "x509");
+    if (!backend.isAuthenticated() || exceedsCertificate) {
       return completedFuture(true);
     }
     ClientOptions own = options(Credentials.NONE);
@@ -116,11 +119,11 @@ final class Connector {
     return Target.of(servers.get(), probe)
         .connect()
         .thenCompose(plain -> plain.whoAmI().whenComplete((ids, failure) -> plain.closeAsync()))
-        .handle((ids, failure) -> failure == null && countSuper(ids) < countSuper(known));
+        .handle((ids, failure) -> failure == null && count(ids, "super") < count(known, "super"));
   }
 
-  private static long countSuper(List<ClientInfo> ids) {
-    return ids.stream().filter(id -> id.scheme().equals("super")).count();
+  private static long count(List<ClientInfo> ids, String scheme) {
+    return ids.stream().filter(id -> id.scheme().equals(scheme)).count();
   }
 
   private Identities divide(List<ClientInfo> known, Credentials credentials, boolean isSuper) {
