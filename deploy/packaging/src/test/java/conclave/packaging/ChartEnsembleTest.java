@@ -206,7 +206,7 @@ class ChartEnsembleTest {
     assertThat(pod.exec("conclave get /app/saved" + app).exitCode()).isNotZero();
 
     assertThat(pod.exec("conclave status --security --timeout 20000").orFail())
-        .contains("No data is exposed.");
+        .contains("No data is exposed");
     assertThat(put("app/a", "")).startsWith("curl: (");
     assertThat(put("app/a", "authority/admin.pem")).contains("revision");
   }

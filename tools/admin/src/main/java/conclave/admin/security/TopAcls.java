@@ -5,11 +5,14 @@ import conclave.admin.security.SecurityFinding.Level;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.Outcome;
+import conclave.client.RefusedException;
 import conclave.protocol.Acl;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
@@ -40,7 +43,8 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
   private List<SecurityFinding> findings() {
     List<String> writable = new ArrayList<>();
     List<String> readable = new ArrayList<>();
-    collect(Paths.ROOT, 1, writable, readable);
+    List<String> hidden = new ArrayList<>();
+    collect(Paths.ROOT, 1, writable, readable, hidden);
     List<SecurityFinding> findings = new ArrayList<>();
     String who = admitsAnonymous ? "every client" : "every client that is admitted";
     if (!writable.isEmpty()) {
@@ -48,6 +52,15 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
     }
     if (!readable.isEmpty()) {
       findings.add(finding(who + " may read the data of " + names(readable)));
+    }
+    if (!hidden.isEmpty()) {
+      // Such an ACL doesn't let every client read, but it may let every client write.
+      findings.add(
+          SecurityFinding.general(
+              Level.WARNING,
+              "",
+              "these credentials can't read the ACL of " + names(hidden),
+              "give the administrator's credentials"));
     }
     return findings;
   }
@@ -60,7 +73,8 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
         "give each to its application, by setAcl or \"conclave cert client\"");
   }
 
-  private void collect(String parent, int depth, List<String> writable, List<String> readable) {
+  private void collect(
+      String parent, int depth, List<String> writable, List<String> readable, List<String> hidden) {
     List<String> paths =
         client.blocking().getChildren(parent).stream()
             .map(name -> Paths.child(parent, name))
@@ -72,13 +86,17 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
       var acls = batch.stream().map(client::getAcl).toList();
       for (int i = 0; i < batch.size(); i++) {
         String path = batch.get(i);
+        if (isForbidden(acls.get(i))) {
+          hidden.add(path);
+          continue;
+        }
         int open = openPermissions(acls.get(i).join());
         if ((open & ~Acl.READ) != 0) {
           writable.add(path);
         } else if (open != 0 && (depth == MOST_DEPTH || hasData(path))) {
           readable.add(path);
         } else if (open != 0) {
-          collect(path, depth + 1, writable, readable);
+          collect(path, depth + 1, writable, readable, hidden);
         }
       }
     }
@@ -88,7 +106,17 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
     return client.blocking().exists(path).map(stat -> stat.dataLength() > 0).orElse(true);
   }
 
-  /** An ACL that can't be read doesn't let every client read. */
+  private static boolean isForbidden(CompletableFuture<?> request) {
+    return request
+        .handle(
+            (done, failure) ->
+                failure != null
+                    && ConclaveException.causeOf(failure) instanceof RefusedException refused
+                    && refused.error() == ErrorCode.NO_AUTH)
+        .join();
+  }
+
+  /** A znode that was deleted meanwhile has none. */
   private static int openPermissions(Outcome<List<Acl>> acl) {
     return acl.value().orElse(List.of()).stream()
         .filter(entry -> entry.id().equals(Id.ANYONE))
