@@ -51,8 +51,8 @@ function ports(server, findings) {
     ["Port", ({ port }) => code(port)],
     ["Address", ({ address }) => code(address)],
     ["Level", ({ level }) => badge(level, STATES[level])],
-    ["A client without credentials", ({ text }) => text],
-    ["Cure", ({ cure }) => cure ?? NONE],
+    ["A client without credentials", ({ text }) => text, "wrap"],
+    ["Cure", ({ cure }) => cure ?? NONE, "wrap"],
   ]);
   return html`<${Card} title=${server}>${rows}<//>`;
 }
