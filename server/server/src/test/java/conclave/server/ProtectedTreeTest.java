@@ -17,6 +17,7 @@ import conclave.protocol.Request;
 import conclave.server.auth.Identities;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -64,6 +65,7 @@ class ProtectedTreeTest {
             "forceSync=no",
             "extendedTypesEnabled=true",
             "audit.enable=true",
+            "4lw.commands.whitelist=srvr,srst",
             "protect.root=true",
             "protect.subtrees=true",
             "DigestAuthenticationProvider.superDigest=" + id("super").id());
@@ -140,6 +142,24 @@ class ProtectedTreeTest {
           .filteredOn(line -> line.contains("\tip=127.0.0.1\t") && line.contains("znode=" + path))
           .anyMatch(line -> line.contains("other") && line.endsWith("result=failure"))
           .anyMatch(line -> line.contains("owner") && line.endsWith("result=success"));
+    }
+  }
+
+  @Test
+  void aWordThatChangesSomethingHasAnAuditLine() throws IOException {
+    try (LogLines log = new LogLines(Level.INFO)) {
+      for (String word : List.of("srvr", "srst", "crst")) {
+        try (Socket socket = new Socket("127.0.0.1", server.clientPort())) {
+          socket.getOutputStream().write(word.getBytes(StandardCharsets.UTF_8));
+          socket.getInputStream().readAllBytes();
+        }
+      }
+      assertThat(log.messages())
+          .filteredOn(line -> line.startsWith("user="))
+          .contains(
+              "user=127.0.0.1\tip=127.0.0.1\toperation=srst\tresult=success",
+              "user=127.0.0.1\tip=127.0.0.1\toperation=crst\tresult=failure")
+          .noneMatch(line -> line.contains("srvr"));
     }
   }
 

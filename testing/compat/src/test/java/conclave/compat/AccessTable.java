@@ -8,6 +8,7 @@ import conclave.client.TlsOptions;
 import conclave.etcd.call.RpcMethods;
 import conclave.harness.EveryOperation;
 import conclave.harness.RawClient;
+import conclave.keyspace.ImportStep;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HostPort;
 import conclave.protocol.OpCode;
@@ -44,7 +45,10 @@ final class AccessTable {
 
   private static final Pattern ETCD_REFUSAL =
       Pattern.compile(
-          "permission denied|user name is empty|invalid auth token|authentication failed");
+          "permission denied|user name is empty|invalid auth token|authentication failed|can't be disabled");
+
+  /** It fails for the administrator, too, because there are keys. */
+  private static final ImportStep IMPORT = new ImportStep.Begin(1, 1, false);
 
   private final ManualEnsemble ensemble;
   private final Target target;
@@ -104,8 +108,8 @@ final class AccessTable {
       case GET_EPHEMERALS -> new Request.GetEphemerals("/");
       case WHO_AM_I -> new Request.WhoAmI();
       case CLOSE_SESSION -> new Request.CloseSession();
-      // The version is wrong, so the members stay.
-      case RECONFIG -> new Request.Reconfig(null, "9", null, 12_345);
+      // There is no member 9, so the members stay.
+      case RECONFIG -> new Request.Reconfig(null, "9", null, -1);
       // Watches that are set again fire only for readable znodes, as ProtectedTreeTest shows.
       default -> null;
     };
@@ -163,7 +167,8 @@ final class AccessTable {
           case "lease/grant" -> "'TTL':60";
           case "lease/timetolive", "kv/lease/timetolive" -> "'keys':true,'ID':" + LEASE;
           case "lease/keepalive", "lease/revoke", "kv/lease/revoke" -> "'ID':" + LEASE;
-          case "lock/lock", "election/campaign" -> name + ",'lease':" + LEASE;
+          case "election/campaign" -> name + ",'lease':" + LEASE;
+          case "lock/lock" -> "'name':'" + base64("kafka/lock") + "','lease':" + LEASE;
           case "election/leader", "election/observe" -> name;
           case "election/proclaim", "election/resign" -> leader;
           case "cluster/member/add" -> "'peerURLs':['invalid']";
@@ -181,7 +186,8 @@ final class AccessTable {
           case "auth/role/delete" -> "'role':'spare'";
           case "auth/role/grant" -> "'name':'spare','perm':{" + key + "}";
           case "auth/role/revoke" -> "'role':'spare'," + key;
-          case "conclave/import" -> "'value':'" + base64("invalid") + "'";
+          case "conclave/import" ->
+              "'value':'" + Base64.getEncoder().encodeToString(IMPORT.toBytes()) + "'";
           default -> "";
         };
     return ("{" + fields + "}").replace('\'', '"');

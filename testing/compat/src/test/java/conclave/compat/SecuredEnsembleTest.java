@@ -179,7 +179,9 @@ class SecuredEnsembleTest {
     // Plain HTTP carries no certificate, and most words aren't enabled.
     refused.removeIf(name -> name.startsWith("http /commands"));
     refused.removeIf(name -> name.startsWith("word ") && !FOR_APPLICATIONS.contains(name));
-    assertThat(refused).containsExactly("election port", "etcd auth/authenticate", "quorum port");
+    assertThat(refused)
+        .containsExactly(
+            "election port", "etcd auth/authenticate", "etcd auth/disable", "quorum port");
   }
 
   private static long administratorsLines() {
@@ -296,16 +298,11 @@ class SecuredEnsembleTest {
         ManualEnsemble.line(CERTIFICATES, "backup follow").replace("/backup/zk", "repository");
     try (ChildProcess backup = ensemble.start(follow);
         ConclaveClient solr = connect("solr/client.profile")) {
+      awaitInRepository(backup, "/solr");
       solr.blocking().create("/solr/lost", "kept".getBytes(UTF_8), CreateMode.PERSISTENT);
       String zxid =
           "0x" + Long.toHexString(solr.blocking().exists("/solr/lost").orElseThrow().czxid());
-      Await.until(
-          "the repository has it",
-          120_000,
-          () -> {
-            assertThat(backup.alive()).as(backup::log).isTrue();
-            return ensemble.start("conclave get --from repository /solr/lost").awaitEnd() == 0;
-          });
+      awaitInRepository(backup, "/solr/lost");
       solr.blocking().delete("/solr/lost");
       ensemble.run(
           0,
@@ -313,6 +310,16 @@ class SecuredEnsembleTest {
       solr.blocking().sync("/");
       assertThat(solr.blocking().getData("/solr/lost").data()).asString(UTF_8).isEqualTo("kept");
     }
+  }
+
+  private static void awaitInRepository(ChildProcess backup, String path) throws Exception {
+    Await.until(
+        "the repository has " + path,
+        120_000,
+        () -> {
+          assertThat(backup.alive()).as(backup::log).isTrue();
+          return ensemble.start("conclave stat --from repository " + path).awaitEnd() == 0;
+        });
   }
 
   @Test

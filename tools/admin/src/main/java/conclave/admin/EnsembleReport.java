@@ -3,6 +3,8 @@ package conclave.admin;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
+import conclave.protocol.HostPort;
+import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;
 import java.time.Instant;
@@ -39,15 +41,37 @@ public record EnsembleReport(
    * @param timeoutMs for each answer
    */
   public static EnsembleReport ask(Target target, int timeoutMs) {
-    ClientOptions options = target.options();
-    List<MemberStatus> listed =
-        Queries.askAll(
-            target.listed(),
-            at -> MemberStatus.ask(at.host(), at.port(), options.tls(), timeoutMs));
-    EnsembleProbe probe = probe(listed, options, timeoutMs);
-    List<MemberStatus> all = new ArrayList<>(listed);
-    Roster.unlisted(target, probe, timeoutMs).values().forEach(found -> all.add(found.status()));
-    return of(all, listed.size(), probe);
+    List<HostPort> listed = target.listed();
+    List<MemberStatus> all = askAll(listed, target, timeoutMs);
+    EnsembleProbe probe = probe(all, target.options(), timeoutMs);
+    List<HostPort> known = new ArrayList<>(listed);
+    Roster.unlisted(target, probe, timeoutMs).values().forEach(found -> known.add(found.address()));
+    MembershipText config = probe.config();
+    if (config == null || config.members().size() <= listed.size()) {
+      return of(all, listed.size(), probe);
+    }
+    // The sessions of the search have taken zxids, which would count as lag of the first answers.
+    EnsembleReport report = of(askAll(known, target, timeoutMs), listed.size(), probe);
+    if (report.leader() == null || report.votersUp() == report.voters()) {
+      return report;
+    }
+    // While all voters are up, an address without an answer is only unreachable from here.
+    List<HostPort> others =
+        config.members().values().stream()
+            .map(target::clientPortsOf)
+            .filter(probable -> probable.size() == 1 && !known.containsAll(probable))
+            .flatMap(List::stream)
+            .toList();
+    List<MemberStatus> withAbsent = new ArrayList<>(report.servers());
+    askAll(others, target, timeoutMs).stream()
+        .filter(status -> status.problem() != null)
+        .forEach(withAbsent::add);
+    return of(withAbsent, listed.size(), probe);
+  }
+
+  private static List<MemberStatus> askAll(List<HostPort> servers, Target target, int timeoutMs) {
+    return Queries.askAll(
+        servers, at -> MemberStatus.ask(at.host(), at.port(), target.options().tls(), timeoutMs));
   }
 
   /** Opens a short session with the leader, or else with a follower. Blocks. */

@@ -89,7 +89,8 @@ final class EnsembleCommand implements Callable<Integer> {
       paramLabel = "PORT",
       description =
           "First client port. The quorum and election ports begin at PORT+100 and PORT+200, "
-              + "and etcd's at PORT+300. Default: the first free ports from 2181, 2888, 3888 and 2379 up.")
+              + "and etcd's at PORT+300. Default: the first free ports from 2181, 2888, 3888 and 2379 up. "
+              + "The AdminServers take free ports from 8081 up, and the console 2180 or any free one.")
   @Nullable Integer basePort;
 
   @Option(

@@ -61,6 +61,7 @@ class StatusCommandTest {
       assertThat(status(0, follower))
           .contains("Leader " + members.address(leader), "3 of 3 voters are up", "Verdict: ok")
           .containsOnlyOnce(" follower ")
+          .containsPattern(" follower +0x\\w+ +\\d+ +\\d+ +\\d+ +[01] ")
           .doesNotContain(" leader ");
       captured.reset();
       assertThat(Main.execute("status", "--json", "--timeout", "20s", "--server", follower))
@@ -70,7 +71,9 @@ class StatusCommandTest {
       assertThat((List<?>) json.get("unlisted")).hasSize(2);
 
       members.stop((leader + 1) % 3 + 1);
-      assertThat(status(0, follower)).contains("2 of 3 voters are up", "Verdict: warning");
+      assertThat(status(0, follower))
+          .contains(
+              "2 of 3 voters are up", "Verdict: warning", members.address((leader + 1) % 3 + 1));
     }
   }
 

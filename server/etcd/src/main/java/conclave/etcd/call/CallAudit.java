@@ -99,6 +99,10 @@ final class CallAudit {
             : reply instanceof Reply.Refused ? Result.FAILURE : Result.SUCCESS;
     if (change instanceof Request.Txn txn && reply instanceof Reply.Txn done) {
       List<Request.Operation> branch = done.succeeded() ? txn.success() : txn.failure();
+      if (!method.equals("Txn") && branch.isEmpty()) {
+        // The comparison has failed, as for a Proclaim by a candidate that doesn't lead.
+        audit.write(user, address, operation(), namingFields(), Result.FAILURE);
+      }
       for (int i = 0; i < branch.size(); i++) {
         if (!branch.get(i).isRead()) {
           executed(user, branch.get(i), done.replies().get(i));

@@ -56,7 +56,7 @@ public final class AuditLog {
     }
   }
 
-  /** Logs a command of the AdminServer, which has no session. */
+  /** Logs a command of the AdminServer or a four-letter word. Neither has a session. */
   public void adminCommand(String users, String address, String command, boolean done) {
     write(
         done ? SUCCESS : FAILURE,

@@ -45,6 +45,8 @@ public final class FourLetterWords {
   private static final Set<String> READING_FILES =
       Set.of("conf", "dirs", "mntr", ENSEMBLE, SECURITY);
 
+  private static final Set<String> CHANGING = Set.of("crst", "srst", "stmk");
+
   private static final long DEFAULT_TRACE_MASK = 0x132;
 
   private final Set<String> enabled;
@@ -104,6 +106,11 @@ public final class FourLetterWords {
     return readsFiles(word)
         ? new Report(0, kept -> Text.of(shortAnswer(word, view, isServing)).pieces())
         : Report.of(shortAnswer(word, view, isServing));
+  }
+
+  /** Whether a word resets statistics or changes a setting. */
+  public static boolean isChange(String word) {
+    return CHANGING.contains(word);
   }
 
   /** Whether a word's report must not be captured on an event loop. */

@@ -252,6 +252,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     session.close();
     WordAnswer answer =
         new WordAnswer(requireNonNull(FourLetterWords.wordOf(letters)), this, channel);
+    AuditLog audit = server.audit();
+    if (audit != null && FourLetterWords.isChange(answer.word())) {
+      boolean isEnabled = server.config().enabledWords().contains(answer.word());
+      audit.adminCommand(
+          server.identities().names(session.ids()), address, answer.word(), isEnabled);
+    }
     new ReportTransfer(
             server.words().answer(letters, rest),
             answer,

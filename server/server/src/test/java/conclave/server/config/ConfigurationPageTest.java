@@ -81,8 +81,9 @@ class ConfigurationPageTest {
     boolean isOnCommandLine = false;
     List<String> lines = new ArrayList<>(Files.readAllLines(PAGE));
     lines.addAll(Files.readAllLines(PAGE.resolveSibling("console/access.md")));
+    lines.addAll(Files.readAllLines(PAGE.resolveSibling("security/tls-settings.md")));
     for (String line : lines) {
-      if (line.startsWith("## ")) {
+      if (line.startsWith("#")) {
         isOnCommandLine = line.equals("## Properties of the JVM");
       } else if (line.startsWith("| `")) {
         String[] cells = line.split(" *\\| *", -1);

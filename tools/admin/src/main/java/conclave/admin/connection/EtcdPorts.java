@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * another cluster. So every port that the user hasn't named must show the same cluster id first.
  */
 final class EtcdPorts {
-  private static final int TIMEOUT_MS = 3_000;
+  private static final int LONGEST_WAIT_MS = 3_000;
 
   /** A client port answers the first four letters, and an HTTP port refuses the request at once. */
   private static final String WORD_OR_REQUEST = "ensm / HTTP/1.0\r\n\r\n";
@@ -32,12 +32,14 @@ final class EtcdPorts {
   private record Contact(HttpEndpoint port, @Nullable String clusterId, List<URI> members) {}
 
   private final Target target;
+  private final int timeoutMs;
 
   /** Why client ports that have answered lead to no port for etcd. */
   private final Queue<String> obstacles = new ConcurrentLinkedQueue<>();
 
   EtcdPorts(Target target) {
     this.target = target;
+    this.timeoutMs = Math.min(LONGEST_WAIT_MS, target.options().connectTimeoutMs());
   }
 
   /** See {@link Target#etcdPorts}. */
@@ -113,7 +115,7 @@ final class EtcdPorts {
       HostPort address = address(entry);
       try {
         Announcement said =
-            Announcement.parse(address, target.ask(address, WORD_OR_REQUEST, TIMEOUT_MS));
+            Announcement.parse(address, target.ask(address, WORD_OR_REQUEST, timeoutMs));
         if (said.isFromClientPort()) {
           return contactAnnounced(said);
         }
@@ -148,14 +150,13 @@ final class EtcdPorts {
             .formatted(candidates.get(candidates.size() - 1));
   }
 
-  private static void requireCluster(HttpEndpoint port, @Nullable String clusterId)
-      throws IOException {
+  private void requireCluster(HttpEndpoint port, @Nullable String clusterId) throws IOException {
     if (clusterId == null || !clusterId.equals(listMembers(port).clusterId())) {
       throw new IOException("it belongs to another cluster");
     }
   }
 
-  private static Optional<Contact> contact(HttpEndpoint port) {
+  private Optional<Contact> contact(HttpEndpoint port) {
     try {
       return Optional.of(listMembers(port));
     } catch (IOException unreachable) {
@@ -164,9 +165,9 @@ final class EtcdPorts {
   }
 
   /** A server of etcd may refuse the list without a login. Its port is still usable. */
-  private static Contact listMembers(HttpEndpoint port) throws IOException {
+  private Contact listMembers(HttpEndpoint port) throws IOException {
     try (HttpEndpoint.Response response =
-        port.post("/v3/cluster/member/list", Map.of(), "{}".getBytes(UTF_8), TIMEOUT_MS)) {
+        port.post("/v3/cluster/member/list", Map.of(), "{}".getBytes(UTF_8), timeoutMs)) {
       Map<?, ?> answer = response.json();
       List<URI> urls = new ArrayList<>();
       for (Object member : list(answer, "members")) {

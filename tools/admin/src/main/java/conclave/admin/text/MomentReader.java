@@ -36,8 +36,12 @@ record MomentReader(String typed, ZonedDateTime now, ZoneId assumed) {
             zxid.group(2) != null ? Long.parseLong(zxid.group(2), 16) : decimal(zxid.group(3));
         return new Moment.AtZxid(zxid.group(1) == null ? number : number - 1);
       }
+      if (text.matches("@\\d{1,12}(\\.\\d+)?")) {
+        Instant time = Instant.EPOCH.plus(Durations.parse(text.substring(1) + "s", null));
+        return new Moment.AtTime(time.atZone(now.getZone()));
+      }
       return lower.endsWith(" ago")
-          ? ago(lower.substring(0, lower.length() - " ago".length()))
+          ? ago(text.substring(0, text.length() - " ago".length()))
           : WrittenTime.of(text).resolve(now, assumed);
     } catch (DateTimeException | NumberFormatException e) {
       throw malformed(e);
@@ -45,8 +49,13 @@ record MomentReader(String typed, ZonedDateTime now, ZoneId assumed) {
   }
 
   private Moment ago(String duration) {
+    if (duration.matches("[\\d.]+\\s*M")) {
+      throw new InvalidTextException(
+          "\"" + typed + "\" could mean months or minutes. Use days, such as 30d, or min.");
+    }
     try {
-      return new Moment.AtTime(now.minus(Durations.parse(duration, null)));
+      String counted = duration.replaceFirst("(?i)^an? ", "1 ");
+      return new Moment.AtTime(now.minus(Durations.parse(counted, null)));
     } catch (InvalidTextException e) {
       throw malformed(e);
     }

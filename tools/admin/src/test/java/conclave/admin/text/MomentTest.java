@@ -34,6 +34,8 @@ class MomentTest {
           2026-10-25T02:30+02:00,         2026-10-25T02:30:00.000+02:00
           10m ago,                        2026-11-02T14:50:00.000+01:00
           1h30m ago,                      2026-11-02T13:30:00.000+01:00
+          an hour ago,                    2026-11-02T14:00:00.000+01:00
+          @1793624400,                    2026-11-02T14:00:00.000+01:00
           1 week ago,                     2026-10-26T15:00:00.000+01:00
           2:05 pm,                        2026-11-02T14:05:00.000+01:00
           12:05AM,                        2026-11-02T00:05:00.000+01:00
@@ -73,6 +75,7 @@ class MomentTest {
     "9223372036854775808, not a moment",
     "10m, not a moment",
     "10 parsecs ago, not a moment",
+    "1M ago, months or minutes",
     "0xfffffffffffffffff, not a moment",
     "2026-02-30 10:00, not a moment",
     "13:05 pm, not a moment",

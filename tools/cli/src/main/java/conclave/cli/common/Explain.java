@@ -5,6 +5,7 @@ import conclave.client.ConnectionLostException;
 import conclave.client.DeadlineException;
 import conclave.client.RefusedException;
 import conclave.client.SessionEndedException;
+import conclave.client.SessionState;
 import conclave.client.TooLargeException;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
@@ -21,6 +22,12 @@ public final class Explain {
           ExitCode.REFUSED,
           refusal(
               refused.op(), refused.path(), refused.error(), String.valueOf(refused.getMessage())),
+          e);
+    }
+    if (e instanceof SessionEndedException ended && ended.state() == SessionState.AUTH_FAILED) {
+      return new CommandFailure(
+          ExitCode.NO_CONNECTION,
+          "The login was refused (AUTH_FAILED). Check --jaas and --auth.",
           e);
     }
     if (e instanceof SessionEndedException ended) {

@@ -1,14 +1,19 @@
 package conclave.cli.key;
 
+import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyException;
 import conclave.admin.subtree.SubtreeException;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.KeyFailure;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Timeouts;
+import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -16,6 +21,14 @@ import picocli.CommandLine.Option;
 abstract class KeySubcommand implements Callable<Integer> {
   @Option(names = "--json", order = 90, description = "Print JSON, one object on each line.")
   boolean json;
+
+  @Option(
+      names = "--timeout",
+      paramLabel = "DURATION",
+      converter = DurationOption.Millis.class,
+      order = 91,
+      description = "Longest wait for each answer, such as 5s. Default: 30s.")
+  @Nullable Duration timeout;
 
   @Mixin TargetOptions target = new TargetOptions();
 
@@ -25,7 +38,7 @@ abstract class KeySubcommand implements Callable<Integer> {
   public final Integer call() throws CommandFailure {
     KeyOutput out = new KeyOutput();
     try {
-      run(KeyClient.of(target.target()), out);
+      run(KeyClient.of(limited(target.target())), out);
     } catch (KeyException e) {
       throw KeyFailure.of(e);
     } catch (SubtreeException ofTemporaryFile) {
@@ -34,6 +47,18 @@ abstract class KeySubcommand implements Callable<Integer> {
       out.flush();
     }
     return out.isOpen() ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  private Target limited(Target servers) throws CommandFailure {
+    if (timeout == null) {
+      return servers;
+    }
+    int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
+    return servers.with(
+        options ->
+            options
+                .withRequestTimeoutMs(timeoutMs)
+                .withConnectTimeoutMs(Math.min(timeoutMs, options.connectTimeoutMs())));
   }
 
   static void requireNotNegative(String option, long value) throws CommandFailure {

@@ -62,7 +62,7 @@ public final class Gateway {
   private KeyPorts requirePorts() {
     if (ports == null) {
       throw Kind.NOT_CONFIGURED.because(
-          "The console knows no port for etcd. Set etcdClientPort, or start it with --etcd.");
+          "Keys are off. Start \"conclave console\" with --etcd URL; a console inside a server needs etcdClientPort.");
     }
     return ports;
   }
