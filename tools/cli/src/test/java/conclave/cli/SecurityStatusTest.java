@@ -169,6 +169,15 @@ class SecurityStatusTest {
         String admin = "--profile " + dir.resolve("e/admin.profile");
         assertThat(security(0, admin)).endsWith("No data is exposed.\n");
         assertThat(run(0, "shell " + admin + " top -t -i 100ms")).contains("leader", "CLIENT ");
+
+        String servers = Files.readAllLines(dir.resolve("e/admin.profile")).get(0).split("=")[1];
+        String trusting = " --cacert " + dir.resolve("e/admin/members-ca.pem");
+        assertThat(run(1, "status " + servers)).contains("expects TLS");
+        assertThat(run(1, "status " + servers + trusting)).contains("use --cert");
+        run(3, "key get a --server " + servers);
+        assertThat(captured.err()).contains("expects TLS");
+        run(3, "key get a --timeout 10s --server " + servers + trusting);
+        assertThat(captured.err()).contains("use --cert");
       } finally {
         ensemble.stop();
       }

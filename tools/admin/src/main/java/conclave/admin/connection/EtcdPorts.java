@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ final class EtcdPorts {
   /** A client port answers the first four letters, and an HTTP port refuses the request at once. */
   private static final String WORD_OR_REQUEST = "ensm / HTTP/1.0\r\n\r\n";
 
+  private static final String CLOSED_WITHOUT_TLS =
+      "the server closed the connection; if it expects TLS, use --cacert or --profile";
+
   /** A port that answers, and what it knows about its cluster. */
   private record Contact(HttpEndpoint port, @Nullable String clusterId, List<URI> members) {}
 
@@ -36,6 +41,8 @@ final class EtcdPorts {
 
   /** Why client ports that have answered lead to no port for etcd. */
   private final Queue<String> obstacles = new ConcurrentLinkedQueue<>();
+
+  private final Map<URI, SSLException> tlsRefusals = new ConcurrentHashMap<>();
 
   EtcdPorts(Target target) {
     this.target = target;
@@ -61,9 +68,21 @@ final class EtcdPorts {
         throw new IllegalArgumentException(obstacles.element());
       }
       // The caller's requests report why they fail.
-      return named.stream().map(target::endpoint).toList();
+      return named.stream().map(this::explained).toList();
     }
     return ports(contact.get());
+  }
+
+  /** An HTTP request would report a refusal by TLS only as a closed connection. */
+  private HttpEndpoint explained(URI url) {
+    SSLException refusal = tlsRefusals.get(url);
+    HttpEndpoint port = target.endpoint(url);
+    return refusal == null
+        ? port
+        : port.checkedBy(
+            () -> {
+              throw refusal;
+            });
   }
 
   private List<HttpEndpoint> ports(Contact contact) {
@@ -114,11 +133,17 @@ final class EtcdPorts {
     if (!entry.contains("://")) {
       HostPort address = address(entry);
       try {
-        Announcement said =
-            Announcement.parse(address, target.ask(address, WORD_OR_REQUEST, timeoutMs));
+        String answer = target.ask(address, WORD_OR_REQUEST, timeoutMs);
+        if (answer.isEmpty() && target.options().tls() == null) {
+          tlsRefusals.put(url(entry), new SSLException(CLOSED_WITHOUT_TLS));
+        }
+        Announcement said = Announcement.parse(address, answer);
         if (said.isFromClientPort()) {
           return contactAnnounced(said);
         }
+      } catch (SSLException refused) {
+        tlsRefusals.put(url(entry), refused);
+        return Optional.empty();
       } catch (IOException unreachable) {
         return Optional.empty();
       }

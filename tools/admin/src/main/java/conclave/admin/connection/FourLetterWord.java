@@ -5,17 +5,25 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /** Sends four-letter words, which servers answer without a session. */
 public final class FourLetterWord {
   private static final int MOST_BYTES = 1 << 20;
+  private static final int REFUSAL_WAIT_MS = 200;
+  private static final int TLS_ALERT = 21;
+  private static final String NEEDS_CERTIFICATE =
+      "the port requires a client certificate; use --cert or --profile";
 
   private FourLetterWord() {}
 
@@ -48,8 +56,37 @@ public final class FourLetterWord {
       socket.getOutputStream().flush();
       return new String(socket.getInputStream().readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
     } catch (SocketException reset) {
+      // With TLS 1.3, a server refuses a client after the client's part of the handshake.
+      if (socket instanceof SSLSocket tls && isWithoutCertificate(tls.getSession())) {
+        throw new SSLException(NEEDS_CERTIFICATE);
+      }
       // A server that closes the connection with the word unread causes a reset.
       return "";
+    } catch (SSLHandshakeException refused) {
+      throw String.valueOf(refused.getMessage()).contains("certificate_required")
+          ? new SSLException(NEEDS_CERTIFICATE, refused)
+          : refused;
+    } catch (SocketTimeoutException silent) {
+      if (!(socket instanceof SSLSocket) && refusesFifthByte(socket)) {
+        throw new SSLException("the port expects TLS; use --cacert or --profile", silent);
+      }
+      throw silent;
+    }
+  }
+
+  private static boolean isWithoutCertificate(SSLSession session) {
+    return session.getProtocol().equals("TLSv1.3") && session.getLocalCertificates() == null;
+  }
+
+  /** A port with TLS waits for the five bytes of a record's header, and then disconnects. */
+  private static boolean refusesFifthByte(Socket socket) {
+    try {
+      socket.setSoTimeout(Math.min(socket.getSoTimeout(), REFUSAL_WAIT_MS));
+      socket.getOutputStream().write('\n');
+      int first = socket.getInputStream().read();
+      return first < 0 || first == TLS_ALERT;
+    } catch (IOException silentOrReset) {
+      return false;
     }
   }
 
