@@ -318,7 +318,7 @@ class SecuredEnsembleTest {
         120_000,
         () -> {
           assertThat(backup.alive()).as(backup::log).isTrue();
-          return ensemble.start("conclave stat --from repository " + path).awaitEnd() == 0;
+          return ensemble.start("conclave get --from repository " + path).awaitEnd() == 0;
         });
   }
 

@@ -10,6 +10,7 @@ import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLParameters;
@@ -23,7 +24,9 @@ public final class FourLetterWord {
   private static final int REFUSAL_WAIT_MS = 200;
   private static final int TLS_ALERT = 21;
   private static final String NEEDS_CERTIFICATE =
-      "the port requires a client certificate; use --cert or --profile";
+      "the port requires a valid client certificate; use --cert or --profile";
+  private static final Pattern CERTIFICATE_ALERT =
+      Pattern.compile("alert: (certificate_required|bad_certificate)");
 
   private FourLetterWord() {}
 
@@ -63,8 +66,8 @@ public final class FourLetterWord {
       // A server that closes the connection with the word unread causes a reset.
       return "";
     } catch (SSLHandshakeException refused) {
-      throw String.valueOf(refused.getMessage()).contains("certificate_required")
-          ? new SSLException(NEEDS_CERTIFICATE, refused)
+      throw CERTIFICATE_ALERT.matcher(String.valueOf(refused.getMessage())).find()
+          ? new SSLException(refused.getMessage() + "; " + NEEDS_CERTIFICATE, refused)
           : refused;
     } catch (SocketTimeoutException silent) {
       if (!(socket instanceof SSLSocket) && refusesFifthByte(socket)) {
