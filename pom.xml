@@ -324,6 +324,9 @@
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
               <java.io.tmpdir>${project.build.directory}</java.io.tmpdir>
             </systemPropertyVariables>
+            <environmentVariables>
+              <CONCLAVE_SECRET_FILE>${project.build.directory}/secret</CONCLAVE_SECRET_FILE>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

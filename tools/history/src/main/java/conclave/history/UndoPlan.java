@@ -2,6 +2,7 @@ package conclave.history;
 
 import static java.util.Objects.requireNonNull;
 
+import conclave.admin.subtree.Acls;
 import conclave.admin.subtree.Action;
 import conclave.admin.subtree.Pairs;
 import conclave.admin.subtree.Plan;
@@ -144,7 +145,7 @@ public final class UndoPlan {
     boolean isAclLogged = hasSameAcl(logged, current);
     // A server hides the hashes in an ACL from some clients; the log has them.
     if (!past.acl().equals(isAclLogged && !force ? latest.acl(path) : current.acl())) {
-      if (!isAclLogged) {
+      if (!isAclLogged && !Acls.isUnfinished(current.acl(), past.acl())) {
         planner.skip(path, CHANGED);
         return actions;
       }

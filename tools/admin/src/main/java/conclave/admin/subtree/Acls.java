@@ -7,6 +7,9 @@ import java.util.Set;
 
 /** Questions about ACLs as clients see them. */
 public final class Acls {
+  /** The digest user of a writer without a login. */
+  static final String WRITER = "conclave-import";
+
   private static final String DIGEST = "digest";
   private static final String HIDDEN_HASH = ":x";
 
@@ -29,6 +32,26 @@ public final class Acls {
   /** Returns the ACL as a client without ADMIN permission sees it. */
   public static List<Acl> withoutHashes(List<Acl> acl) {
     return acl.stream().map(entry -> new Acl(entry.perms(), withoutHash(entry.id()))).toList();
+  }
+
+  /** Whether a writer without a login has left its extra entry. */
+  public static boolean isUnfinished(List<Acl> acl) {
+    return acl.stream().anyMatch(Acls::isOfWriter);
+  }
+
+  /** Whether the ACL is the wanted one, apart from the entry of a writer without a login. */
+  public static boolean isUnfinished(List<Acl> acl, List<Acl> wanted) {
+    return isUnfinished(acl)
+        && looksLike(acl.stream().filter(entry -> !isOfWriter(entry)).toList(), wanted);
+  }
+
+  private static boolean isOfWriter(Acl entry) {
+    return entry.id().scheme().equals(DIGEST) && entry.id().id().startsWith(WRITER + ":");
+  }
+
+  /** Whether an ACL that a server has sent is the wanted one, as far as the client can see. */
+  static boolean looksLike(List<Acl> seen, List<Acl> wanted) {
+    return areSame(seen, hidesHash(seen) ? withoutHashes(wanted) : wanted);
   }
 
   /** Whether every client has all of these permissions. */

@@ -1,10 +1,8 @@
 package conclave.admin.subtree;
 
-import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -100,9 +98,7 @@ public final class Comparison implements AutoCloseable {
 
   private Set<Action> actions(Znode original, Znode copy) {
     Set<Action> actions = EnumSet.noneOf(Action.class);
-    List<Acl> visible =
-        Acls.hidesHash(copy.acl()) ? Acls.withoutHashes(original.acl()) : original.acl();
-    if (!Acls.areSame(visible, copy.acl())) {
+    if (!Acls.looksLike(copy.acl(), original.acl())) {
       actions.add(Action.SET_ACL);
     }
     // Keeper stores null as empty data.

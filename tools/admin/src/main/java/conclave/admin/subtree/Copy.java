@@ -18,6 +18,7 @@ public final class Copy implements AutoCloseable {
   private final Findings problems;
   private Comparison comparison;
   private QuotaCopy quotas;
+  private @Nullable PlanWriter writer;
   private int written;
 
   /** Reads both sides, and makes the plan. */
@@ -108,7 +109,7 @@ public final class Copy implements AutoCloseable {
    * @param mostCounterSteps as for a {@link PlanWriter}
    */
   public void write(int mostCounterSteps) {
-    PlanWriter writer =
+    writer =
         new PlanWriter(
             destination.session(),
             comparison.plan(),
@@ -123,6 +124,11 @@ public final class Copy implements AutoCloseable {
     quotas.close();
     comparison = new Comparison(source, destination);
     quotas = new QuotaCopy(source, destination);
+  }
+
+  /** As {@link PlanWriter#state}; empty before the first write. */
+  public String state() {
+    return writer == null ? "" : writer.state();
   }
 
   /** The number of {@link #steps} that {@link #write} has made. */

@@ -7,6 +7,8 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
+import conclave.protocol.Stat;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -97,15 +99,32 @@ public final class Import implements AutoCloseable {
     if (isKnownToBeMissing(path)) {
       return completedFuture(Optional.empty());
     }
-    if (policy != Existing.OVERWRITE || wanted.acl().isEmpty()) {
+    if (policy != Existing.OVERWRITE) {
       return session.find(path);
     }
     return session
         .find(path)
-        .thenCombine(
-            session.unless(session.acl(path), ErrorCode.NO_NODE, ErrorCode.NO_AUTH),
-            (found, acl) ->
-                found.map(znode -> Znode.withoutData(path, acl.orElse(List.of()), znode.stat())));
+        .thenCompose(
+            found ->
+                found.isEmpty()
+                    ? completedFuture(found)
+                    : read(wanted, found.get().stat()).thenApply(Optional::of));
+  }
+
+  /** Returns an existing znode. It has data only if that is known to be the wanted data. */
+  private CompletableFuture<Znode> read(Znode wanted, @Nullable Stat stat) {
+    String path = wanted.path();
+    byte[] data = wanted.data();
+    CompletableFuture<Boolean> hasSameData =
+        wanted.hasData() && stat != null && stat.dataLength() == (data == null ? 0 : data.length)
+            ? session
+                .unless(session.node(path), ErrorCode.NO_NODE, ErrorCode.NO_AUTH)
+                .thenApply(node -> node.isPresent() && Arrays.equals(node.get().data(), data))
+            : completedFuture(false);
+    return session
+        .unless(session.acl(path), ErrorCode.NO_NODE, ErrorCode.NO_AUTH)
+        .thenApply(acl -> Znode.withoutData(path, acl.orElse(List.of()), stat))
+        .thenCombine(hasSameData, (znode, isSame) -> isSame ? znode.withData(data) : znode);
   }
 
   private void create(Planner planner, Znode znode) {
@@ -131,13 +150,20 @@ public final class Import implements AutoCloseable {
       firstConflict = znode.path();
     }
     Set<Action> actions = EnumSet.noneOf(Action.class);
-    if (policy == Existing.OVERWRITE && znode.hasData()) {
+    if (policy == Existing.OVERWRITE && znode.hasData() && !current.hasData()) {
       actions.add(Action.SET_DATA);
     }
     if (policy == Existing.OVERWRITE
         && !znode.acl().isEmpty()
         && !znode.acl().equals(current.acl())) {
-      actions.add(Action.SET_ACL);
+      if (actions.isEmpty()
+          && Acls.hidesHash(current.acl())
+          && Acls.looksLike(current.acl(), znode.acl())) {
+        planner.skip(
+            znode.path(), "the servers hide a password hash in its ACL, which may differ; log in");
+      } else {
+        actions.add(Action.SET_ACL);
+      }
     }
     planner.update(znode, current, actions);
   }
@@ -170,7 +196,12 @@ public final class Import implements AutoCloseable {
     return writer == null ? 0 : writer.written();
   }
 
-  /** Writes the plan, and throws the first refusal. Returns the counters that stay too low. */
+  /** As {@link PlanWriter#state}; empty before the first write. */
+  public String state() {
+    return writer == null ? "" : writer.state();
+  }
+
+  /** Writes the plan, and throws the first refusal. Returns the znodes that may still differ. */
   public Findings write() {
     if (conflicts > 0) {
       throw new IllegalStateException(firstConflict + " exists");

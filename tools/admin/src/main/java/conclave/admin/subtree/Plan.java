@@ -5,8 +5,8 @@ import java.util.Iterator;
 import java.util.Map;
 
 /**
- * The changes that make a subtree equal to another, in the order in which they are written: parents
- * first, but deletions after those of the descendants. A {@link Planner} makes it.
+ * The changes that make a subtree equal to another, with parents first, but deletions after those
+ * of the descendants. A {@link Planner} makes it.
  */
 public final class Plan implements Iterable<Change>, AutoCloseable {
   private final String top;

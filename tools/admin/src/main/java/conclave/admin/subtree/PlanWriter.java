@@ -14,13 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Executes a {@link Plan}. It writes in transactions, and repeats the writes of a refused one
  * singly. A znode has its final ACL from the start, with at most {@linkplain WidenedAcls one more
- * entry}.
+ * entry}. Deletions come first, because they make room in quotas.
  */
 public final class PlanWriter {
   /** The reason for leaving a znode that another client has changed. */
@@ -53,7 +54,10 @@ public final class PlanWriter {
   private final WidenedAcls acls;
   private final Batch batch;
   private final List<Pending> pending = new ArrayList<>();
+
+  /** The znode that is being written; the root during the deletions. */
   private String position = Paths.ROOT;
+
   private int written;
 
   /**
@@ -69,7 +73,7 @@ public final class PlanWriter {
     this.mode = mode;
     this.mostCounterSteps = mostCounterSteps;
     this.refused = refused;
-    this.acls = new WidenedAcls(session);
+    this.acls = new WidenedAcls(session, plan.top());
     this.batch = new Batch(session);
   }
 
@@ -78,11 +82,42 @@ public final class PlanWriter {
     return written;
   }
 
+  /** Returns sentences about the state that a failure of {@link #write} has left. */
+  public String state() {
+    String state = "At least %s of %s changes are written.".formatted(written, plan.steps());
+    List<String> paths = acls.paths();
+    if (paths.isEmpty()) {
+      return state;
+    }
+    return state
+        + " %s%s may have an extra ACL entry, which lets only this writer finish."
+            .formatted(paths.get(0), paths.size() > 1 ? " and " + (paths.size() - 1) + " more" : "")
+        + (acls.losesIdentity()
+            ? " Its password is lost, because neither the home directory nor "
+                + WriterSecret.VARIABLE
+                + " is writable; log in as the super user."
+            : "");
+  }
+
   public void write() {
     try (acls) {
-      Windows.forEach(plan, change -> change.wanted().bytes(), this::writeWindow);
-      flush();
+      if (plan.count(Action.DELETE) > 0) {
+        writeAll(change -> change.has(Action.DELETE));
+      }
+      writeAll(change -> !change.has(Action.DELETE));
+      acls.narrowFinished(path -> true);
     }
+    for (String path : acls.paths()) {
+      refused.accept(path, "it keeps an extra ACL entry until a repetition finishes it");
+    }
+  }
+
+  private void writeAll(Predicate<Change> isSelected) {
+    Windows.forEach(
+        plan,
+        change -> change.wanted().bytes(),
+        window -> writeWindow(window.stream().filter(isSelected).toList()));
+    flush();
   }
 
   private TreeSession session() {
@@ -95,7 +130,7 @@ public final class PlanWriter {
         changes.stream().map(this::isAsPlanned).toList().stream().map(Futures::await).toList();
     for (int i = 0; i < changes.size(); i++) {
       Change change = changes.get(i);
-      position = change.path();
+      position = change.has(Action.DELETE) ? position : change.path();
       if (areAsPlanned.get(i)) {
         apply(change);
       } else {
@@ -130,9 +165,10 @@ public final class PlanWriter {
   private void apply(Change change) {
     Stat stat = comparedStat(change);
     int version = stat == null ? ConclaveClient.ANY_VERSION : stat.version();
+    int aversion =
+        stat == null || acls.contains(change.path()) ? ConclaveClient.ANY_VERSION : stat.aversion();
     if (change.has(Action.CREATE) && !create(change)
-        || change.has(Action.SET_ACL)
-            && !setAcl(change, stat == null ? ConclaveClient.ANY_VERSION : stat.aversion())) {
+        || change.has(Action.SET_ACL) && !setAcl(change, aversion)) {
       return;
     }
     if (change.has(Action.SET_DATA)) {
@@ -191,11 +227,18 @@ public final class PlanWriter {
     String path = change.path();
     List<Acl> acl = change.wanted().acl();
     try {
-      if (Acls.grantsAnyone(acl, change.laterPermissions())) {
-        Futures.await(session().setAcl(path, acl, aversion));
-      } else {
-        acls.send(path, acl, own -> own.setAcl(path, WidenedAcls.withOwnEntry(acl), aversion));
-      }
+      resumedIfRefused(
+          path,
+          () -> {
+            if (Acls.grantsAnyone(acl, change.laterPermissions())) {
+              Futures.await(session().setAcl(path, acl, aversion));
+              acls.remove(path);
+            } else {
+              acls.send(
+                  path, acl, own -> own.setAcl(path, WidenedAcls.withOwnEntry(acl), aversion));
+            }
+            return true;
+          });
       written++;
       return true;
     } catch (RuntimeException e) {
@@ -220,12 +263,14 @@ public final class PlanWriter {
               Counters.raise(session(), path, change.counterBeforeChildren(), mostCounterSteps))) {
         written += change.steps().contains(Action.SET_COUNTER) ? 1 : 0;
       } else {
+        acls.markUnfinished(path);
         refused.accept(path, problem + " within " + mostCounterSteps + " steps");
       }
     } catch (RuntimeException e) {
       if (session().refusal(e) == null) {
         throw e;
       }
+      acls.markUnfinished(path);
       refused.accept(path, problem + "; the server refused: " + session().refusal(e));
     }
   }
@@ -245,7 +290,22 @@ public final class PlanWriter {
     if (sent.size() < 2 || !commit(sent, writes)) {
       sent.forEach(this::writeAlone);
     }
-    acls.narrow(path -> !TreePaths.contains(path, position));
+    acls.narrowFinished(this::isPassed);
+  }
+
+  /** Whether no write follows that the znode's ACL guards. */
+  private boolean isPassed(String path) {
+    return TreePaths.contains(plan.top(), path)
+        ? TreePaths.sortKeyAfterDescendants(path).compareTo(TreePaths.sortKey(position)) < 0
+            && !path.equals(Paths.ROOT)
+        : TreePaths.contains(plan.top(), position) && !position.equals(plan.top());
+  }
+
+  private void count(Pending done) {
+    written += done.completesStep ? 1 : 0;
+    if (done.action == Action.DELETE) {
+      acls.remove(done.write.path());
+    }
   }
 
   /** Returns false if the transaction was refused. */
@@ -254,7 +314,7 @@ public final class PlanWriter {
     widening.forEach(each -> acls.add(each.write.path(), requireNonNull(each.finalAcl)));
     try {
       Futures.await(session().commit(writes));
-      written += sent.size();
+      sent.forEach(this::count);
       return true;
     } catch (RuntimeException e) {
       if (session().refusal(e) == null) {
@@ -279,18 +339,39 @@ public final class PlanWriter {
             }
             return true;
           });
-      written += one.completesStep ? 1 : 0;
+      count(one);
       return true;
     } catch (RuntimeException e) {
+      if (!isFromOtherClient(session().refusal(e))) {
+        acls.markUnfinished(one.write.guardedBy());
+      }
       refuse(path, one.action, e);
       return false;
+    }
+  }
+
+  private static boolean isFromOtherClient(@Nullable ErrorCode error) {
+    return error == ErrorCode.NO_NODE
+        || error == ErrorCode.NODE_EXISTS
+        || error == ErrorCode.BAD_VERSION;
+  }
+
+  /** Repeats a request as the writer of an earlier run, if that has left the znode unfinished. */
+  private boolean resumedIfRefused(String guardedBy, Supplier<Boolean> request) {
+    try {
+      return request.get();
+    } catch (RuntimeException e) {
+      if (session().refusal(e) == ErrorCode.NO_AUTH && acls.resume(guardedBy)) {
+        return request.get();
+      }
+      throw e;
     }
   }
 
   /** Repeats a request with a wider ACL, if the ACL of a znode in the subtree has refused it. */
   private boolean widenedIfRefused(String guardedBy, Supplier<Boolean> request) {
     try {
-      return request.get();
+      return resumedIfRefused(guardedBy, request);
     } catch (RuntimeException e) {
       if (session().refusal(e) == ErrorCode.NO_AUTH
           && TreePaths.contains(plan.top(), guardedBy)

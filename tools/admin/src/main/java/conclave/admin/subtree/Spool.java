@@ -6,7 +6,10 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Enumeration;
@@ -83,7 +86,7 @@ public final class Spool implements AutoCloseable {
     if (file == null) {
       file =
           FileChannel.open(
-              Files.createTempFile("conclave-", ".tmp"),
+              Files.createTempFile(Path.of(directory()), "conclave-", ".tmp"),
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,
               StandardOpenOption.DELETE_ON_CLOSE);
@@ -171,16 +174,24 @@ public final class Spool implements AutoCloseable {
     }
   }
 
+  private static String directory() {
+    return System.getProperty("java.io.tmpdir");
+  }
+
   private static RuntimeException failure(IOException cause) {
     if (Thread.interrupted()) {
       return Futures.interrupted(cause);
     }
+    String reason =
+        cause instanceof NoSuchFileException
+            ? "the directory does not exist"
+            : cause instanceof AccessDeniedException ? "permission denied" : cause.getMessage();
     return new SubtreeException(
         SubtreeException.Kind.DISK,
         "A temporary file in "
-            + System.getProperty("java.io.tmpdir")
+            + directory()
             + " can't be used: "
-            + cause.getMessage()
+            + reason
             + ". Choose another directory with JVMFLAGS=-Djava.io.tmpdir=DIR.",
         cause);
   }

@@ -72,6 +72,11 @@ public final class TreeDeletion {
     this.batch = new Batch(session);
   }
 
+  /** Whether the servers refuse to delete this znode for every client. */
+  public static boolean isPermanent(String chroot, String path) {
+    return List.of(Paths.ROOT, Paths.ZOOKEEPER, Paths.QUOTA, Paths.CONFIG).contains(chroot + path);
+  }
+
   /** Deletes a subtree while it lists it, and returns whether all of it was deleted. */
   public boolean run(String top) {
     list(top, this::delete);

@@ -46,6 +46,11 @@ public interface TreeSession {
   /** Opens a session that also has these digest credentials. Blocks. */
   TreeSession loggedIn(String user, String password);
 
+  /** Identifies the work on a subtree. Only equal jobs share the identity of a writer. */
+  default String job(String top) {
+    return chroot().isEmpty() ? top : TreePaths.absolute(chroot(), top);
+  }
+
   /** Ends a session of {@link #loggedIn}. */
   void logOut();
 

@@ -5,11 +5,12 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
-import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -18,23 +19,30 @@ import java.util.stream.Stream;
 /**
  * Gives a writer all permissions on znodes while it works in them, by an extra ACL entry for its
  * own identity. Other clients never have more permissions than the final ACL grants.
+ *
+ * <p>An unfinished znode keeps the entry if the writer couldn't add it again, so that a repetition
+ * of the job can finish it.
  */
 final class WidenedAcls implements AutoCloseable {
-  private static final int SECRET_BYTES = 32;
   private static final String OWN_SCHEME = "auth";
   private static final Acl OWN_ENTRY = new Acl(Acl.ALL, new Id(OWN_SCHEME, ""));
 
   private final TreeSession original;
+  private final String top;
 
-  /** Has random credentials, if the original session has turned out to have none. */
+  /** Has the credentials of the job, if the original session has turned out to have none. */
   private TreeSession session;
 
   /** The final ACLs, by path. */
   private final Map<String, List<Acl>> widened = new HashMap<>();
 
+  /** The widened znodes that lack a write. */
+  private final Set<String> unfinished = new HashSet<>();
+
   private boolean isLoggedIn;
 
-  WidenedAcls(TreeSession session) {
+  WidenedAcls(TreeSession session, String top) {
+    this.top = top;
     this.original = session;
     this.session = session;
   }
@@ -58,7 +66,7 @@ final class WidenedAcls implements AutoCloseable {
     widened.put(path, finalAcl);
   }
 
-  /** Notes that the request for the extra entry was refused. */
+  /** Notes that a znode lacks the extra entry. */
   void remove(String path) {
     widened.remove(path);
   }
@@ -67,15 +75,32 @@ final class WidenedAcls implements AutoCloseable {
     return widened.containsKey(path);
   }
 
+  /** Notes that a write which the znode's ACL guards may succeed in a repetition. */
+  void markUnfinished(String path) {
+    if (contains(path)) {
+      unfinished.add(path);
+    }
+  }
+
+  /** The znodes that have the extra entry, or may have it. */
+  List<String> paths() {
+    return widened.keySet().stream().sorted().toList();
+  }
+
+  /** Whether the extra entries name an identity that ends with this process. */
+  boolean losesIdentity() {
+    return isLoggedIn && !WriterSecret.get().isStored();
+  }
+
   /** Sends a request that sets an ACL with the extra entry. A refusal is thrown. */
   void send(String path, List<Acl> finalAcl, Function<TreeSession, CompletableFuture<?>> request) {
-    add(path, finalAcl);
+    List<Acl> before = widened.put(path, finalAcl);
     try {
       Futures.await(request.apply(session));
     } catch (RuntimeException e) {
       ErrorCode error = session.refusal(e);
       if (error != null) {
-        remove(path);
+        widened.compute(path, (same, refused) -> before);
       }
       if (error != ErrorCode.INVALID_ACL || isLoggedIn || namesSession(finalAcl)) {
         throw e;
@@ -92,7 +117,7 @@ final class WidenedAcls implements AutoCloseable {
     }
     try {
       List<Acl> acl = Futures.await(session.acl(path));
-      if (Acls.hidesHash(acl)) {
+      if (Acls.hidesHash(acl) || Acls.isUnfinished(acl)) {
         return false;
       }
       send(path, acl, own -> own.setAcl(path, withOwnEntry(acl), ConclaveClient.ANY_VERSION));
@@ -105,12 +130,25 @@ final class WidenedAcls implements AutoCloseable {
     }
   }
 
-  /** Uses another session, because the user's later ACLs must not get the random identity. */
+  /** Logs in if an earlier run may have left its entry in this ACL, and returns whether it did. */
+  boolean resume(String path) {
+    if (isLoggedIn || !Acls.isUnfinished(visibleAcl(path))) {
+      return false;
+    }
+    logIn();
+    return true;
+  }
+
+  /** Empty if the znode is missing or unreadable. */
+  private List<Acl> visibleAcl(String path) {
+    return Futures.await(session.unless(session.acl(path), ErrorCode.NO_NODE, ErrorCode.NO_AUTH))
+        .orElse(List.of());
+  }
+
+  /** Uses another session, because the user's later ACLs must not get the job's identity. */
   private void logIn() {
-    byte[] secret = new byte[SECRET_BYTES];
-    new SecureRandom().nextBytes(secret);
     try {
-      session = original.loggedIn("conclave-import", HexFormat.of().formatHex(secret));
+      session = original.loggedIn(Acls.WRITER, WriterSecret.get().password(original.job(top)));
     } catch (RuntimeException e) {
       if (original.refusal(e) != ErrorCode.AUTH_FAILED) {
         throw e;
@@ -126,8 +164,12 @@ final class WidenedAcls implements AutoCloseable {
     Futures.await(session.client().sync(Paths.ROOT));
   }
 
-  /** Gives their final ACL to the selected znodes. */
-  void narrow(Predicate<String> isFinished) {
+  /** Gives their final ACL to the selected znodes, unless they are marked as unfinished. */
+  void narrowFinished(Predicate<String> isPassed) {
+    narrow(path -> isPassed.test(path) && !unfinished.contains(path));
+  }
+
+  private void narrow(Predicate<String> isFinished) {
     Map<String, CompletableFuture<?>> replies = new HashMap<>();
     widened.forEach(
         (path, acl) -> {
@@ -145,11 +187,45 @@ final class WidenedAcls implements AutoCloseable {
         });
   }
 
-  /** Removes the entries that a failure or an interrupt has left. */
+  /** Whether the writer could add its entry again, or the znode is missing. */
+  private boolean isRestorable(String path) {
+    List<Acl> wanted = widened.getOrDefault(path, List.of());
+    List<Id> own =
+        visibleAcl(path).stream().filter(entry -> !wanted.contains(entry)).map(Acl::id).toList();
+    return own.isEmpty()
+        || Acls.grantsAnyone(wanted, Acl.ADMIN)
+        || wanted.stream()
+            .anyMatch(entry -> (entry.perms() & Acl.ADMIN) != 0 && own.contains(entry.id()));
+  }
+
+  /**
+   * No repetition changes the ACLs above the top. So they are final, or their znodes are deleted.
+   */
+  private void settleAncestors() {
+    List<String> ancestors =
+        widened.keySet().stream()
+            .filter(path -> !TreePaths.contains(top, path))
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    if (!ancestors.isEmpty() && Futures.await(session.find(top)).isEmpty()) {
+      for (String path : ancestors) {
+        Futures.await(
+            session.unless(
+                session.commit(List.of(new Write.Delete(path, ConclaveClient.ANY_VERSION))),
+                ErrorCode.NO_NODE,
+                ErrorCode.NO_AUTH,
+                ErrorCode.NOT_EMPTY));
+      }
+    }
+    narrow(ancestors::contains);
+  }
+
+  /** Removes the entries that no repetition needs. */
   @Override
   public void close() {
     try {
-      narrow(path -> true);
+      settleAncestors();
+      narrow(Set.copyOf(paths().stream().filter(this::isRestorable).toList())::contains);
     } finally {
       if (isLoggedIn) {
         session.logOut();

@@ -58,6 +58,10 @@ public record Znode(
     return new Znode(path, hasData, data, acl, otherCounter, owner, stat);
   }
 
+  Znode withData(byte @Nullable [] otherData) {
+    return new Znode(path, true, otherData, acl, counter, owner, stat);
+  }
+
   Znode dropData() {
     return new Znode(path, false, null, acl, counter, owner, stat);
   }

@@ -16,6 +16,13 @@ public final class Explain {
   private Explain() {}
 
   public static CommandFailure failure(ConclaveException e) {
+    return failure(e, "--server");
+  }
+
+  /**
+   * @param option the option that names the servers
+   */
+  static CommandFailure failure(ConclaveException e, String option) {
     if (e instanceof RefusedException refused) {
       return new CommandFailure(
           ExitCode.REFUSED,
@@ -41,7 +48,7 @@ public final class Explain {
       return new CommandFailure(ExitCode.NO_CONNECTION, capital(e.getMessage()) + ".", e);
     }
     if (e instanceof ConnectionLostException) {
-      return new CommandFailure(ExitCode.NO_CONNECTION, noConnection(e), e);
+      return new CommandFailure(ExitCode.NO_CONNECTION, noConnection(e, option), e);
     }
     throw new IllegalStateException("unknown exception type", e);
   }
@@ -51,14 +58,16 @@ public final class Explain {
     return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
-  private static String noConnection(ConclaveException e) {
+  private static String noConnection(ConclaveException e, String option) {
     String message = capital(e.getMessage());
     String advice = "";
     if (message.contains("connection refused")) {
       advice =
-          " Start a server with \"conclave server\", or choose another with --server host:port.";
+          " Start a server with \"conclave server\", or choose another with "
+              + option
+              + " host:port.";
     } else if (message.contains("no such host")) {
-      advice = " Check the host in --server host:port.";
+      advice = " Check the host in " + option + " host:port.";
     } else if (message.contains("no quorum")) {
       advice = " \"conclave status\" shows whether there is a leader.";
     }

@@ -183,13 +183,18 @@ public final class TargetOptions {
 
   /** Opens a session, and explains a failure. */
   public static ConclaveClient connect(Target target) throws CommandFailure {
+    return connect(target, "--server");
+  }
+
+  /** Like {@link #connect(Target)}, for servers that another option names. */
+  public static ConclaveClient connect(Target target, String option) throws CommandFailure {
     try {
       return target.connect().join();
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConclaveException cause) {
-        throw Explain.failure(cause);
+        throw Explain.failure(cause, option);
       }
       throw e;
     }

@@ -36,13 +36,16 @@ public final class SessionOptions {
 
   /** Returns the servers with the timeouts, TLS settings and credentials. */
   public Target target() throws CommandFailure {
+    return withTimeouts(connection.target());
+  }
+
+  /** Returns any servers with the timeouts of these options. */
+  public Target withTimeouts(Target target) throws CommandFailure {
     int sessionTimeoutMs = Timeouts.positiveMs("--session-timeout", sessionTimeout);
     long withinMs = Timeouts.ms("--connect-within", connectWithin);
-    return connection
-        .target()
-        .with(
-            options ->
-                options.withSessionTimeoutMs(sessionTimeoutMs).withFirstConnectWithinMs(withinMs));
+    return target.with(
+        options ->
+            options.withSessionTimeoutMs(sessionTimeoutMs).withFirstConnectWithinMs(withinMs));
   }
 
   /** Connects to the ensemble. */

@@ -8,12 +8,13 @@ import conclave.admin.subtree.PlanWriter;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.Confirmation;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.OrderlyInterrupt;
+import conclave.cli.common.OrderlyWrite;
 import conclave.cli.common.PathText;
 import conclave.cli.common.PlanOutput;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
+import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectString;
 import conclave.protocol.Paths;
@@ -68,7 +69,9 @@ public final class CopyCommand implements Callable<Integer> {
       description = "The destination's TLS and credentials. Default: the source's.")
   @Nullable Path toProfile;
 
-  @Option(names = "--dry-run", description = "Only print the complete plan.")
+  @Option(
+      names = {"-n", "--dry-run"},
+      description = "Only print the complete plan.")
   boolean dryRun;
 
   @Option(
@@ -88,7 +91,7 @@ public final class CopyCommand implements Callable<Integer> {
               + ".")
   int counterSteps = PlanWriter.MOST_COUNTER_STEPS;
 
-  @Mixin TargetOptions source = new TargetOptions();
+  @Mixin SessionOptions source = new SessionOptions();
 
   private final Progress progress = Progress.onTerminal();
 
@@ -99,10 +102,10 @@ public final class CopyCommand implements Callable<Integer> {
     Target from = source.target();
     Target into =
         toProfile != null
-            ? TargetOptions.ofProfile(toProfile, to)
+            ? source.withTimeouts(TargetOptions.ofProfile(toProfile, to))
             : to != null ? from.at(to) : from;
     try (ConclaveClient reader = TargetOptions.connect(withoutChroot(from));
-        ConclaveClient writer = TargetOptions.connect(withoutChroot(into));
+        ConclaveClient writer = TargetOptions.connect(withoutChroot(into), "--to");
         Copy copy = new Copy(place(from, reader, path), place(into, writer, destinationPath));
         PlanOutput out = new PlanOutput(json, dryRun)) {
       progress.clear();
@@ -111,9 +114,7 @@ public final class CopyCommand implements Callable<Integer> {
       boolean writes = !dryRun && copy.steps() > 0;
       if (writes) {
         confirm(copy);
-        try (OrderlyInterrupt onCtrlC = new OrderlyInterrupt()) {
-          copy.write(counterSteps);
-        }
+        OrderlyWrite.run(() -> copy.write(counterSteps), copy::state, "with --yes", this::tell);
         progress.clear();
       }
       return report.result(dryRun, writes) ? ExitCode.DONE : ExitCode.REFUSED;
@@ -122,6 +123,11 @@ public final class CopyCommand implements Callable<Integer> {
     } finally {
       progress.clear();
     }
+  }
+
+  private void tell(String message) {
+    progress.clear();
+    System.err.println(message);
   }
 
   private void checkArguments(String destinationPath) throws CommandFailure {

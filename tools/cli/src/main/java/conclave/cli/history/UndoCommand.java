@@ -11,7 +11,7 @@ import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
-import conclave.cli.common.OrderlyInterrupt;
+import conclave.cli.common.OrderlyWrite;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
@@ -22,6 +22,7 @@ import conclave.history.HistoryException;
 import conclave.history.PastSubtree;
 import conclave.history.UndoPlan;
 import conclave.keyspace.KeyRange;
+import conclave.protocol.Zxid;
 import conclave.state.StateMachine;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,7 +71,9 @@ public final class UndoCommand implements Callable<Integer> {
       description = "The state to restore: " + Moment.FORMS + ".")
   String to = "";
 
-  @Option(names = "--dry-run", description = "Only print the complete plan.")
+  @Option(
+      names = {"-n", "--dry-run"},
+      description = "Only print the complete plan.")
   boolean dryRun;
 
   @Option(
@@ -130,7 +133,8 @@ public final class UndoCommand implements Callable<Integer> {
         plan.skipped().forEach(finding -> dialog.skip(finding.path(), finding.reason()));
         String lost = "ephemerals, zxids, times and versions";
         boolean isConfirmed = dialog.confirm(plan.steps(), lost, state.lastAppliedZxid());
-        return (!isConfirmed || write(tree, plan, dialog, progress)) && plan.skipped().count() == 0;
+        return (!isConfirmed || write(tree, plan, state.lastAppliedZxid(), dialog, progress))
+            && plan.skipped().count() == 0;
       }
     } catch (CompletionException | CancellationException | ConclaveException | SubtreeException e) {
       throw SubtreeFailure.of(e);
@@ -139,7 +143,8 @@ public final class UndoCommand implements Callable<Integer> {
     }
   }
 
-  private static boolean write(TreeSession tree, Plan plan, UndoDialog dialog, Progress progress) {
+  private static boolean write(
+      TreeSession tree, Plan plan, long zxid, UndoDialog dialog, Progress progress) {
     Map<String, String> refused = new TreeMap<>();
     PlanWriter writer =
         new PlanWriter(
@@ -148,8 +153,15 @@ public final class UndoCommand implements Callable<Integer> {
             PlanWriter.Mode.COMPARE_AND_CONTINUE,
             PlanWriter.MOST_COUNTER_STEPS,
             refused::putIfAbsent);
-    try (OrderlyInterrupt onCtrlC = new OrderlyInterrupt()) {
-      writer.write();
+    try {
+      OrderlyWrite.run(
+          writer::write,
+          writer::state,
+          "with --to " + Zxid.hex(zxid),
+          message -> {
+            progress.clear();
+            System.err.println(message);
+          });
     } finally {
       progress.clear();
       dialog.report(writer.written(), plan.steps(), refused);

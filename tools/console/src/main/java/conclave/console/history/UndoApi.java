@@ -128,7 +128,9 @@ public record UndoApi(Past past, Visitors visitors) {
             switch (action) {
               case CREATE -> permits.test(Paths.parent(path), Acl.CREATE);
               case DELETE -> permits.test(Paths.parent(path), Acl.DELETE);
-              case SET_ACL -> permits.test(path, Acl.ADMIN);
+              case SET_ACL ->
+                  permits.test(path, Acl.ADMIN)
+                      || Acls.isUnfinished(change.currentAcl(), change.wanted().acl());
               case SET_DATA -> permits.test(path, Acl.WRITE);
               case SET_COUNTER -> permits.test(path, Acl.CREATE);
             };
@@ -151,7 +153,7 @@ public record UndoApi(Past past, Visitors visitors) {
       Map<String, String> skipped = skipped(plan);
       PlanWriter writer =
           new PlanWriter(
-              session.forWriting(),
+              session.forUndoTo(call.query().text("to")),
               plan,
               PlanWriter.Mode.COMPARE_AND_CONTINUE,
               PlanWriter.MOST_COUNTER_STEPS,

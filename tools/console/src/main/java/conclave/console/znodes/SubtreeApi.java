@@ -74,7 +74,7 @@ public final class SubtreeApi {
   private Page delete(Call call) {
     String top = call.path();
     call.refuseIfMatch();
-    if (List.of(Paths.ROOT, Paths.ZOOKEEPER, Paths.QUOTA).contains(top)) {
+    if (TreeDeletion.isPermanent("", top)) {
       throw Kind.BAD_REQUEST.because(top + " can't be deleted.");
     }
     VisitorSession session = VisitorSession.of(visitors, call).forWriting();

@@ -18,6 +18,7 @@ import conclave.console.access.GuardedWriter;
 import conclave.console.access.Visitors;
 import conclave.console.web.Call;
 import conclave.console.web.Problem;
+import conclave.console.web.Tokens;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Stat;
@@ -31,6 +32,7 @@ public final class VisitorSession implements TreeSession {
   private final Call call;
   private final GuardedClient guarded;
   private final boolean checksReads;
+  private String moment = "";
   private @Nullable GuardedWriter writer;
 
   private VisitorSession(Visitors visitors, Call call, GuardedClient guarded, boolean checksReads) {
@@ -47,6 +49,12 @@ public final class VisitorSession implements TreeSession {
   /** Returns a session that may read more than the visitor. Check what you show of it. */
   public VisitorSession withUncheckedReads() {
     return new VisitorSession(visitors, call, guarded, false);
+  }
+
+  /** Returns this session as the writer of an undo to a moment. */
+  public VisitorSession forUndoTo(String to) {
+    moment = to;
+    return forWriting();
   }
 
   public GuardedClient guarded() {
@@ -122,6 +130,12 @@ public final class VisitorSession implements TreeSession {
                 Credentials.Scheme.DIGEST, new Credentials.Account(user, password)));
     call.onAnswered(loan.release());
     return new VisitorSession(visitors, call, loan.client().join(), checksReads);
+  }
+
+  /** All visitors share the console's secret, so a job includes what it writes. */
+  @Override
+  public String job(String top) {
+    return String.join("\n", top, Tokens.hash("SHA-256", call.body()), moment);
   }
 
   /** The pool closes the client when it has been idle. */

@@ -3,11 +3,13 @@ package conclave.cli.shell.subtrees;
 import conclave.admin.subtree.TreeDeletion;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.Explain;
 import conclave.cli.common.PathText;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.session.ShellCommand;
 import conclave.cli.shell.terminal.Console;
 import conclave.client.ConclaveException;
+import conclave.client.ConnectString;
 import conclave.client.RefusedException;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
@@ -47,21 +49,30 @@ public final class DeleteAllCommand implements ShellCommand {
       throw new CommandFailure(
           ExitCode.USAGE, "The root can't be deleted; delete its children instead.");
     }
+    refusePermanent(shell, top);
     Trees.run(
         shell,
         session -> {
-          TreeDeletion deletion = new TreeDeletion(session, batch, new Reporter(shell));
+          Reporter reporter = new Reporter(shell);
+          TreeDeletion deletion = new TreeDeletion(session, batch, reporter);
           if (dryRun) {
             deletion.list(top, Trees.printing(path -> printPlanned(shell, path)));
           } else if (!deletion.run(top)) {
             throw new CommandFailure(
                 ExitCode.REFUSED,
-                "Failed to delete some node(s) in the subtree! Another client may be creating znodes, or an ACL"
-                    + " forbids the deletion. Run the command again.");
+                "Failed to delete some node(s) in the subtree! " + reporter.advice);
           } else if (shell.json()) {
             shell.printJson(Json.object("deleted", top, "znodes", deletion.znodes()));
           }
         });
+  }
+
+  /** Fails for a znode that no client can delete. */
+  public static void refusePermanent(Shell shell, String path) throws CommandFailure {
+    if (TreeDeletion.isPermanent(ConnectString.parse(shell.servers()).chroot(), path)) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, path + " belongs to the servers, and can't be deleted.");
+    }
   }
 
   public static void printPlanned(Shell shell, String path) throws Console.Stopped {
@@ -72,17 +83,35 @@ public final class DeleteAllCommand implements ShellCommand {
     }
   }
 
-  private record Reporter(Shell shell) implements TreeDeletion.Obstacles {
+  private static final class Reporter implements TreeDeletion.Obstacles {
+    private static final String LOG_IN =
+        "An ACL forbids it. Log in with --auth or addauth, if necessary as the super user.";
+
+    private final Shell shell;
+
+    /** Any other obstacle also leaves parents that aren't empty, and replaces this advice. */
+    private String advice = "Another client may be creating znodes. Run the command again.";
+
+    Reporter(Shell shell) {
+      this.shell = shell;
+    }
+
     @Override
     public void unreadable(String path) {
       Trees.skipped(shell, path);
+      advice = LOG_IN;
     }
 
     @Override
     public void refused(RuntimeException refusal) {
-      if (ConclaveException.causeOf(refusal) instanceof RefusedException refused
-          && refused.error() == ErrorCode.NO_AUTH) {
+      if (!(ConclaveException.causeOf(refusal) instanceof RefusedException refused)) {
+        return;
+      }
+      if (refused.error() == ErrorCode.NO_AUTH) {
         shell.tell("Insufficient permission : " + refused.path());
+        advice = LOG_IN;
+      } else if (refused.error() != ErrorCode.NOT_EMPTY) {
+        advice = String.valueOf(Explain.failure(refused).getMessage());
       }
     }
   }

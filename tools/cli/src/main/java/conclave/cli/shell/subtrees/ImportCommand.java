@@ -10,7 +10,7 @@ import conclave.admin.subtree.SubtreeException;
 import conclave.admin.subtree.TreePaths;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.OrderlyInterrupt;
+import conclave.cli.common.OrderlyWrite;
 import conclave.cli.common.PlanOutput;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.shell.session.Shell;
@@ -118,11 +118,10 @@ public final class ImportCommand implements ShellCommand {
   }
 
   private void write(Shell shell, Import job) throws Console.Stopped {
-    try (OrderlyInterrupt onCtrlC = new OrderlyInterrupt()) {
-      for (Findings.Finding incomplete : job.write()) {
-        shell.tell(incomplete.path() + " is incomplete: " + incomplete.reason() + ".");
-        shell.exitCode(ExitCode.REFUSED);
-      }
+    OrderlyWrite.run(job::write, job::state, "with -u", shell::tell);
+    for (Findings.Finding incomplete : job.plan().skipped()) {
+      shell.tell(incomplete.path() + " is incomplete: " + incomplete.reason() + ".");
+      shell.exitCode(ExitCode.REFUSED);
     }
     int created = job.plan().count(Action.CREATE) - job.ancestors();
     int set = overwrite ? job.existing() : 0;

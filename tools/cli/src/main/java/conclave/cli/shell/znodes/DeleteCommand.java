@@ -74,6 +74,7 @@ public final class DeleteCommand implements ShellCommand {
 
   /** Fails as the deletion would, except for a missing permission. */
   private void rehearse(Shell shell) throws CommandFailure, Console.Stopped {
+    DeleteAllCommand.refusePermanent(shell, path);
     Stat stat =
         shell.await(shell.client().exists(path)).orElseThrow(() -> Refusals.noNode(shell, path));
     boolean hasVersion = version == ConclaveClient.ANY_VERSION || version == stat.version();
