@@ -236,6 +236,16 @@ class RepeatedSubtreesTest {
     assertThat(client.getAcl(big).join().orThrow()).isEqualTo(Acl.OPEN);
   }
 
+  @Test
+  void aRaisedQuotaIsCopiedBeforeItsZnodes() {
+    client.ensurePath(TOP + "/a").join();
+    run(0, "shell", "setquota", "-N", "2", TOP);
+    run(0, "copy", TOP, "/copy");
+    run(0, "shell", "setquota", "-N", "3", TOP);
+    client.ensurePath(TOP + "/b").join();
+    run(0, "copy", TOP, "/copy");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"-r /zookeeper -n", "-r /zookeeper", "-n /zookeeper/config"})
   void theServersOwnZnodesCantBeDeleted(String words) {

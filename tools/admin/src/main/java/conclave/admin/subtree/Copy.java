@@ -116,6 +116,7 @@ public final class Copy implements AutoCloseable {
             PlanWriter.Mode.COMPARE_AND_CONTINUE,
             mostCounterSteps,
             problems::add);
+    quotas.raise();
     writer.write();
     int before = problems.count();
     quotas.write(problems::add);

@@ -59,14 +59,17 @@ final class QuotaCopy implements AutoCloseable {
     }
   }
 
+  private @Nullable Node presentLimits(String path) {
+    TreeSession session = destination.session();
+    return Futures.await(
+            session.unless(
+                session.node(Quota.limitsOf(path)), ErrorCode.NO_NODE, ErrorCode.NO_AUTH))
+        .orElse(null);
+  }
+
   private void compare(Znode limits) {
     String path = source.map(limits.path(), destination);
-    TreeSession session = destination.session();
-    Node present =
-        Futures.await(
-                session.unless(
-                    session.node(Quota.limitsOf(path)), ErrorCode.NO_NODE, ErrorCode.NO_AUTH))
-            .orElse(null);
+    Node present = presentLimits(path);
     if (present != null && Arrays.equals(present.data(), limits.data())) {
       return;
     }
@@ -119,31 +122,50 @@ final class QuotaCopy implements AutoCloseable {
     return skipped;
   }
 
-  /** Runs after the znodes are written, so that no limit refuses them. */
-  void write(BiConsumer<String, String> refused) {
+  /** Writes the quotas whose hard limits only rise, so that the old limits refuse no znode. */
+  void raise() {
     TreeSession session = destination.session();
     for (Znode limits : differing) {
-      String path = limits.path();
-      try (SortedZnodes znodes = new SortedZnodes(session.memory())) {
-        znodes.add(Znode.withoutData(Paths.ROOT, List.of(), null));
-        znodes.add(Znode.of("/" + Paths.name(Quota.limitsOf(path)), limits.data(), limits.acl()));
-        if (Futures.await(session.find(Quota.statisticsOf(path))).isEmpty()) {
-          znodes.add(
-              Znode.of(
-                  "/" + Paths.name(Quota.statisticsOf(path)),
-                  Quota.NO_STATISTICS.getBytes(UTF_8),
-                  Acl.OPEN));
-        }
-        try (Import quota =
-            new Import(session, znodes, Quota.place(path), Import.Existing.OVERWRITE)) {
-          quota.write();
-        }
-      } catch (RuntimeException e) {
-        if (session.refusal(e) == null) {
-          throw e;
-        }
-        refused.accept(path, "the server refused its quota: " + session.refusal(e));
+      Node present = presentLimits(limits.path());
+      if (present != null
+          && permitsAllOf(Quota.parse(limits.data()), Quota.parse(present.data()))) {
+        write(session, limits, (path, reportedByTheLaterWrite) -> {});
       }
+    }
+  }
+
+  private static boolean permitsAllOf(Quota wanted, Quota present) {
+    // As an unsigned number, the -1 for no limit is the highest.
+    return Long.compareUnsigned(wanted.countHardLimit(), present.countHardLimit()) >= 0
+        && Long.compareUnsigned(wanted.byteHardLimit(), present.byteHardLimit()) >= 0;
+  }
+
+  /** Runs after the znodes are written, so that no limit refuses them. */
+  void write(BiConsumer<String, String> refused) {
+    differing.forEach(limits -> write(destination.session(), limits, refused));
+  }
+
+  private static void write(TreeSession session, Znode limits, BiConsumer<String, String> refused) {
+    String path = limits.path();
+    try (SortedZnodes znodes = new SortedZnodes(session.memory())) {
+      znodes.add(Znode.withoutData(Paths.ROOT, List.of(), null));
+      znodes.add(Znode.of("/" + Paths.name(Quota.limitsOf(path)), limits.data(), limits.acl()));
+      if (Futures.await(session.find(Quota.statisticsOf(path))).isEmpty()) {
+        znodes.add(
+            Znode.of(
+                "/" + Paths.name(Quota.statisticsOf(path)),
+                Quota.NO_STATISTICS.getBytes(UTF_8),
+                Acl.OPEN));
+      }
+      try (Import quota =
+          new Import(session, znodes, Quota.place(path), Import.Existing.OVERWRITE)) {
+        quota.write();
+      }
+    } catch (RuntimeException e) {
+      if (session.refusal(e) == null) {
+        throw e;
+      }
+      refused.accept(path, "the server refused its quota: " + session.refusal(e));
     }
   }
 
