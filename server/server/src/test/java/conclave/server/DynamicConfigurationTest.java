@@ -88,6 +88,18 @@ class DynamicConfigurationTest {
   }
 
   @Test
+  void aFolderWithRelativePathsCanBeMovedAfterAChange(@TempDir Path elsewhere) throws Exception {
+    Files.writeString(file, original + "pathsRelativeToFile=true\ndataDir=data\n");
+    open().current(of(0x100000005L, SERVERS));
+
+    Path moved = Files.move(directory, elsewhere.resolve("moved"));
+    Files.createDirectory(directory);
+    file = moved.resolve("zoo.cfg");
+
+    assertThat(open().current().version()).isEqualTo(0x100000005L);
+  }
+
+  @Test
   void discardedProposalIsDeleted() throws Exception {
     DynamicConfiguration configuration = open();
     configuration.next(of(9, SERVERS));

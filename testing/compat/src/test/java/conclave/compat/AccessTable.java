@@ -178,7 +178,7 @@ final class AccessTable {
           case "maintenance/alarm" -> "'action':'GET'";
           case "auth/authenticate" -> "'name':'root','password':'made-up'";
           case "auth/user/get" -> "'name':'kafka'";
-          case "auth/role/get" -> "'role':'kafka'";
+          case "auth/role/get" -> "'role':'CN=kafka'";
           case "auth/user/grant" -> "'user':'spare','role':'root'";
           case "auth/user/revoke" -> "'name':'spare','role':'root'";
           case "auth/user/add", "auth/user/changepw" -> "'name':'spare','password':'p'";

@@ -264,7 +264,8 @@ class SecuredEnsembleTest {
     int port = FreePorts.next();
     try (ChildProcess console =
         ensemble.start(
-            "conclave console --profile admin.profile --from 127.0.0.2/data --port " + port)) {
+            "conclave console --profile admin.profile --from 127.0.0.2/data --port %d --etcd https://127.0.0.2:%d"
+                .formatted(port, ensemble.etcdPort))) {
       Await.until("it listens", 60_000, () -> console.log().contains("Ctrl-C"));
       String password = Files.readString(ensemble.home.resolve("admin/password")).strip();
       for (String page :
@@ -277,6 +278,10 @@ class SecuredEnsembleTest {
             .as(page)
             .containsExactly("200", "403", "403");
       }
+      String key = "key?key=" + AccessTable.KEY;
+      assertThat(status(port, key, "super:" + password)).isEqualTo("200");
+      assertThat(status(port, key, "super:made-up")).isEqualTo("401");
+      assertThat(status(port, key, "")).isEqualTo("401");
     }
   }
 
@@ -356,6 +361,9 @@ class SecuredEnsembleTest {
     assertThat(ensemble.run(0, ManualEnsemble.line(CERTIFICATES, "member replace")))
         .contains("[2, 3, 4]");
     ensemble.servers.remove(ManualEnsemble.host(1)).stop();
+    // The profile still names the removed member, and not its successor.
+    assertThat(ensemble.run(3, "conclave status --security --profile admin.profile"))
+        .contains(ManualEnsemble.host(4) + ":" + ensemble.etcdPort);
     // The folder still works after the server has rewritten its zoo.cfg.
     ChildProcess fourth = ensemble.servers.get(ManualEnsemble.host(4));
     fourth.stop();

@@ -53,8 +53,16 @@ final class UndoTest {
       CompletableFuture<Void> worker =
           CompletableFuture.runAsync(
               () -> {
-                while (!done.get()) {
-                  client.setData("/busy", null).join().orThrow();
+                try {
+                  while (!done.get()) {
+                    client.setData("/busy", null).join().orThrow();
+                  }
+                } catch (RuntimeException e) {
+                  ensemble
+                      .sids()
+                      .forEach(sid -> System.err.println(ensemble.server(sid).threads()));
+                  System.err.println(ensemble.logs());
+                  throw e;
                 }
               });
       try {

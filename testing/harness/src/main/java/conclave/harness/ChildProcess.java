@@ -159,6 +159,20 @@ public class ChildProcess implements AutoCloseable {
     }
   }
 
+  /** Returns the stacks of a JVM's threads, or why they are unavailable. */
+  public String threads() {
+    Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    try {
+      Process dump =
+          new ProcessBuilder(jcmd.toString(), Long.toString(pid()), "Thread.print")
+              .redirectErrorStream(true)
+              .start();
+      return new String(dump.getInputStream().readAllBytes(), UTF_8);
+    } catch (IOException e) {
+      return "no thread dump: " + e;
+    }
+  }
+
   /** The state of the process and the last lines of its output, for the message of a failure. */
   public String tail(int count) {
     List<String> lines = log().lines().toList();

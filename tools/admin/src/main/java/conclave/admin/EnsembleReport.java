@@ -9,9 +9,11 @@ import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,15 +46,16 @@ public record EnsembleReport(
     List<HostPort> listed = target.listed();
     List<MemberStatus> all = askAll(listed, target, timeoutMs);
     EnsembleProbe probe = probe(all, target.options(), timeoutMs);
-    List<HostPort> known = new ArrayList<>(listed);
-    Roster.unlisted(target, probe, timeoutMs).values().forEach(found -> known.add(found.address()));
     MembershipText config = probe.config();
-    if (config == null || config.members().size() <= listed.size()) {
+    if (config == null || !mayLackMembers(target, all, config)) {
       return of(all, listed.size(), probe);
     }
+    List<HostPort> known = new ArrayList<>(listed);
+    Roster.unlisted(target, config, timeoutMs).values().forEach(it -> known.add(it.address()));
     // The sessions of the search have taken zxids, which would count as lag of the first answers.
     EnsembleReport report = of(askAll(known, target, timeoutMs), listed.size(), probe);
-    if (report.leader() == null || report.votersUp() == report.voters()) {
+    boolean isShort = Set.copyOf(listed).size() < config.members().size();
+    if (!isShort || report.leader() == null || report.votersUp() == report.voters()) {
       return report;
     }
     // While all voters are up, an address without an answer is only unreachable from here.
@@ -67,6 +70,16 @@ public record EnsembleReport(
         .filter(status -> status.problem() != null)
         .forEach(withAbsent::add);
     return of(withAbsent, listed.size(), probe);
+  }
+
+  /** A list that is long enough may name a removed member in place of its successor. */
+  private static boolean mayLackMembers(
+      Target target, List<MemberStatus> answers, MembershipText config) {
+    List<HostPort> listed = target.listed();
+    return Set.copyOf(listed).size() < config.members().size()
+        || answers.stream().anyMatch(answer -> answer.problem() != null)
+            && config.members().values().stream()
+                .anyMatch(member -> Collections.disjoint(target.clientPortsOf(member), listed));
   }
 
   private static List<MemberStatus> askAll(List<HostPort> servers, Target target, int timeoutMs) {

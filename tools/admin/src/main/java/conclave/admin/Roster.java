@@ -47,18 +47,13 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
     return new Roster(config, Collections.unmodifiableSortedMap(serving));
   }
 
-  /**
-   * Finds the serving members that the target doesn't list, by id. Blocks, unless the target lists
-   * as many servers as there are members.
-   */
-  public static SortedMap<Long, Found> unlisted(Target target, EnsembleProbe probe, int timeoutMs) {
-    SortedMap<Long, Found> found = new TreeMap<>();
-    MembershipText config = probe.config();
+  /** Finds the serving members that the target doesn't list, by id. Blocks. */
+  public static SortedMap<Long, Found> unlisted(
+      Target target, MembershipText config, int timeoutMs) {
     List<HostPort> listed = target.listed();
-    if (config != null && Set.copyOf(listed).size() < config.members().size()) {
-      found.putAll(ask(config, config.members().values(), target, timeoutMs).serving());
-      found.values().removeIf(member -> listed.contains(member.address()));
-    }
+    SortedMap<Long, Found> found =
+        new TreeMap<>(ask(config, config.members().values(), target, timeoutMs).serving());
+    found.values().removeIf(member -> listed.contains(member.address()));
     return found;
   }
 

@@ -12,6 +12,7 @@ import conclave.console.web.SharedHeap;
 import conclave.http.HttpLimits;
 import conclave.replica.admission.Budget;
 import conclave.server.ConclaveServer;
+import conclave.server.auth.Authorities;
 import conclave.server.auth.ClientTls;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.EnsembleServer;
@@ -65,6 +66,12 @@ final class ServerConsole {
   }
 
   private Console open() throws IOException {
+    ServerConfig.Tls stores = config.clientTls();
+    if (clientTls != null
+        && Authorities.refuses(stores.connectingTrustStore(), stores.keyStore())) {
+      throw new IOException(
+          "it connects as a client, and ssl.trustStore doesn't trust this server's certificate; run \"conclave console --profile admin.profile\" instead");
+    }
     ClientOptions client =
         clientTls == null ? ClientOptions.defaults() : ClientOptions.defaults().withTls(clientTls);
     String servers =

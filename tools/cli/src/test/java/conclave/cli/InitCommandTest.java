@@ -76,6 +76,7 @@ class InitCommandTest {
           cert client a --path /            | belongs to the administrator
           cert client a --path /zookeeper/x | belongs to the administrator
           cert member a:2281                | without a port
+          cert member 127.0.0.256           | is no host
           cert revoke admin                 | Only an application's
           cert renew other                  | There is no certificate
           """)

@@ -8,8 +8,9 @@ import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** Compares trust stores. */
+/** Compares trust stores and key stores. */
 public final class Authorities {
   private Authorities() {}
 
@@ -18,8 +19,30 @@ public final class Authorities {
    * store that can't be read trusts none.
    */
   public static boolean isTrustedBy(Store first, Store second) {
-    List<Certificate> issuers = certificates(second);
-    return certificates(first).stream()
+    return anyAccepts(certificates(second), certificates(first));
+  }
+
+  /** Whether a trust store that can be read trusts no certificate of a key store. Reads files. */
+  public static boolean refuses(Store trustStore, Store keyStore) {
+    List<Certificate> issuers = certificates(trustStore);
+    Path location = keyStore.location();
+    if (location == null || issuers.isEmpty()) {
+      return false;
+    }
+    try {
+      KeyStore keys = Stores.loadKeys(keyStore, location);
+      List<Certificate> chains = new ArrayList<>();
+      for (String alias : Collections.list(keys.aliases())) {
+        Stream.ofNullable(keys.getCertificateChain(alias)).flatMap(Stream::of).forEach(chains::add);
+      }
+      return !anyAccepts(issuers, chains);
+    } catch (TlsException | GeneralSecurityException unreadable) {
+      return false;
+    }
+  }
+
+  private static boolean anyAccepts(List<Certificate> issuers, List<Certificate> certificates) {
+    return certificates.stream()
         .anyMatch(each -> issuers.stream().anyMatch(issuer -> accepts(issuer, each)));
   }
 

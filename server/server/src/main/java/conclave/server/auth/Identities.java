@@ -129,7 +129,10 @@ public final class Identities {
 
   /** The names of these ids, separated by commas, for messages. */
   public String names(List<Id> ids) {
-    return ids.stream().map(this::userName).collect(Collectors.joining(","));
+    return ids.stream()
+        .map(this::userName)
+        .filter(name -> !name.isEmpty())
+        .collect(Collectors.joining(","));
   }
 
   private String userName(Id id) {

@@ -12,11 +12,21 @@ public final class StaticFile {
   private StaticFile() {}
 
   /**
+   * @param dynamicFile beside {@code zoo.cfg}
    * @param withoutClientPort whether the server's own line contains the client port
    */
   public static String pointingTo(Path dynamicFile, String text, boolean withoutClientPort) {
+    Path named = hasRelativePaths(text) ? dynamicFile.getFileName() : dynamicFile;
     return without(text, key -> hasMoved(key, withoutClientPort))
-        + line("dynamicConfigFile", dynamicFile.toString());
+        + line("dynamicConfigFile", String.valueOf(named));
+  }
+
+  /** Such a file's folder can be moved. */
+  private static boolean hasRelativePaths(String text) {
+    return PropertiesText.parse("", text).entries().stream()
+        .filter(entry -> entry.key().equals("pathsRelativeToFile"))
+        .map(entry -> Boolean.parseBoolean(entry.value().strip()))
+        .reduce(false, (earlier, later) -> later);
   }
 
   /** Returns the text with these lines in place of its members, or of its dynamic file. */

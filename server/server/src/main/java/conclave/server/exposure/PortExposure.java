@@ -138,7 +138,11 @@ final class PortExposure {
   }
 
   private Access etcd() {
-    String cure = "set protect.keys=true, or run \"etcdctl auth enable\"";
+    // Without a certificate, no client could enable the users while protect.keys is set.
+    String cure =
+        config.ports().etcd().tls()
+            ? "set protect.keys=true, or run \"etcdctl auth enable\""
+            : "add etcd's user root, and run \"etcdctl auth enable\"";
     if (etcdNeedsCertificate()) {
       return checksEtcdUsers()
           ? NEEDS_CERTIFICATE

@@ -109,6 +109,23 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
     return FourLetterWord.ask(server.host(), server.port(), options.tls(), word, timeoutMs);
   }
 
+  /** Whether a listed server answers, and all that do have this setting {@code protect.*}. */
+  public boolean protects(String setting, int timeoutMs) {
+    List<Optional<Protections>> answers =
+        Queries.askAll(
+            listed(),
+            server -> {
+              try {
+                String answer = ask(server, "ensm", timeoutMs);
+                return Optional.of(Protections.of(FourLetterWord.lines(answer)));
+              } catch (IOException down) {
+                return Optional.empty();
+              }
+            });
+    return answers.stream().anyMatch(Optional::isPresent)
+        && answers.stream().flatMap(Optional::stream).allMatch(each -> each.has(setting));
+  }
+
   /** Whether a port accepts connections. Blocks. */
   public static boolean isOpen(HostPort port, int timeoutMs) {
     try (Socket socket = new Socket()) {

@@ -75,6 +75,10 @@ record Answer(Map<?, ?> fields) {
     return list(name).stream().map(item -> new Answer((Map<?, ?>) item)).toList();
   }
 
+  List<String> texts(String name) {
+    return list(name).stream().map(String::valueOf).toList();
+  }
+
   List<byte[]> byteStrings(String name) {
     return list(name).stream().map(item -> Base64.getDecoder().decode(item.toString())).toList();
   }

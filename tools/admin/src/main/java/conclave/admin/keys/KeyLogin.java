@@ -34,6 +34,11 @@ public final class KeyLogin {
     return new KeyLogin(null, INVALID_TOKEN);
   }
 
+  /** Returns a login as the user that the connection's certificate names. */
+  public static KeyLogin byCertificate() {
+    return new KeyLogin(null, "");
+  }
+
   /** Returns a login that never has the user of the connection's certificate. */
   public static KeyLogin of(String user, String password) {
     return new KeyLogin(account(user, password), INVALID_TOKEN);
@@ -46,7 +51,7 @@ public final class KeyLogin {
   /** Takes the last {@code digest} credentials; without credentials, the certificate counts. */
   static KeyLogin of(List<ClientOptions.Credentials> credentials) {
     if (credentials.isEmpty()) {
-      return new KeyLogin(null, "");
+      return byCertificate();
     }
     return credentials.stream()
         .filter(each -> each.scheme().equals("digest"))

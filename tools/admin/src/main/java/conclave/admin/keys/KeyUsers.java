@@ -2,20 +2,41 @@ package conclave.admin.keys;
 
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.Refusal;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * Manages users of etcd that log in by a certificate. Each has one role with its own name. Every
+ * Manages users of etcd that log in by a certificate. Each has one role, {@code CN=NAME}. Every
  * method can be repeated, blocks, and fails with a {@link KeyException}.
  */
 public record KeyUsers(KeyClient root) {
   /** Lets a user read and write a range, and creates the user if necessary. */
   public void grant(String user, KeyRange range) {
     call("user/add", withoutPassword(user), Refusal.USER_EXISTS);
-    call("role/add", Map.of("name", user), Refusal.ROLE_EXISTS);
+    String role = roleOf(user);
+    call("role/add", Map.of("name", role), Refusal.ROLE_EXISTS);
     Object permission = Requests.range(range, "permType", "READWRITE");
-    root.call(Call.repeatable("auth/role/grant", Map.of("name", user, "perm", permission)));
-    root.call(Call.repeatable("auth/user/grant", Map.of("user", user, "role", user)));
+    root.call(Call.repeatable("auth/role/grant", Map.of("name", role, "perm", permission)));
+    root.call(Call.repeatable("auth/user/grant", Map.of("user", user, "role", role)));
+  }
+
+  /** A role with the user's plain name may exist already, and belong to other users. */
+  public static String roleOf(String user) {
+    return "CN=" + user;
+  }
+
+  /** Returns the roles of a user; empty if the user doesn't exist. */
+  public Optional<List<String>> roles(String user) {
+    try {
+      return Optional.of(
+          root.call(Call.repeatable("auth/user/get", Map.of("name", user))).texts("roles"));
+    } catch (KeyException e) {
+      if (e.is(Refusal.USER_NOT_FOUND)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   /** Lets the servers check permissions. The user root logs in only by a certificate. */
@@ -33,7 +54,7 @@ public record KeyUsers(KeyClient root) {
   /** Deletes a user and its role, and keeps its keys. */
   public void delete(String user) {
     call("user/delete", Map.of("name", user), Refusal.USER_NOT_FOUND);
-    call("role/delete", Map.of("role", user), Refusal.ROLE_NOT_FOUND);
+    call("role/delete", Map.of("role", roleOf(user)), Refusal.ROLE_NOT_FOUND);
   }
 
   private void call(String method, Object request, Refusal alreadyDone) {

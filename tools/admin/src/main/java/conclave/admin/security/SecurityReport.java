@@ -61,7 +61,13 @@ public record SecurityReport(List<SecurityFinding> findings) {
     }
     return problem == null
         ? unknown(name, "only 0.4.0 and later report their ports", "upgrade it")
-        : unknown(name, problem, "start it, or check the options for TLS");
+        : unknown(name, problem, cure(problem));
+  }
+
+  private static String cure(String problem) {
+    return problem.contains("validity check failed") || problem.contains("certificate_expired")
+        ? "a certificate has expired; see \"conclave cert list\" and \"conclave cert renew\""
+        : "start it, or check the options for TLS";
   }
 
   private static List<SecurityFinding> unknown(String server, String reason, String cure) {

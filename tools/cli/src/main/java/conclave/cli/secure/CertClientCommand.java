@@ -2,10 +2,12 @@ package conclave.cli.secure;
 
 import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.KeyFailure;
 import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.keyspace.KeyRange;
@@ -15,6 +17,7 @@ import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.SubtreeAccess;
 import conclave.recipes.json.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,30 +64,60 @@ final class CertClientCommand extends FolderCommand {
     OperatorFolder folder = OperatorFolder.open(directory);
     Target target = connection.targetWithProfile(folder.profile());
     Issued client = folder.addClient(name, target.servers(), lifetime.get());
-    if (paths.isEmpty() && prefixes.isEmpty()) {
-      explain(folder, client, target);
-      return ExitCode.DONE;
-    }
-    try (ConclaveClient session = connect(target)) {
-      for (String path : paths) {
-        Issued recorded = folder.recordAccess(client, List.of(path), List.of());
-        try {
-          new SubtreeAccess(session.blocking(), name).grant(path);
-        } catch (LaunchException refused) {
-          folder.recordAccess(client, List.of(), List.of());
-          throw refused;
+    if (!paths.isEmpty() || !prefixes.isEmpty()) {
+      try (ConclaveClient session = connect(target)) {
+        for (String path : paths) {
+          for (String open : new SubtreeAccess(session.blocking(), name).grant(path)) {
+            warn(
+                "Every application may change %s, and so replace %s. Close it: setAcl %1$s world:anyone:r"
+                    .formatted(open, path));
+          }
+          client = folder.recordAccess(client, List.of(path), List.of());
         }
-        client = recorded;
       }
     }
-    client = folder.recordAccess(client, List.of(), prefixes);
-    KeyClient keys = KeyClient.of(target);
-    ranges.forEach(range -> new KeyUsers(keys).grant(name, range));
-    if (!ranges.isEmpty()) {
-      new KeyUsers(keys).enable();
+    if (!prefixes.isEmpty()) {
+      grantKeys(ranges, target);
+      client = folder.recordAccess(client, List.of(), prefixes);
+      warnOfSharedKeys(folder.issued());
     }
     explain(folder, client, target);
     return ExitCode.DONE;
+  }
+
+  private void grantKeys(List<KeyRange> ranges, Target target) throws CommandFailure {
+    KeyUsers users = new KeyUsers(KeyClient.of(target));
+    try {
+      List<String> others = new ArrayList<>(users.roles(name).orElse(List.of()));
+      others.remove(KeyUsers.roleOf(name));
+      if (!others.isEmpty()) {
+        warn(
+            "%s is a user of etcd already. Its certificate also has the roles %s."
+                .formatted(name, String.join(", ", others)));
+      }
+      ranges.forEach(range -> users.grant(name, range));
+      users.enable();
+    } catch (KeyException e) {
+      throw KeyFailure.of(
+          e,
+          "%s has its certificate%s, but no keys yet. Repeat this command."
+              .formatted(name, paths.isEmpty() ? "" : " and its subtrees"));
+    }
+  }
+
+  private void warnOfSharedKeys(List<Issued> all) {
+    for (Issued other : all) {
+      if (!other.isRevoked() && !other.name().equals(name)) {
+        other.prefixes().stream()
+            .filter(
+                its -> prefixes.stream().anyMatch(it -> it.startsWith(its) || its.startsWith(it)))
+            .forEach(
+                its ->
+                    warn(
+                        "%s shares keys with %s, which has %s."
+                            .formatted(name, other.name(), its)));
+      }
+    }
   }
 
   private ConclaveClient connect(Target target) throws CommandFailure {
@@ -104,7 +137,9 @@ final class CertClientCommand extends FolderCommand {
     Path key = folder.keyFile(client).toAbsolutePath().normalize();
     Path trust = folder.trustFile(client).toAbsolutePath().normalize();
     print(
-        "Give the folder %s to %s. If you move it, change these paths."
+        (Files.exists(key)
+                ? "Give the folder %s to %s. If you move it, change these paths."
+                : "The folder %s has been moved, and %s keeps its certificate. Change these paths.")
             .formatted(shown(home), name));
     if (!client.paths().isEmpty() || client.prefixes().isEmpty()) {
       String top = client.paths().isEmpty() ? "/" : client.paths().get(0);
@@ -113,7 +148,10 @@ final class CertClientCommand extends FolderCommand {
       print("");
       print(
           client.paths().isEmpty()
-              ? "It has no access yet. Repeat this command with --path or --prefix."
+              ? """
+              It has only what ACLs give to x509:CN=%s, and what etcd's user %1$s may do, if one exists. \
+              For more, repeat this command with --path or --prefix."""
+                  .formatted(name)
               : "Subtrees: " + String.join(", ", client.paths()));
       print("ZooKeeper's Java client, with the connection string " + chrooted + ":");
       print(

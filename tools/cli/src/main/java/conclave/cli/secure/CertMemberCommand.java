@@ -63,7 +63,8 @@ final class CertMemberCommand extends FolderCommand {
     try (ConclaveClient client = TargetOptions.connect(target)) {
       members = new MemberChanges(client, target, step -> {}).config().members();
     }
-    long chosen = id == null ? Collections.max(members.keySet()) + 1 : id;
+    long issued = folder.issued().stream().mapToLong(Issued::serverId).max().orElse(0);
+    long chosen = id == null ? Math.max(issued, Collections.max(members.keySet())) + 1 : id;
     if (chosen < 1 || chosen > 254 || members.containsKey(chosen)) {
       throw new CommandFailure(
           ExitCode.USAGE, "Choose an --id from 1 to 254, other than " + members.keySet() + ".");

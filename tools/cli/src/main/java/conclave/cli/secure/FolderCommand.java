@@ -1,18 +1,23 @@
 package conclave.cli.secure;
 
 import conclave.admin.keys.KeyException;
+import conclave.admin.subtree.SubtreeException;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
 import conclave.cli.common.KeyFailure;
+import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.VisibleText;
 import conclave.client.ConclaveException;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.OperatorFolder;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Option;
 
 /** A command that works in the operator's directory. */
@@ -30,11 +35,16 @@ abstract class FolderCommand implements Callable<Integer> {
   @Override
   public final Integer call() throws CommandFailure {
     try {
-      return run();
+      Closeable lock = OperatorFolder.lock(directory);
+      try (lock) {
+        return run();
+      }
     } catch (LaunchException e) {
       throw new CommandFailure(e.exitCode(), e.text(), e);
     } catch (ConclaveException e) {
       throw Explain.failure(e);
+    } catch (SubtreeException | CompletionException e) {
+      throw SubtreeFailure.of(e);
     } catch (KeyException e) {
       throw KeyFailure.of(e);
     } catch (IOException e) {
@@ -49,6 +59,10 @@ abstract class FolderCommand implements Callable<Integer> {
 
   static void print(String line) {
     System.out.println(VisibleText.of(line));
+  }
+
+  static void warn(String line) {
+    System.err.println(VisibleText.of(line));
   }
 
   /** Returns a word that a shell reads as this text. */

@@ -69,7 +69,7 @@ public final class Members {
     if (given.size() + next.size() < config.members().size()) {
       Target known = target.at(given.stream().map(Member::name).collect(Collectors.joining(",")));
       boolean asksAdminServer = given.get(0).asksAdminServer();
-      Roster.unlisted(known, probe, Member.TIMEOUT_MS)
+      Roster.unlisted(known, config, Member.TIMEOUT_MS)
           .forEach(
               (id, member) -> next.put(id, new Member(member.address(), null, asksAdminServer)));
     }

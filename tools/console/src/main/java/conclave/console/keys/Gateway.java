@@ -7,6 +7,7 @@ import conclave.admin.keys.KeyLogin;
 import conclave.admin.keys.KeyPorts;
 import conclave.console.access.Credentials;
 import conclave.console.access.Credentials.Account;
+import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates clients that call etcd's API as the visitor, so that the server checks etcd's
- * permissions. The target's own credentials and certificate give a visitor no rights.
+ * permissions. The target's own credentials and certificate give a visitor no rights, except that
+ * the super user acts as root if the certificate does.
  */
 public final class Gateway {
   private final @Nullable KeyPorts ports;
   private final Visitors visitors;
+  private final boolean hasTls;
 
   /** A login takes the server some 50 ms. */
   private final Map<Account, KeyLogin> logins = new ConcurrentHashMap<>();
@@ -32,14 +35,33 @@ public final class Gateway {
             ? null
             : new KeyPorts(etcd.with(options -> options.withRequestTimeoutMs(Limits.REQUEST_MS)));
     this.visitors = visitors;
+    this.hasTls = etcd != null && etcd.options().tls() != null;
   }
 
   /** Returns a client for one request. */
   public KeyClient keys(Call call) {
     KeyPorts known = requirePorts();
-    Account account = visitors.credentials(call).in(Credentials.Scheme.ETCD);
+    Credentials credentials = visitors.credentials(call);
+    Account account = credentials.in(Credentials.Scheme.ETCD);
+    Account digest = credentials.in(Credentials.Scheme.DIGEST);
+    if (hasTls && digest != null && (account == null || account.equals(digest)) && isSuper(call)) {
+      KeyClient own =
+          new KeyClient(known, KeyLogin.byCertificate(), new AnswerReservation(call.memory()));
+      if (own.isRoot()) {
+        return own;
+      }
+    }
     KeyLogin login = account == null ? KeyLogin.anonymous() : login(account);
     return new KeyClient(known, login, new AnswerReservation(call.memory()));
+  }
+
+  /** A user of etcd needs no session with the znodes, and may be unable to open one. */
+  private boolean isSuper(Call call) {
+    return visitors
+        .connect(call)
+        .thenCompose(GuardedClient::identities)
+        .handle((ids, failure) -> failure == null && ids.isSuper())
+        .join();
   }
 
   /** Whether the visitor has the role root, or needs none. */

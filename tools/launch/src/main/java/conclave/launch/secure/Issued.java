@@ -6,6 +6,7 @@ import java.util.List;
 /**
  * A certificate that the operator has issued, with the access that goes with it.
  *
+ * @param serverId of a member; else 0
  * @param hosts the names that it serves under; none for a client
  * @param paths the subtrees of a client
  * @param prefixes the keys of a client
@@ -13,6 +14,7 @@ import java.util.List;
 public record Issued(
     String name,
     Kind kind,
+    long serverId,
     List<String> hosts,
     Instant expiry,
     List<String> paths,
@@ -27,14 +29,14 @@ public record Issued(
   }
 
   Issued expiringAt(Instant end) {
-    return new Issued(name, kind, hosts, end, paths, prefixes, isRevoked);
+    return new Issued(name, kind, serverId, hosts, end, paths, prefixes, isRevoked);
   }
 
   Issued with(List<String> allPaths, List<String> allPrefixes) {
-    return new Issued(name, kind, hosts, expiry, allPaths, allPrefixes, isRevoked);
+    return new Issued(name, kind, serverId, hosts, expiry, allPaths, allPrefixes, isRevoked);
   }
 
   Issued revoked() {
-    return new Issued(name, kind, hosts, expiry, paths, prefixes, true);
+    return new Issued(name, kind, serverId, hosts, expiry, paths, prefixes, true);
   }
 }

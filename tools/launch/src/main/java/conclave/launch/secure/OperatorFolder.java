@@ -9,6 +9,7 @@ import conclave.launch.LaunchException;
 import conclave.launch.secure.Issued.Kind;
 import conclave.server.ExitCode;
 import conclave.server.auth.Identities;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -71,7 +72,7 @@ public final class OperatorFolder {
     for (Site site : sites) {
       folder.writeMember(site, sites.stream().map(Site::line).toList(), lifetime);
     }
-    folder.issue(unsigned(Register.ADMINISTRATOR, Kind.CLIENT, List.of()), lifetime);
+    folder.issue(unsigned(Register.ADMINISTRATOR, Kind.CLIENT, 0, List.of()), lifetime);
     PrivateFiles.create(folder.passwordFile(), login.substring("super:".length()) + "\n");
     String servers =
         sites.stream()
@@ -91,6 +92,11 @@ public final class OperatorFolder {
               .formatted(directory.toAbsolutePath().normalize()));
     }
     return folder;
+  }
+
+  /** Waits until no other command uses the directory. Closing the result releases it. */
+  public static Closeable lock(Path directory) throws IOException {
+    return new Register(directory.resolve(REGISTER)).lock();
   }
 
   public Path profile() {
@@ -161,7 +167,7 @@ public final class OperatorFolder {
 
   private void writeMember(Site site, List<String> lines, Duration lifetime) throws IOException {
     Path folder = folderOf(site.name());
-    issue(unsigned(site.name(), Kind.MEMBER, site.names()), lifetime);
+    issue(unsigned(site.name(), Kind.MEMBER, site.id(), site.names()), lifetime);
     PrivateFiles.create(folder.resolve("data/myid"), site.id() + "\n");
     PrivateFiles.create(
         folder.resolve("zoo.cfg"),
@@ -173,7 +179,7 @@ public final class OperatorFolder {
       throws LaunchException, IOException {
     String name = "backup-" + host;
     requireNew(name);
-    Issued issued = issue(unsigned(name, Kind.BACKUP, List.of(host)), lifetime);
+    Issued issued = issue(unsigned(name, Kind.BACKUP, 0, List.of(host)), lifetime);
     PrivateFiles.create(folderOf(name).resolve("zoo.cfg"), ConfigTexts.backup());
     PrivateFiles.create(folderOf(name).resolve("client.profile"), ConfigTexts.profile(servers, ""));
     return issued;
@@ -192,14 +198,14 @@ public final class OperatorFolder {
       return known.get();
     }
     requireNew(name);
-    Issued issued = issue(unsigned(name, Kind.CLIENT, List.of()), lifetime);
+    Issued issued = issue(unsigned(name, Kind.CLIENT, 0, List.of()), lifetime);
     Path folder = folderOf(name);
     PrivateFiles.create(folder.resolve("client.profile"), ConfigTexts.profile(servers, ""));
     PrivateFiles.create(folder.resolve("client.properties"), ConfigTexts.javaClient(folder));
     return issued;
   }
 
-  /** Records access before it is granted, so that {@link #revoke} finds all of it. */
+  /** Records access that has been granted. */
   public Issued recordAccess(Issued client, List<String> paths, List<String> prefixes)
       throws IOException {
     Issued more = client.with(union(client.paths(), paths), union(client.prefixes(), prefixes));
@@ -234,8 +240,8 @@ public final class OperatorFolder {
     return issue(issued, lifetime);
   }
 
-  private static Issued unsigned(String name, Kind kind, List<String> hosts) {
-    return new Issued(name, kind, hosts, Instant.EPOCH, List.of(), List.of(), false);
+  private static Issued unsigned(String name, Kind kind, long serverId, List<String> hosts) {
+    return new Issued(name, kind, serverId, hosts, Instant.EPOCH, List.of(), List.of(), false);
   }
 
   /** Writes the keys and the trusted certificates into a folder, which may have been moved away. */

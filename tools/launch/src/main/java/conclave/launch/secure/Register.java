@@ -1,9 +1,13 @@
 package conclave.launch.secure;
 
 import conclave.recipes.json.Json;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -31,12 +36,32 @@ record Register(Path directory) {
     return directory.resolve("ensemble.json");
   }
 
+  /** Waits until no other command uses the directory. Closing the result releases it. */
+  Closeable lock() throws IOException {
+    if (!Files.isWritable(directory)) {
+      return () -> {};
+    }
+    FileChannel file =
+        FileChannel.open(
+            directory.resolve("lock"),
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    try {
+      file.lock();
+    } catch (IOException e) {
+      file.close();
+      throw e;
+    }
+    return file;
+  }
+
   /** Creates both authorities. Their names differ from those of every other ensemble. */
   void create(Settings settings, String label, Instant now) throws IOException {
     PrivateFiles.create(
         keyFile(Issued.Kind.MEMBER), Authority.create("Conclave members " + label, now).both());
     PrivateFiles.create(
         keyFile(Issued.Kind.CLIENT), Authority.create("Conclave clients " + label, now).both());
+    PrivateFiles.create(directory.resolve("lock"), "");
     Site.Ports ports = settings.ports();
     PrivateFiles.create(
         settingsFile(),
@@ -89,6 +114,7 @@ record Register(Path directory) {
         Json.line(
                 Json.object(
                     "kind", issued.kind().name().toLowerCase(Locale.ROOT),
+                    "serverId", issued.serverId(),
                     "hosts", issued.hosts(),
                     "expiry", issued.expiry().toString(),
                     "paths", issued.paths(),
@@ -118,6 +144,7 @@ record Register(Path directory) {
     return new Issued(
         name,
         Issued.Kind.valueOf(text(json, "kind").toUpperCase(Locale.ROOT)),
+        number(json, "serverId"),
         texts(json, "hosts"),
         Instant.parse(text(json, "expiry")),
         texts(json, "paths"),

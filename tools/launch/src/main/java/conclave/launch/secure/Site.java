@@ -42,7 +42,8 @@ public record Site(long id, String name, String host, Ports ports, boolean isObs
     String host = typed.toLowerCase(Locale.ROOT).replaceFirst("^\\[(.*)]$", "$1");
     boolean isName =
         host.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
-    if (!isName && !NetUtil.isValidIpV6Address(host) || host.matches("[0.:]+")) {
+    boolean isBadAddress = host.matches("[\\d.]+") && !NetUtil.isValidIpV4Address(host);
+    if (isBadAddress || !isName && !NetUtil.isValidIpV6Address(host) || host.matches("[0.:]+")) {
       throw new LaunchException(
           ExitCode.BAD_INVOCATION,
           "\"" + typed + "\" is no host. Give a name or an address, without a port.");

@@ -24,7 +24,7 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
   /** Of a znode such as {@code /apps}, through which several applications reach their own. */
   private static final List<Acl> SHARED_PARENT = List.of(OWNER, new Acl(Acl.READ, Id.ANYONE));
 
-  private static Id identity(String name) {
+  static Id identity(String name) {
     return new Id("x509", "CN=" + name);
   }
 
@@ -40,20 +40,36 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
     }
   }
 
-  /** Creates the znode, or closes an existing one to all but its applications. Can be repeated. */
-  public void grant(String path) throws LaunchException {
+  /**
+   * Creates the znode, or closes an existing one to all but its applications. Can be repeated.
+   *
+   * @return the ancestors that every client may change
+   */
+  public List<String> grant(String path) throws LaunchException {
     List<String> missing = new ArrayList<>();
+    List<String> open = new ArrayList<>();
     for (String above = Paths.parent(path);
         !above.equals(Paths.ROOT);
         above = Paths.parent(above)) {
       if (administrator.exists(above).isEmpty()) {
         missing.add(0, above);
-      } else if (!mayRead(administrator.getAcl(above))) {
+        continue;
+      }
+      List<Acl> acl = administrator.getAcl(above);
+      if (!mayRead(acl)) {
         throw refusal("%s is below %s, which %s may not read".formatted(path, above, application));
+      }
+      if (acl.stream().anyMatch(it -> it.id().equals(Id.ANYONE) && it.perms() != Acl.READ)) {
+        open.add(above);
       }
     }
     missing.forEach(
         parent -> administrator.create(parent, new byte[0], CreateMode.PERSISTENT, SHARED_PARENT));
+    close(path);
+    return open;
+  }
+
+  private void close(String path) throws LaunchException {
     Acl own = new Acl(Acl.ALL & ~Acl.ADMIN, identity(application));
     Optional<Stat> stat = administrator.exists(path);
     if (stat.isEmpty()) {
@@ -70,24 +86,14 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
     administrator.setAcl(path, acl, stat.get().aversion());
   }
 
-  /** Removes the application from the ACL, and keeps the data. Can be repeated. */
-  public void withdraw(String path) {
-    Optional<Stat> stat = administrator.exists(path);
-    if (stat.isPresent()) {
-      List<Acl> present = administrator.getAcl(path);
-      if (present.stream().anyMatch(this::isOwn)) {
-        administrator.setAcl(path, withoutOwnEntry(present), stat.get().aversion());
-      }
-    }
-  }
-
-  private List<Acl> withoutOwnEntry(List<Acl> acl) {
+  /** Returns an ACL without the application. It names the administrator, so it is never empty. */
+  List<Acl> withoutOwnEntry(List<Acl> acl) {
     List<Acl> others = new ArrayList<>(List.of(OWNER));
     acl.stream().filter(entry -> !isOwn(entry) && !entry.equals(OWNER)).forEach(others::add);
     return others;
   }
 
-  private boolean isOwn(Acl entry) {
+  boolean isOwn(Acl entry) {
     return entry.id().equals(identity(application));
   }
 
