@@ -9,12 +9,14 @@ import conclave.client.ConclaveClient;
 import conclave.console.Console;
 import conclave.console.ConsoleOptions;
 import conclave.console.access.Backend;
+import conclave.console.ensemble.Member;
 import conclave.history.DataDirectory;
 import conclave.history.HistoryException;
 import conclave.protocol.CreateMode;
 import conclave.server.auth.Identities;
 import conclave.testkit.TestServer;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -82,13 +84,16 @@ final class SubtreeTools implements AutoCloseable {
 
   private Console console() {
     if (console == null) {
+      Member member =
+          new Member(
+              InetSocketAddress.createUnresolved("127.0.0.1", server.server().clientPort()), null);
       try {
         console =
             new Console(
                 new ConsoleOptions(
                     ConsoleOptions.Port.onLoopback(0),
                     Backend.of(server.connectString()),
-                    List::of,
+                    () -> List.of(member),
                     null,
                     DataDirectory.open(server.dataDir(), server.dataDir())));
       } catch (IOException | HistoryException e) {
