@@ -131,6 +131,7 @@ class SecuredEnsembleTest {
   }
 
   @Test
+  @Tag("slow")
   void withoutACertificateOnlyTheProbesAnswer() throws Exception {
     assertThat(admitted("none.profile", false)).containsExactlyInAnyOrderElementsOf(FOR_ALL);
     assertThat(admitted("none.profile", true)).containsExactlyInAnyOrderElementsOf(FOR_ALL);
@@ -150,6 +151,7 @@ class SecuredEnsembleTest {
   }
 
   @Test
+  @Tag("slow")
   void theAdministratorIsAdmittedAndEachChangeIsLogged() throws Exception {
     Set<String> changes =
         names(
@@ -233,6 +235,7 @@ class SecuredEnsembleTest {
   }
 
   @Test
+  @Tag("slow")
   void aWithdrawalEndsTheAccessOfOpenSessions() throws Exception {
     ensemble.run(0, "conclave cert client old --path /apps/old --prefix old/");
     Target old = ensemble.target("old/client.profile");
