@@ -54,6 +54,7 @@
   <dependencySets>
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
       <excludes><exclude>org.bouncycastle:*</exclude></excludes>
@@ -61,6 +62,7 @@
     <!-- Netty would load Bouncy Castle if a server had it on its class path. -->
     <dependencySet>
       <outputDirectory>lib/certificates</outputDirectory>
+      <fileMode>0644</fileMode>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
       <includes><include>org.bouncycastle:*</include></includes>
