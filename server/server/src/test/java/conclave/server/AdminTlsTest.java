@@ -180,8 +180,8 @@ class AdminTlsTest {
           .contains(
               "user=127.0.0.1,made\tip=127.0.0.1\toperation=snapshot\tresult=failure",
               "user=127.0.0.1,made\tip=127.0.0.1\toperation=restore\tresult=failure",
-              "user=127.0.0.1,,super\tip=127.0.0.1\toperation=snapshot\tresult=success",
-              "user=127.0.0.1,,super\tip=127.0.0.1\toperation=restore\tresult=failure",
+              "user=127.0.0.1,super\tip=127.0.0.1\toperation=snapshot\tresult=success",
+              "user=127.0.0.1,super\tip=127.0.0.1\toperation=restore\tresult=failure",
               "user=127.0.0.1\tip=127.0.0.1\toperation=stat_reset\tresult=success",
               "user=127.0.0.1\tip=127.0.0.1\toperation=set_trace_mask\tresult=failure");
     }

@@ -99,7 +99,21 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
     inputs.add(new QuorumInput.LeaderClosed(link, why));
   }
 
+  /** Skips reports of progress, which any read that is late enough can cause. */
   QuorumInput next() throws InterruptedException {
+    QuorumInput input = take();
+    while (isProgress(input)) {
+      input = take();
+    }
+    return input;
+  }
+
+  private static boolean isProgress(QuorumInput input) {
+    return input instanceof QuorumInput.LearnerProgress
+        || input instanceof QuorumInput.LeaderProgress;
+  }
+
+  private QuorumInput take() throws InterruptedException {
     QuorumInput input = inputs.poll(PATIENCE_MS, TimeUnit.MILLISECONDS);
     assertThat(input).as("an input within %d ms", PATIENCE_MS).isNotNull();
     return input;
@@ -115,7 +129,7 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
   /** The next message of this kind; skips others. */
   <T extends QuorumInput> T await(Class<T> kind) throws InterruptedException {
     while (true) {
-      QuorumInput input = next();
+      QuorumInput input = take();
       if (kind.isInstance(input)) {
         return kind.cast(input);
       }
@@ -129,6 +143,7 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
   void expectNothingMore() {
     List<QuorumInput> rest = new ArrayList<>();
     inputs.drainTo(rest);
+    rest.removeIf(RecordingInbox::isProgress);
     assertThat(rest).isEmpty();
   }
 }
