@@ -1,6 +1,7 @@
 # docs/kubernetes.md explains the chart.
 
 # Voters: 1, 3, 5, 7 or 9. Change it with "helm upgrade", never with "kubectl scale".
+# 0 stops all pods and keeps the members; return to the same number.
 replicaCount: 3
 
 image:
@@ -11,7 +12,15 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
+global:
+  # Precedes an image.repository that names no registry.
+  imageRegistry: ""
+  imagePullSecrets: []
+
+# Set the names only for a new release: the volumes are bound to them.
+nameOverride: ""
 fullnameOverride: ""
+commonLabels: {}
 clusterDomain: cluster.local
 
 # Settings of docs/configuration.md, except members, ports and folders.
@@ -44,6 +53,8 @@ resources:
     memory: 1Gi
 
 persistence:
+  # false is for tests: a pod that is deleted loses its data.
+  enabled: true
   size: 10Gi
   storageClass: ""
 
@@ -90,6 +101,8 @@ networkPolicy:
 
 podDisruptionBudget:
   enabled: true
+  # IfHealthyBudget or AlwaysAllow. Default: that of Kubernetes.
+  unhealthyPodEvictionPolicy: ""
 
 # required, preferred or none. For a test cluster with one node, set nodes to preferred.
 spread:
@@ -164,3 +177,7 @@ extraVolumeMounts: []
 
 # For the servers.
 nodeAffinity: {}
+updateStrategy: {}
+# They can mount the volume "data".
+initContainers: []
+sidecars: []

@@ -42,3 +42,13 @@ extraVolumeMounts: [{name: jaas, mountPath: /jaas}]
 nodeAffinity:
   requiredDuringSchedulingIgnoredDuringExecution:
     nodeSelectorTerms: [{matchExpressions: [{key: disk, operator: In, values: [ssd]}]}]
+global: {imageRegistry: mirror.example.com, imagePullSecrets: [mirror]}
+commonLabels: {team: storage, cost-centre: "7"}
+podDisruptionBudget: {unhealthyPodEvictionPolicy: AlwaysAllow}
+updateStrategy: {type: OnDelete}
+initContainers:
+  - name: prepare
+    image: registry.example.com/busybox
+    volumeMounts: [{name: data, mountPath: /data}]
+    securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+sidecars: [{name: agent, image: registry.example.com/agent, securityContext: *restricted}]

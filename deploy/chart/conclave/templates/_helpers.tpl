@@ -1,6 +1,11 @@
+{{- define "conclave.chartName" -}}
+{{ .Values.nameOverride | default "conclave" }}
+{{- end }}
+
 {{/* Short enough for the suffixes of services, jobs and revisions. */}}
 {{- define "conclave.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-conclave" .Release.Name) (contains "conclave" .Release.Name) -}}
+{{- $chart := include "conclave.chartName" . -}}
+{{- $name := ternary .Release.Name (printf "%s-%s" .Release.Name $chart) (contains $chart .Release.Name) -}}
 {{- default $name .Values.fullnameOverride | replace "." "-" | trunc 48 | trimSuffix "-" -}}
 {{- end }}
 
@@ -68,7 +73,7 @@ tls-client: 2281
 
 {{/* The next three take a list of the root context and a component. */}}
 {{- define "conclave.selector" -}}
-app.kubernetes.io/name: conclave
+app.kubernetes.io/name: {{ include "conclave.chartName" (first .) }}
 app.kubernetes.io/instance: {{ include "conclave.name" (first .) }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
@@ -79,13 +84,21 @@ labels:
   {{- include "conclave.selector" . | nindent 2 }}
   app.kubernetes.io/version: {{ (first .).Chart.AppVersion | quote }}
   app.kubernetes.io/managed-by: {{ (first .).Release.Service }}
+  {{- with include "conclave.commonLabels" (first .) | fromYaml }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}
+
+{{/* The chart's own labels take precedence, because selectors depend on them. */}}
+{{- define "conclave.commonLabels" -}}
+{{ omit (.Values.commonLabels | default dict) "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component" "app.kubernetes.io/version" "app.kubernetes.io/managed-by" | toYaml }}
 {{- end }}
 
 {{/* The checksum leaves out replicaCount, so that scaling restarts no pod. */}}
 {{- define "conclave.podMetadata" -}}
 labels:
   {{- include "conclave.selector" . | nindent 2 }}
-  {{- with (first .).Values.podLabels }}
+  {{- with include "conclave.commonLabels" (first .) | fromYaml | merge (dict) (first .).Values.podLabels }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 annotations:
@@ -100,7 +113,14 @@ annotations:
 automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext: {{- toYaml .Values.podSecurityContext | nindent 2 }}
-{{- range $key := list "imagePullSecrets" "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
+{{- $pullSecrets := .Values.imagePullSecrets }}
+{{- range (.Values.global).imagePullSecrets }}
+{{- $pullSecrets = kindIs "string" . | ternary (dict "name" .) . | append $pullSecrets }}
+{{- end }}
+{{- with $pullSecrets }}
+imagePullSecrets: {{ uniq . | toJson }}
+{{- end }}
+{{- range $key := list "serviceAccountName" "priorityClassName" "nodeSelector" "tolerations" }}
 {{- with get $.Values $key }}
 {{ $key }}: {{ toJson . }}
 {{- end }}
@@ -122,7 +142,11 @@ volumes:
 
 {{/* What all containers have. It ends in the list of mounts, which the caller may continue. */}}
 {{- define "conclave.container" -}}
-image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+{{- $repository := .Values.image.repository }}
+{{- if and (.Values.global).imageRegistry (not (regexMatch "^(localhost|[^/]*[.:][^/]*)/" $repository)) }}
+{{- $repository = printf "%s/%s" (trimSuffix "/" .Values.global.imageRegistry) $repository }}
+{{- end -}}
+image: "{{ $repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext: {{- toYaml .Values.securityContext | nindent 2 }}

@@ -23,7 +23,7 @@ metadata:
   name: {{ include "conclave.name" $ }}-backup
   {{- include "conclave.metadata" (list $ "backup") | nindent 2 }}
 spec:
-  replicas: 1
+  replicas: {{ min 1 (int .Values.replicaCount) }}
   # A repository has one writer.
   strategy:
     type: Recreate

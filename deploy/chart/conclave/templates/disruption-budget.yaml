@@ -6,6 +6,9 @@ metadata:
   {{- include "conclave.metadata" (list $ "server") | nindent 2 }}
 spec:
   maxUnavailable: 1
+  {{- with .Values.podDisruptionBudget.unhealthyPodEvictionPolicy }}
+  unhealthyPodEvictionPolicy: {{ . }}
+  {{- end }}
   selector:
     matchLabels: {{- include "conclave.selector" (list $ "server") | nindent 6 }}
 {{- end }}

@@ -1,4 +1,6 @@
 {{- /* Members are removed before their pods, and added after them. A failed job fails the release. */}}
+{{- /* replicaCount=0 stops the pods, and keeps the members. */}}
+{{- if int .Values.replicaCount }}
 {{- range $action, $hooks := dict "remove" "pre-upgrade,pre-rollback" "add" "post-install,post-upgrade,post-rollback" }}
 {{- $job := dict "Values" $.Values "Release" $.Release "Chart" $.Chart "isBeforeUpgrade" (eq $action "remove") }}
 ---
@@ -38,4 +40,5 @@ spec:
                 optional: {{ $job.isBeforeUpgrade }}
           env: {{- include "conclave.env" $job | nindent 12 }}
           resources: {{- toYaml $.Values.membership.resources | nindent 12 }}
+{{- end }}
 {{- end }}

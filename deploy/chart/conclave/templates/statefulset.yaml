@@ -1,3 +1,5 @@
+{{- /* With --reuse-values, an earlier release has no such value. */}}
+{{- $hasClaims := ne (toString .Values.persistence.enabled) "false" -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -10,12 +12,22 @@ spec:
   podManagementPolicy: Parallel
   # Lets the clients of a restarted member settle before the next one stops.
   minReadySeconds: 5
+  {{- with .Values.updateStrategy }}
+  updateStrategy: {{ toJson . }}
+  {{- end }}
   selector:
     matchLabels: {{- include "conclave.selector" (list $ "server") | nindent 6 }}
   template:
     metadata: {{- include "conclave.podMetadata" (list $ "server") | nindent 6 }}
     spec:
       {{- include "conclave.pod" . | nindent 6 }}
+        {{- if not $hasClaims }}
+        - name: data
+          emptyDir: {}
+        {{- end }}
+      {{- with .Values.initContainers }}
+      initContainers: {{- toYaml . | nindent 8 }}
+      {{- end }}
       terminationGracePeriodSeconds: 30
       affinity:
         nodeAffinity: {{ toJson .Values.nodeAffinity }}
@@ -81,6 +93,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
+        {{- with .Values.sidecars }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+  {{- if $hasClaims }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim
@@ -94,3 +110,4 @@ spec:
         resources:
           requests:
             storage: {{ .Values.persistence.size }}
+  {{- end }}

@@ -95,6 +95,43 @@ class ChartTest {
   }
 
   @Test
+  void theUsualValuesOfOtherChartsWork() throws Exception {
+    RenderedChart all = RenderedChart.with(EVERYTHING);
+    Object servers = all.object("StatefulSet", "conclave");
+    assertThat(Documents.parse(all.yaml()))
+        .allSatisfy(each -> assertThat(text(each, "metadata.labels.team")).isEqualTo("storage"));
+    assertThat(texts(servers, "spec.template.metadata.labels"))
+        .containsEntry("team", "platform")
+        .containsEntry("cost-centre", "7");
+    assertThat(texts(servers, "spec.selector.matchLabels")).hasSize(3);
+    assertThat(text(servers, "spec.updateStrategy.type")).isEqualTo("OnDelete");
+    Object pod = at(servers, "spec.template.spec");
+    assertThat(text(pod, "initContainers.0.name")).isEqualTo("prepare");
+    assertThat(text(pod, "containers.1.name")).isEqualTo("agent");
+    assertThat(text(pod, "containers.0.image")).isEqualTo("registry.example.com/conclave:1");
+    assertThat(text(pod, "imagePullSecrets.1.name")).isEqualTo("mirror");
+    assertThat(text(all.object("PodDisruptionBudget", "conclave"), "spec.unhealthyPodEvictionPolicy"))
+        .isEqualTo("AlwaysAllow");
+
+    Object renamed =
+        RenderedChart.with(
+                "--set nameOverride=zk,global.imageRegistry=mirror:5000,persistence.enabled=false")
+            .object("StatefulSet", "conclave-zk");
+    assertThat(text(renamed, "spec.template.spec.containers.0.image"))
+        .startsWith("mirror:5000/conclave:");
+    assertThat(at(renamed, "spec.volumeClaimTemplates")).isNull();
+    assertThat(text(renamed, "spec.template.spec.volumes.1.name")).isEqualTo("data");
+  }
+
+  @Test
+  void noReplicasStopThePodsAndRemoveNoMember() throws Exception {
+    RenderedChart stopped = RenderedChart.with(EVERYTHING + " --set replicaCount=0");
+    assertThat(text(stopped.object("StatefulSet", "conclave"), "spec.replicas")).isEqualTo("0");
+    assertThat(text(stopped.object("Deployment", "conclave-backup"), "spec.replicas")).isEqualTo("0");
+    assertThat(stopped.yaml()).doesNotContain("kind: Job");
+  }
+
+  @Test
   void settingsRestartPodsButScalingDoesNot() throws Exception {
     assertThat(template(""))
         .isEqualTo(template("--set replicaCount=5"))
