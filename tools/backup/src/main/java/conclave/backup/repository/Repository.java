@@ -177,7 +177,7 @@ public final class Repository implements AutoCloseable {
 
   /** Reads and verifies a whole file. */
   Label read(String name, ContentVisitor visitor) throws IOException {
-    try (InputStream in = store.open(name)) {
+    try (InputStream in = store.open(name, 0)) {
       if (in == null) {
         throw new DamagedFileException(name, "is missing");
       }

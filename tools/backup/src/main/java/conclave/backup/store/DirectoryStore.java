@@ -85,9 +85,9 @@ public final class DirectoryStore implements ObjectStore {
   }
 
   @Override
-  public @Nullable InputStream open(String name) throws IOException {
+  public @Nullable InputStream open(String name, long offset) throws IOException {
     try {
-      return Files.newInputStream(root.resolve(name));
+      return Channels.newInputStream(FileChannel.open(root.resolve(name)).position(offset));
     } catch (NoSuchFileException e) {
       return null;
     }
@@ -95,7 +95,7 @@ public final class DirectoryStore implements ObjectStore {
 
   @Override
   public @Nullable Version read(String name) throws IOException {
-    try (InputStream in = open(name)) {
+    try (InputStream in = open(name, 0)) {
       return in == null ? null : new Version(in.readAllBytes(), "");
     }
   }

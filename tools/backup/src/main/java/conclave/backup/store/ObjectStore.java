@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Named files in a directory or a bucket. A write is atomic, and durable when it returns. Names
  * have at most one slash. Thread-safe; {@code toString} returns the location.
+ *
+ * <p>Every call may throw an {@link UnreachableStoreException}, a read an {@link
+ * UnreadableFileException}, and a write a {@link FullStoreException}. Only the reader of a file's
+ * content can tell that it is damaged.
  */
 public interface ObjectStore extends AutoCloseable {
   /** A file in a listing. */
@@ -24,8 +28,8 @@ public interface ObjectStore extends AutoCloseable {
   /** Stores a copy of a local file. Repeating the call is harmless. */
   void put(String name, Path file) throws IOException;
 
-  /** Opens a file; returns null if it is missing. */
-  @Nullable InputStream open(String name) throws IOException;
+  /** Opens a file at an offset; returns null if it is missing. */
+  @Nullable InputStream open(String name, long offset) throws IOException;
 
   /** Reads a small file; returns null if it is missing. */
   @Nullable Version read(String name) throws IOException;

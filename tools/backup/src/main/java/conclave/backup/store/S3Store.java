@@ -151,9 +151,13 @@ public final class S3Store implements ObjectStore {
   }
 
   @Override
-  public @Nullable InputStream open(String name) throws IOException {
+  public @Nullable InputStream open(String name, long offset) throws IOException {
     try {
-      return client.getObject(get -> get.bucket(bucket).key(prefix + name));
+      return client.getObject(
+          get ->
+              get.bucket(bucket)
+                  .key(prefix + name)
+                  .range(offset == 0 ? null : "bytes=" + offset + "-"));
     } catch (NoSuchKeyException e) {
       return null;
     } catch (SdkException | UncheckedIOException e) {
