@@ -17,6 +17,7 @@ import conclave.history.KeyUndo;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.Keyspace;
 import conclave.testkit.TestServer;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,6 +156,35 @@ class BackupCommandTest {
     }
     assertThat(home.resolve("variable/version-2")).isNotEmptyDirectory();
     assertThat(home.resolve("file")).doesNotExist();
+  }
+
+  @Test
+  void everyCommandNamesAnUnreadableCopyAndUsesAnEarlierOne() throws Exception {
+    String hosts = server.connectString();
+    run(0, "create", "--server", hosts, "/a", "old");
+    run(0, "backup", "create", server.dataDir(), repository);
+    File[] earlier = repository.resolve("branch-1").toFile().listFiles();
+    run(0, "backup", "create", server.dataDir(), repository);
+    Path newest =
+        repository
+            .resolve("branch-1")
+            .toFile()
+            .listFiles(file -> !file.equals(earlier[0]))[0]
+            .toPath();
+    // Reading a directory fails even for root.
+    Files.delete(newest);
+    Files.createDirectory(newest);
+    String problem = repository.relativize(newest) + " can't be read";
+
+    assertThat(run(3, "backup", "verify", repository)).contains(problem);
+    assertThat(run(3, "backup", "reindex", repository)).contains("Kept unchecked: " + problem);
+    assertThat(run(0, "backup", "list", repository)).contains("2 copies");
+    run(0, "restore", repository, "--config", config(home.resolve("new")));
+    assertThat(run(0, "get", "/a", "--from", repository)).startsWith("old");
+    run(0, "history", "/a", "--from", repository);
+    run(0, "delete", "--server", hosts, "/a");
+    run(0, "undo", "/a", "--to", "latest", "--from", repository, "-y", "--force", hosts);
+    assertThat(run(0, "get", "--server", hosts, "/a")).startsWith("old");
   }
 
   @Test

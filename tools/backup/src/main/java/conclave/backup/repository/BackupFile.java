@@ -3,6 +3,7 @@ package conclave.backup.repository;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
@@ -33,7 +34,34 @@ public record BackupFile(
 
   /** The names of copies and logs, also of unfinished ones. */
   static final Pattern NAME =
-      Pattern.compile(FOLDER_PREFIX + "\\d+/(?:copy|log)(?:-[0-9a-f]{16}){2,3}(\\.tmp)?");
+      Pattern.compile(
+          FOLDER_PREFIX
+              + "(\\d{1,9})/(?:copy|log-([0-9a-f]{16}))-([0-9a-f]{16})-([0-9a-f]{16})(?:\\.tmp)?");
+
+  /** Whether a name belongs to an upload that is running or was interrupted. */
+  static boolean isUnfinished(String name) {
+    return name.endsWith(".tmp");
+  }
+
+  /** Returns what a name says about its file; times and sizes are 0. */
+  static BackupFile named(String name) {
+    Matcher parts = NAME.matcher(name);
+    if (!parts.matches()) {
+      throw new IllegalArgumentException(name + " is neither a copy nor a log");
+    }
+    String after = parts.group(2);
+    long lastZxid = HexFormat.fromHexDigitsToLong(parts.group(3));
+    return new BackupFile(
+        Integer.parseInt(parts.group(1)),
+        HexFormat.fromHexDigitsToLong(parts.group(4)),
+        after == null ? COPY : RECEIVED_LOG,
+        after == null ? lastZxid : HexFormat.fromHexDigitsToLong(after),
+        lastZxid,
+        0,
+        0,
+        0,
+        0);
+  }
 
   public boolean isCopy() {
     return level == COPY;

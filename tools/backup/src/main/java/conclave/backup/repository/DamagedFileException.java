@@ -1,7 +1,9 @@
 package conclave.backup.repository;
 
-/** A file of a repository is missing, or its content is wrong. */
+/** A file of a repository is missing, or its content is wrong; see {@link Confirmation}. */
 public final class DamagedFileException extends RefusedBackupException {
+  private boolean isVerifiedContent;
+
   DamagedFileException(String name, String problem) {
     super(
         name
@@ -11,5 +13,15 @@ public final class DamagedFileException extends RefusedBackupException {
             + (name.equals(Repository.INDEX)
                 ? " \"conclave backup reindex\" rebuilds it from the other files."
                 : ""));
+  }
+
+  /** Marks damage in bytes whose checksums are right; another read would find it again. */
+  DamagedFileException inVerifiedContent() {
+    isVerifiedContent = true;
+    return this;
+  }
+
+  boolean isVerifiedContent() {
+    return isVerifiedContent;
   }
 }

@@ -1,5 +1,6 @@
 package conclave.backup.repository;
 
+import conclave.backup.store.UnreadableFileException;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
 import java.io.IOException;
@@ -19,7 +20,7 @@ public final class Merging {
   private static final long LARGE_BYTES = 32 << 20;
 
   private final Repository repository;
-  private final Set<Long> damagedIds = new HashSet<>();
+  private final Set<Long> unusableIds = new HashSet<>();
 
   public Merging(Repository repository) {
     this.repository = repository;
@@ -36,7 +37,7 @@ public final class Merging {
       }
       if (log.level() >= LAST_LEVEL
           || log.contentBytes() >= LARGE_BYTES
-          || damagedIds.contains(log.id())) {
+          || unusableIds.contains(log.id())) {
         run.clear();
         continue;
       }
@@ -54,6 +55,7 @@ public final class Merging {
    *
    * @param scratch the name for a local file
    * @throws DamagedFileException if a log is damaged; later merges leave it out
+   * @throws UnreadableFileException likewise
    */
   public Index merge(Index index, List<BackupFile> logs, Path scratch) throws IOException {
     BackupFile first = logs.get(0);
@@ -62,12 +64,12 @@ public final class Merging {
       for (BackupFile log : logs) {
         try {
           end = append(log, end == null ? first.afterZxid() : end.head().zxid(), out);
-        } catch (DamagedFileException e) {
+        } catch (DamagedFileException | UnreadableFileException e) {
           Index current = repository.index();
           if (!current.lists(log)) {
             return current;
           }
-          damagedIds.add(log.id());
+          unusableIds.add(log.id());
           throw e;
         }
       }

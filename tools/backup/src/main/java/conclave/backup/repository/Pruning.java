@@ -4,12 +4,10 @@ import conclave.backup.store.ObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Deletes the files that no kept moment needs. */
 public final class Pruning {
@@ -38,7 +36,7 @@ public final class Pruning {
         stored.stream()
             .filter(file -> file.modifiedMs() < beforeMs)
             .map(ObjectStore.Listed::name)
-            .filter(name -> !listed.contains(name))
+            .filter(name -> !listed.contains(name) && isSuperseded(name, index, plan))
             .toList();
     return new Plan(plan.expired(), plan.bases(), leftovers);
   }
@@ -68,39 +66,25 @@ public final class Pruning {
     return new Plan(expired, bases, List.of());
   }
 
-  /**
-   * Executes a plan.
-   *
-   * @throws DamagedFileException if a base is damaged, so that the older files are still needed
-   */
-  public static void execute(Repository repository, Plan plan) throws IOException {
-    if (!plan.expired().isEmpty()) {
-      for (BackupFile base : plan.bases()) {
-        repository.read(base.name(), ContentVisitor.NONE);
-      }
-      repository.replaceIndex(
-          index -> {
-            if (isContinued(index, plan)) {
-              throw new IOException("an expired branch has got new files; prune again");
-            }
-            return index.without(plan.expired());
-          });
-    }
-    for (String name :
-        Stream.concat(plan.expired().stream().map(BackupFile::name), plan.leftovers().stream())
-            .toList()) {
-      repository.store().delete(name);
-    }
+  /** Whether no kept moment could need a file that the index lacks, whatever the file's age. */
+  private static boolean isSuperseded(String name, Index index, Plan plan) {
+    BackupFile file = BackupFile.named(name);
+    List<BackupFile> kept =
+        index.without(plan.expired()).files().stream()
+            .filter(each -> each.branch() == file.branch())
+            .toList();
+    return BackupFile.isUnfinished(name)
+        || (kept.isEmpty() && index.branch(file.branch()).isPresent())
+        || kept.stream().anyMatch(log -> log.covers(file))
+        || plan.bases().stream()
+            .anyMatch(base -> base.branch() == file.branch() && base.lastZxid() >= file.lastZxid());
   }
 
-  /** Whether a branch that the plan removes completely has a file that the plan didn't know. */
-  private static boolean isContinued(Index index, Plan plan) {
-    Set<Integer> removed =
-        plan.expired().stream()
-            .map(BackupFile::branch)
-            .collect(Collectors.toCollection(HashSet::new));
-    plan.bases().forEach(base -> removed.remove(base.branch()));
-    return index.without(plan.expired()).files().stream()
-        .anyMatch(file -> removed.contains(file.branch()));
+  /**
+   * Executes a plan, also in a full store. If a base is damaged or unreadable, its branch is kept
+   * from the last intact copy before it, and the failure is thrown at the end.
+   */
+  public static void execute(Repository repository, Plan plan) throws IOException {
+    new Deletion(repository, plan).run();
   }
 }

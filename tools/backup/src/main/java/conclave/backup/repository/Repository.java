@@ -2,8 +2,9 @@ package conclave.backup.repository;
 
 import conclave.backup.store.DirectoryStore;
 import conclave.backup.store.ObjectStore;
-import conclave.keyspace.DivergedException;
-import conclave.protocol.JuteReader;
+import conclave.backup.store.Retries;
+import conclave.backup.store.RetryingStore;
+import conclave.backup.store.UnreadableFileException;
 import conclave.protocol.MalformedRecordException;
 import conclave.server.loop.Tokens;
 import java.io.ByteArrayInputStream;
@@ -13,9 +14,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +32,21 @@ public final class Repository implements AutoCloseable {
 
   private final ObjectStore store;
   private final Encryption encryption;
+  private final Retries retries;
 
   /** A change of the index, which may be applied more than once. */
   public interface Update {
     Index apply(Index index) throws IOException;
   }
 
+  /** A repository that repeats failed calls without a pause. */
   public Repository(ObjectStore store, Encryption encryption) {
-    this.store = store;
+    this(store, encryption, Retries.IMMEDIATE);
+  }
+
+  public Repository(ObjectStore store, Encryption encryption, Retries retries) {
+    this.store = new RetryingStore(store, retries);
+    this.retries = retries;
     this.encryption = encryption;
   }
 
@@ -60,7 +68,21 @@ public final class Repository implements AutoCloseable {
 
   /** Reads the current index. */
   public Index index() throws IOException {
-    return decode(store.read(INDEX));
+    return storedIndex().index();
+  }
+
+  /** The index, and the version that a replacement must name. */
+  record StoredIndex(Index index, ObjectStore.Version version) {}
+
+  StoredIndex storedIndex() throws IOException {
+    try {
+      return Confirmation.of(INDEX, retries, () -> decode(store.read(INDEX)));
+    } catch (DamagedFileException e) {
+      if (store.read(INDEX) == null && storedFiles().isEmpty()) {
+        throw new RefusedBackupException("There is no repository at " + store + ".");
+      }
+      throw e;
+    }
   }
 
   /** Lists copies and logs, also those that the index lacks. Other programs' files are left out. */
@@ -90,17 +112,15 @@ public final class Repository implements AutoCloseable {
     return store;
   }
 
-  Index decode(ObjectStore.@Nullable Version stored) throws IOException {
+  private StoredIndex decode(ObjectStore.@Nullable Version stored) throws IOException {
     if (stored == null) {
-      throw storedFiles().isEmpty()
-          ? new RefusedBackupException("There is no repository at " + store + ".")
-          : new DamagedFileException(INDEX, "is missing");
+      throw new DamagedFileException(INDEX, "is missing");
     }
     try (RecordReader in =
         new RecordReader(INDEX, new ByteArrayInputStream(stored.bytes()), encryption)) {
       Index index = Index.read(in.next(RecordType.INDEX));
       in.finish();
-      return index;
+      return new StoredIndex(index, stored);
     } catch (MalformedRecordException e) {
       throw new DamagedFileException(INDEX, "is malformed: " + e.getMessage());
     }
@@ -114,21 +134,23 @@ public final class Repository implements AutoCloseable {
     return bytes.toByteArray();
   }
 
-  /** The index before and after an update. */
-  record Updated(Index before, Index after) {
-    List<BackupFile> dropped() {
-      return before.without(after.files()).files();
-    }
-  }
+  /**
+   * The outcome of an update.
+   *
+   * @param dropped the files that it has removed from the index
+   */
+  record Updated(Index after, List<BackupFile> dropped) {}
 
   /** The threads of this process take turns, because not every store has conditional writes. */
   synchronized Updated replaceIndex(Update update) throws IOException {
+    // An attempt that seems to fail may have succeeded, with its answer lost.
+    Set<BackupFile> dropped = new LinkedHashSet<>();
     for (int attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
-      ObjectStore.Version stored = store.read(INDEX);
-      Index before = decode(stored);
-      Index after = update.apply(before);
-      if (after.equals(before) || store.replace(INDEX, stored, encode(after))) {
-        return new Updated(before, after);
+      StoredIndex before = storedIndex();
+      Index after = update.apply(before.index());
+      dropped.addAll(before.index().without(after.files()).files());
+      if (after.equals(before.index()) || store.replace(INDEX, before.version(), encode(after))) {
+        return new Updated(after, dropped.stream().filter(file -> !after.lists(file)).toList());
       }
     }
     throw new IOException(
@@ -171,40 +193,33 @@ public final class Repository implements AutoCloseable {
   /** Verifies a local file, and reads its label. */
   public LocalFile readLocal(Path path) throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      return new LocalFile(path, read(path.toString(), in, id -> true, ContentVisitor.NONE));
+      return new LocalFile(
+          path,
+          new ContentReader(path.toString(), encryption, id -> true, ContentVisitor.NONE).read(in));
     }
   }
 
-  /** Reads and verifies a whole file. */
+  /**
+   * Reads and verifies a whole file. The visitor gets each record once.
+   *
+   * @throws DamagedFileException if repeated reads prove it
+   * @throws UnreadableFileException if the store doesn't deliver this file
+   */
   Label read(String name, ContentVisitor visitor) throws IOException {
-    try (InputStream in = store.open(name, 0)) {
-      if (in == null) {
-        throw new DamagedFileException(name, "is missing");
-      }
-      return read(name, in, id -> name.endsWith(HexFormat.of().toHexDigits(id)), visitor);
-    }
-  }
-
-  private Label read(String name, InputStream file, LongPredicate isItsId, ContentVisitor visitor)
-      throws IOException {
-    try (RecordReader in = new RecordReader(name, file, encryption)) {
-      if (!isItsId.test(in.next(RecordType.BEGIN).readLong())) {
-        throw new DamagedFileException(name, "has the content of another file");
-      }
-      while (true) {
-        RecordReader.Item item = in.next();
-        switch (item.type()) {
-          case SNAPSHOT -> visitor.snapshot(item.bytes());
-          case TRANSACTION -> visitor.transaction(item.bytes());
-          case LABEL -> {
-            return Label.read(new JuteReader(item.bytes())).withStoredBytes(in.finish());
+    ContentReader reader =
+        new ContentReader(
+            name, encryption, id -> name.endsWith(HexFormat.of().toHexDigits(id)), visitor);
+    return Confirmation.of(
+        name,
+        retries,
+        () -> {
+          try (InputStream in = store.open(name, 0)) {
+            if (in == null) {
+              throw new DamagedFileException(name, "is missing");
+            }
+            return reader.read(in);
           }
-          case INDEX, BEGIN -> throw new MalformedRecordException("unexpected " + item.type());
-        }
-      }
-    } catch (MalformedRecordException | DivergedException e) {
-      throw new DamagedFileException(name, "can't be replayed: " + e.getMessage());
-    }
+        });
   }
 
   @Override

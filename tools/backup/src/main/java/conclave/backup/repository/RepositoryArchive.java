@@ -1,6 +1,7 @@
 package conclave.backup.repository;
 
 import conclave.admin.text.Moment;
+import conclave.backup.store.UnreadableFileException;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
 import conclave.protocol.LoggedTxn;
@@ -71,7 +72,7 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
   private @Nullable Playback loadIfIntact(BackupFile copy) throws IOException {
     try {
       return Playback.from(repository, copy, checksDigests);
-    } catch (DamagedFileException e) {
+    } catch (DamagedFileException | UnreadableFileException e) {
       LOG.warn("{} An earlier copy is used instead.", e.getMessage());
       return null;
     }
@@ -112,14 +113,35 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
           announced = period.branch().number();
           listener.branch(period.branch().text());
         }
-        listener.beginsAfter(period.firstZxid());
-        if (!period.logs().isEmpty()) {
-          Playback.from(repository, period.copies().get(0), checksDigests)
-              .advance(index, period.lastZxid(), Long.MAX_VALUE, listener::apply);
-        }
+        replay(index, period, listener);
       }
     } catch (IOException e) {
       throw Failures.of(e);
+    }
+  }
+
+  /** After a damaged or unreadable file, the replay continues at the next copy. */
+  private void replay(Index index, Period period, Archive.Listener listener) throws IOException {
+    for (BackupFile copy = period.copies().get(0); ; ) {
+      listener.beginsAfter(copy.lastZxid());
+      Playback playback = null;
+      try {
+        if (copy.lastZxid() < period.lastZxid()) {
+          playback = Playback.from(repository, copy, checksDigests);
+          playback.advance(index, period.lastZxid(), Long.MAX_VALUE, listener::apply);
+        }
+        return;
+      } catch (DamagedFileException | UnreadableFileException e) {
+        long reached = playback == null ? copy.lastZxid() : playback.state().lastAppliedZxid();
+        List<BackupFile> later =
+            period.copies().subList(period.copies().indexOf(copy) + 1, period.copies().size());
+        copy =
+            later.stream()
+                .filter(next -> next.lastZxid() >= reached)
+                .findFirst()
+                .orElseThrow(() -> e);
+        LOG.warn("{} The history continues at the next copy.", e.getMessage());
+      }
     }
   }
 }

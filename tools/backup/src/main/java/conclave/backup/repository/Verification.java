@@ -1,5 +1,6 @@
 package conclave.backup.repository;
 
+import conclave.backup.store.UnreadableFileException;
 import conclave.state.StateMachine;
 import java.io.IOException;
 import java.util.HashSet;
@@ -18,13 +19,15 @@ public final class Verification {
   private final Set<BackupFile> replayed = new HashSet<>();
 
   private long transactions;
+  private int unreadableFiles;
 
   /**
    * The outcome.
    *
-   * @param problems a sentence for each damaged or missing file
+   * @param problems a sentence for each damaged, missing or unreadable file
+   * @param unreadableFiles how many of the problems prove no damage
    */
-  public record Result(int files, long transactions, List<String> problems) {}
+  public record Result(int files, long transactions, List<String> problems, int unreadableFiles) {}
 
   private record Digests(long tree, long keys) {
     static Digests of(StateMachine state) {
@@ -43,7 +46,7 @@ public final class Verification {
     try {
       index = repository.index();
     } catch (DamagedFileException e) {
-      return new Result(0, 0, List.of(String.valueOf(e.getMessage())));
+      return new Result(0, 0, List.of(String.valueOf(e.getMessage())), 0);
     }
     return new Verification(repository, index).run();
   }
@@ -70,11 +73,11 @@ public final class Verification {
         if (!file.isCopy()) {
           repository.read(file.name(), ContentVisitor.NONE);
         }
-      } catch (RefusedBackupException e) {
+      } catch (RefusedBackupException | UnreadableFileException e) {
         report(file, e);
       }
     }
-    return new Result(index.files().size(), transactions, List.copyOf(problems));
+    return new Result(index.files().size(), transactions, List.copyOf(problems), unreadableFiles);
   }
 
   /** Returns the digests at the end; null if the replay has failed. */
@@ -91,16 +94,16 @@ public final class Verification {
           .filter(log -> log.lastZxid() <= upToZxid)
           .forEach(replayed::add);
       return Digests.of(playback.state());
-    } catch (RefusedBackupException e) {
+    } catch (RefusedBackupException | UnreadableFileException e) {
       report(copy, e);
       return null;
     }
   }
 
   /** A file that was merged or pruned meanwhile isn't missing. */
-  private void report(BackupFile file, RefusedBackupException e) throws IOException {
-    if (repository.index().lists(file)) {
-      problems.add(String.valueOf(e.getMessage()));
+  private void report(BackupFile file, IOException e) throws IOException {
+    if (repository.index().lists(file) && problems.add(String.valueOf(e.getMessage()))) {
+      unreadableFiles += e instanceof UnreadableFileException ? 1 : 0;
     }
   }
 }

@@ -1,23 +1,29 @@
 package conclave.backup.store;
 
-import conclave.server.Version;
 import conclave.storage.RealDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileOwnerAttributeView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryStore implements ObjectStore {
   /** A file lock belongs to the whole process, so its threads take turns. */
   private static final Object PROCESS_LOCK = new Object();
+
+  private static final Pattern NO_SPACE = Pattern.compile("No space left|quota exceeded");
+  private static final long LEAST_FREE_BYTES = 1 << 20;
 
   private final Path root;
   private final RealDisk disk = new RealDisk();
@@ -38,18 +47,53 @@ public final class DirectoryStore implements ObjectStore {
   @Override
   public void put(String name, Path file) throws IOException {
     Path folder = parent(root.resolve(name));
-    if (!Files.isDirectory(folder)) {
-      // A mount point stays as an empty directory.
-      if (!Files.isDirectory(root) || disk.list(root).isEmpty()) {
-        throw new NoSuchFileException(root.toString());
-      }
-      PrivateFiles.createDirectories(folder);
-      inheritOwner(folder);
-      disk.forceDirectory(root);
+    if (!Files.isDirectory(folder) && isUnmounted()) {
+      throw new NoSuchFileException(root.toString());
     }
     try (InputStream in = Files.newInputStream(file)) {
+      if (!Files.isDirectory(folder)) {
+        PrivateFiles.createDirectories(folder);
+        inheritOwner(folder);
+        disk.forceDirectory(root);
+      }
       write(name, in);
+    } catch (IOException e) {
+      throw ofWrite(name, e);
     }
+  }
+
+  /** A mount point stays as an empty directory. */
+  private boolean isUnmounted() {
+    String[] entries = root.toFile().list();
+    return entries == null || entries.length == 0;
+  }
+
+  /** Java has no error numbers, and the system may translate its messages. */
+  private IOException ofWrite(String name, IOException e) {
+    boolean isFull = NO_SPACE.matcher(String.valueOf(e.getMessage())).find();
+    if (!isFull && !(e instanceof AccessDeniedException || e instanceof NoSuchFileException)) {
+      try {
+        FileStore volume = Files.getFileStore(root);
+        isFull = volume.getTotalSpace() > 0 && volume.getUsableSpace() < LEAST_FREE_BYTES;
+      } catch (IOException unknown) {
+        e.addSuppressed(unknown);
+      }
+    }
+    return isFull ? new FullStoreException(this, name, e) : e;
+  }
+
+  private IOException ofRead(String name, IOException e) {
+    if (e instanceof ClosedByInterruptException) {
+      return e;
+    }
+    String reason =
+        e instanceof AccessDeniedException
+            ? "this user has no permission"
+            : String.valueOf(
+                e instanceof FileSystemException named ? named.getReason() : e.getMessage());
+    return isUnmounted() && !(e instanceof AccessDeniedException)
+        ? new UnreachableStoreException(this, reason, e)
+        : new UnreadableFileException(name, reason, e);
   }
 
   private void write(String name, InputStream content) throws IOException {
@@ -87,9 +131,14 @@ public final class DirectoryStore implements ObjectStore {
   @Override
   public @Nullable InputStream open(String name, long offset) throws IOException {
     try {
-      return Channels.newInputStream(FileChannel.open(root.resolve(name)).position(offset));
+      return new Content(name, FileChannel.open(root.resolve(name)), offset);
     } catch (NoSuchFileException e) {
+      if (name.contains("/") && isUnmounted()) {
+        throw new UnreachableStoreException(this, "the directory is missing or empty", e);
+      }
       return null;
+    } catch (IOException e) {
+      throw ofRead(name, e);
     }
   }
 
@@ -118,6 +167,10 @@ public final class DirectoryStore implements ObjectStore {
         }
         write(name, new ByteArrayInputStream(bytes));
         return true;
+      } catch (UnreachableStoreException | UnreadableFileException e) {
+        throw e;
+      } catch (IOException e) {
+        throw ofWrite(name, e);
       }
     }
   }
@@ -130,20 +183,32 @@ public final class DirectoryStore implements ObjectStore {
   @Override
   public List<Listed> list(String folderPrefix) throws IOException {
     List<Listed> files = new ArrayList<>();
-    if (Files.isDirectory(root)) {
-      try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, folderPrefix + "*")) {
-        for (Path folder : folders) {
-          for (String name : Files.isDirectory(folder) ? disk.list(folder) : List.<String>of()) {
-            // The time is 0 if another process has just deleted the file.
-            long modifiedMs = folder.resolve(name).toFile().lastModified();
-            if (modifiedMs != 0 || Files.exists(folder.resolve(name))) {
-              files.add(new Listed(folder.getFileName() + "/" + name, modifiedMs));
-            }
-          }
+    for (Path folder : entries(root, folderPrefix + "*")) {
+      for (Path file : entries(folder, "*")) {
+        try {
+          long modifiedMs = Files.getLastModifiedTime(file).toMillis();
+          files.add(new Listed(folder.getFileName() + "/" + file.getFileName(), modifiedMs));
+        } catch (NoSuchFileException deleted) {
+          // Another process has just deleted the file.
+        } catch (IOException unreadable) {
+          files.add(new Listed(folder.getFileName() + "/" + file.getFileName(), Long.MAX_VALUE));
         }
       }
     }
     return files;
+  }
+
+  /** Fails for a directory that exists but can't be read, so that it never counts as empty. */
+  private static List<Path> entries(Path directory, String glob) throws IOException {
+    List<Path> entries = new ArrayList<>();
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, glob)) {
+      stream.forEach(entries::add);
+    } catch (NoSuchFileException | NotDirectoryException none) {
+      return List.of();
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(directory + " can't be listed: " + e.getMessage(), e);
+    }
+    return entries;
   }
 
   @Override
@@ -152,5 +217,33 @@ public final class DirectoryStore implements ObjectStore {
   @Override
   public String toString() {
     return root.toString();
+  }
+
+  private final class Content extends Download {
+    private final String name;
+    private final FileChannel file;
+    private long offset;
+
+    Content(String name, FileChannel file, long offset) {
+      this.name = name;
+      this.file = file;
+      this.offset = offset;
+    }
+
+    @Override
+    int readSome(byte[] bytes, int from, int count) throws IOException {
+      try {
+        int found = file.read(ByteBuffer.wrap(bytes, from, count), offset);
+        offset += Math.max(found, 0);
+        return found;
+      } catch (IOException e) {
+        throw ofRead(name, e);
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
   }
 }

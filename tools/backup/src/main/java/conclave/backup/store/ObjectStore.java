@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  * content can tell that it is damaged.
  */
 public interface ObjectStore extends AutoCloseable {
-  /** A file in a listing. */
+  /**
+   * A file in a listing.
+   *
+   * @param modifiedMs by the store's clock; {@code Long.MAX_VALUE} if unknown
+   */
   record Listed(String name, long modifiedMs) {}
 
   /**

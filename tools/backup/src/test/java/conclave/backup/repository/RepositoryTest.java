@@ -9,8 +9,6 @@ import conclave.backup.FakeSource;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.store.DirectoryStore;
 import conclave.history.HistoryException;
-import conclave.state.Lineage;
-import conclave.state.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,26 +18,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transaction N has the time N, and so has a copy that ends with it. */
-class RepositoryTest {
+class RepositoryTest extends RepositoryFixture {
   private static final String KEY = "0123456789abcdef".repeat(4);
-
-  @TempDir Path root;
-  @TempDir Path local;
-  private final FakeSource source = new FakeSource();
-  private Repository repository;
 
   @BeforeEach
   void open() {
@@ -54,69 +43,6 @@ class RepositoryTest {
     return Encryption.withKeyIn(Files.write(local.resolve("key"), content));
   }
 
-  private void writeUpTo(long zxid) {
-    while (source.lastZxid() < zxid) {
-      source.write(1, source.lastZxid() + 1);
-    }
-  }
-
-  private BackupFile copy(long zxid) throws IOException {
-    writeUpTo(zxid);
-    return add(source, zxid, zxid);
-  }
-
-  private BackupFile log(long afterZxid, long lastZxid) throws IOException {
-    writeUpTo(lastZxid);
-    return add(source, afterZxid, lastZxid);
-  }
-
-  private BackupFile add(FakeSource from, long afterZxid, long lastZxid) throws IOException {
-
-    try (ContentWriter out =
-        repository.newFile(
-            local.resolve("file" + lastZxid),
-            repository.openOrCreate().repositoryId(),
-            afterZxid)) {
-      boolean isCopy = afterZxid == lastZxid;
-      if (isCopy) {
-        byte[] snapshot = from.snapshot();
-        out.snapshot(snapshot, 0, snapshot.length);
-      }
-      for (long zxid = afterZxid + 1; zxid <= lastZxid; zxid++) {
-        out.transaction(from.body(zxid));
-      }
-      Branch branch =
-          new Branch(1, 0, 0, 0, new Head(Lineage.NONE.at(lastZxid), 0, 0, 0, List.of()));
-      LocalFile file =
-          out.finish(
-              branch, isCopy ? BackupFile.COPY : BackupFile.RECEIVED_LOG, lastZxid, lastZxid);
-      repository.add(file);
-      return file.label().file();
-    }
-  }
-
-  private List<BackupFile> twoCopiesAndThreeLogs() throws IOException {
-    return List.of(copy(2), log(2, 4), copy(5), log(4, 7), log(7, 9));
-  }
-
-  private StateMachine stateAt(Moment moment) throws HistoryException {
-    return new RepositoryArchive(repository, 0, true).stateAt(moment);
-  }
-
-  private static Moment time(long ms) {
-    return new Moment.AtTime(Instant.ofEpochMilli(ms).atZone(ZoneId.of("UTC")));
-  }
-
-  private void assertRestores(long firstZxid, long lastZxid) throws HistoryException {
-    for (long zxid = firstZxid; zxid <= lastZxid; zxid++) {
-      for (Moment moment : List.of(new Moment.AtZxid(zxid), time(zxid))) {
-        assertThat(FakeSource.digestOf(stateAt(moment)))
-            .as("%s", moment)
-            .isEqualTo(source.digestAt(zxid));
-      }
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void eachDamagedFileIsNamedAndNeverRestoredWrongly(boolean isEncrypted) throws Exception {
@@ -124,7 +50,7 @@ class RepositoryTest {
     List<String> names =
         Stream.concat(twoCopiesAndThreeLogs().stream().map(BackupFile::name), Stream.of("index"))
             .toList();
-    assertThat(Verification.of(repository)).isEqualTo(new Verification.Result(5, 7, List.of()));
+    assertThat(Verification.of(repository)).isEqualTo(new Verification.Result(5, 7, List.of(), 0));
     assertRestores(2, 9);
 
     for (String name : names) {
@@ -259,7 +185,7 @@ class RepositoryTest {
     Index lost = repository.index();
     Files.delete(root.resolve("index"));
     assertThatThrownBy(repository::openOrCreate).hasMessageContaining("reindex");
-    assertThat(Reindexing.run(repository, problem -> {})).isEqualTo(lost);
+    assertThat(Reindexing.run(repository, problem -> {}).index()).isEqualTo(lost);
     assertRestores(2, 9);
   }
 

@@ -1,23 +1,35 @@
 package conclave.backup.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /**
  * The peculiarities of compatible stores, against a mock. BackupTest in compat uses a real server.
@@ -28,9 +40,13 @@ class S3StoreTest {
 
   @TempDir Path directory;
   private HttpServer server;
+  private URI endpoint;
+  private Path credentials;
   private ObjectStore store;
   private volatile Function<Headers, Integer> status = headers -> 200;
   private volatile Headers received;
+  private volatile HttpHandler answer =
+      exchange -> exchange.sendResponseHeaders(status.apply(exchange.getRequestHeaders()), -1);
   private volatile String path;
 
   @BeforeEach
@@ -42,20 +58,19 @@ class S3StoreTest {
           exchange.getRequestBody().readAllBytes();
           received = exchange.getRequestHeaders();
           path = exchange.getRequestURI().getPath();
-          exchange.sendResponseHeaders(status.apply(received), -1);
+          answer.handle(exchange);
           exchange.close();
         });
     server.start();
-    Path credentials =
+    credentials =
         Files.writeString(
             directory.resolve("credentials"),
             "\ufeff[default]\r\naws_access_key_id = user\r\naws_secret_access_key = secret\r\n");
+    endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     store =
         S3Store.at(
             "s3://bucket/a b//",
-            URI.create("http://127.0.0.1:" + server.getAddress().getPort()),
-            "us-east-1",
-            credentials);
+            new S3Settings(endpoint, false, "us-east-1", null, credentials, null, null));
   }
 
   @AfterEach
@@ -91,5 +106,162 @@ class S3StoreTest {
     status = headers -> 403;
     assertThatThrownBy(() -> store.read("index")).isInstanceOf(IOException.class);
     assertThatThrownBy(() -> store.delete("file")).isInstanceOf(IOException.class);
+  }
+
+  private static void send(HttpExchange exchange, int status, String xml) throws IOException {
+    exchange.sendResponseHeaders(status, xml.length());
+    exchange.getResponseBody().write(xml.getBytes(UTF_8));
+  }
+
+  private static void refuse(HttpExchange exchange, int status, String code) throws IOException {
+    send(exchange, status, "<Error><Code>" + code + "</Code><Message>No.</Message></Error>");
+  }
+
+  private byte[] download() throws IOException {
+    try (InputStream in = new RetryingStore(store, Retries.IMMEDIATE).open("file", 0)) {
+      return in.readAllBytes();
+    }
+  }
+
+  @Test
+  void aProfileSuppliesCredentialsAndRegion() throws IOException {
+    Files.writeString(
+        credentials, "[eu]\naws_access_key_id=id\naws_secret_access_key=key\nregion=eu-west-3\n");
+    try (ObjectStore profiled =
+        S3Store.at(
+            "s3://bucket", new S3Settings(endpoint, false, null, "eu", credentials, null, null))) {
+      profiled.delete("file");
+    }
+    assertThat(received.getFirst("Authorization")).contains("Credential=id/", "/eu-west-3/");
+  }
+
+  @Test
+  void onlyUploadsRequestServerSideEncryption() throws IOException {
+    try (ObjectStore encrypting =
+        S3Store.at(
+            "s3://bucket",
+            new S3Settings(endpoint, false, "r", null, credentials, "aws:kms", "k"))) {
+      encrypting.replace("index", null, DATA);
+      assertThat(received.getFirst("x-amz-server-side-encryption")).isEqualTo("aws:kms");
+      assertThat(received.getFirst("x-amz-server-side-encryption-aws-kms-key-id")).isEqualTo("k");
+      encrypting.read("index");
+      assertThat(received.getFirst("x-amz-server-side-encryption")).isNull();
+    }
+  }
+
+  @Test
+  void theHostStylePutsTheBucketIntoTheHostName() throws IOException {
+    ExecutionInterceptor neverSends =
+        new ExecutionInterceptor() {
+          @Override
+          public void beforeTransmission(Context.BeforeTransmission call, ExecutionAttributes all) {
+            throw new IllegalStateException(call.httpRequest().getUri().toString());
+          }
+        };
+    URI named = URI.create("http://localhost:" + endpoint.getPort());
+    try (S3Client client =
+        new S3Settings(named, true, "r", null, credentials, null, null)
+            .clientBuilder()
+            .overrideConfiguration(options -> options.addExecutionInterceptor(neverSends))
+            .build()) {
+      assertThatThrownBy(() -> client.deleteObject(delete -> delete.bucket("bucket").key("file")))
+          .hasMessageContaining("http://bucket.localhost:" + endpoint.getPort() + "/file");
+    }
+  }
+
+  @Test
+  void conditionalWritesMayBeRefusedWithTheStatus400() throws IOException {
+    answer =
+        exchange -> {
+          if (received.containsKey("If-Match")) {
+            refuse(exchange, 400, "NotImplemented");
+          } else {
+            exchange.sendResponseHeaders(200, -1);
+          }
+        };
+    assertThat(store.replace("index", OLD, DATA) || store.replace("index", OLD, DATA)).isTrue();
+  }
+
+  @Test
+  void writesStayConditionalIfAnotherFeatureIsNotImplemented() throws IOException {
+    status = headers -> 501;
+    assertThatThrownBy(
+            () -> {
+              store.replace("index", OLD, DATA);
+              store.replace("index", OLD, DATA);
+            })
+        .isInstanceOf(IOException.class);
+    status = headers -> 200;
+    store.replace("index", OLD, DATA);
+    assertThat(received).containsKey("If-match");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDownloadThatEndsEarlyIsResumed(boolean knowsRanges) throws IOException {
+    List<String> ranges = new CopyOnWriteArrayList<>();
+    answer =
+        exchange -> {
+          ranges.add(String.valueOf(received.getFirst("Range")));
+          if (ranges.size() > 1 && knowsRanges) {
+            exchange.getResponseHeaders().set("Content-Range", "bytes 2-2/3");
+            exchange.sendResponseHeaders(206, 1);
+            exchange.getResponseBody().write(DATA, 2, 1);
+          } else {
+            exchange.sendResponseHeaders(200, DATA.length);
+            exchange.getResponseBody().write(DATA, 0, ranges.size() == 1 ? 2 : 3);
+            exchange.getResponseBody().flush();
+          }
+        };
+    assertThat(download()).isEqualTo(DATA);
+    assertThat(ranges).containsExactly("null", "bytes=2-");
+  }
+
+  @Tag("full")
+  @ParameterizedTest
+  @CsvSource({"503, SlowDownRead", "403, InvalidObjectState"})
+  void aFileThatTheStoreDoesNotDeliverIsNamed(int status, String code) {
+    answer =
+        exchange -> {
+          if (path.endsWith("file")) {
+            refuse(exchange, status, code);
+          } else {
+            send(exchange, 200, "<ListBucketResult></ListBucketResult>");
+          }
+        };
+    assertThatThrownBy(this::download)
+        .isInstanceOf(UnreadableFileException.class)
+        .hasMessage("file can't be read: No (" + status + " " + code + ").");
+  }
+
+  @Tag("full")
+  @Test
+  void aStoreThatFailsForEverythingIsUnreachable() {
+    status = headers -> 503;
+    assertThatThrownBy(this::download).isInstanceOf(UnreachableStoreException.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400, XMinioAdminBucketQuotaExceeded",
+    "403, QuotaExceeded",
+    "507, XMinioStorageFull"
+  })
+  void aFullStoreIsRecognised(int status, String code) {
+    answer = exchange -> refuse(exchange, status, code);
+    assertThatThrownBy(() -> store.replace("index", OLD, DATA))
+        .isInstanceOf(FullStoreException.class);
+  }
+
+  @Test
+  void aReplacedCredentialsFileIsReadAgain() throws IOException {
+    Files.writeString(directory.resolve("credentials"), "[default]\naws_access_key_id=ha");
+    store.delete("file");
+    assertThat(received.getFirst("Authorization")).contains("Credential=user/");
+    Files.writeString(
+        directory.resolve("credentials"),
+        "[default]\naws_access_key_id=next\naws_secret_access_key=other\n");
+    store.delete("file");
+    assertThat(received.getFirst("Authorization")).contains("Credential=next/");
   }
 }

@@ -15,7 +15,13 @@ import picocli.CommandLine.Command;
 final class BackupReindexCommand extends RepositoryCommand {
   @Override
   int run(Repository repository) throws IOException {
-    BackupListCommand.show(Reindexing.run(repository, problem -> print("Left out: " + problem)));
-    return ExitCode.DONE;
+    Reindexing.Result result = Reindexing.run(repository, RepositoryCommand::print);
+    BackupListCommand.show(result.index());
+    if (result.unreadableFiles() == 0) {
+      return ExitCode.DONE;
+    }
+    print(
+        "Run reindex again when the store delivers the unreadable files, or after deleting them.");
+    return ExitCode.NO_CONNECTION;
   }
 }

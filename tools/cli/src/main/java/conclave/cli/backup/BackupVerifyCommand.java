@@ -10,9 +10,9 @@ import picocli.CommandLine.Option;
 
 @Command(
     name = "verify",
-    header = "Replay a repository, and name each damaged or missing file",
+    header = "Replay a repository, and name each damaged or unreadable file",
     description =
-        "Checks all checksums and digests. It needs the heap of a server. The exit code is 1 after a problem.",
+        "Checks all checksums and digests. It needs the heap of a server. The exit code is 1 for damage, and 3 if files are only unreadable.",
     footer = "  conclave backup verify /backup/zk")
 final class BackupVerifyCommand extends RepositoryCommand {
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -25,15 +25,23 @@ final class BackupVerifyCommand extends RepositoryCommand {
       print(
           Json.line(
               Json.object(
-                  "files", result.files(),
-                  "transactions", result.transactions(),
-                  "problems", result.problems())));
+                  "files",
+                  result.files(),
+                  "transactions",
+                  result.transactions(),
+                  "problems",
+                  result.problems(),
+                  "unreadableFiles",
+                  result.unreadableFiles())));
     } else {
       result.problems().forEach(RepositoryCommand::print);
       print(
           "Files: %s. Replayed transactions: %s. Problems: %s."
               .formatted(result.files(), result.transactions(), result.problems().size()));
     }
-    return result.problems().isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
+    if (result.problems().size() > result.unreadableFiles()) {
+      return ExitCode.REFUSED;
+    }
+    return result.unreadableFiles() == 0 ? ExitCode.DONE : ExitCode.NO_CONNECTION;
   }
 }

@@ -9,6 +9,7 @@ import conclave.backup.capture.EnsembleSource;
 import conclave.backup.capture.Source;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
+import conclave.backup.store.Retries;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
@@ -82,7 +83,7 @@ final class CaptureOptions {
   @Mixin TargetOptions connection = new TargetOptions();
 
   Repository repository() throws CommandFailure {
-    return access.open(location());
+    return access.open(location(), Retries.BRIEF);
   }
 
   String location() throws CommandFailure {

@@ -1,0 +1,107 @@
+package conclave.backup.repository;
+
+import conclave.backup.store.FullStoreException;
+import conclave.backup.store.UnreadableFileException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Executes one {@link Pruning.Plan}, as far as intact copies replace the expired files. */
+final class Deletion {
+  private final Repository repository;
+  private final Pruning.Plan plan;
+  private final List<BackupFile> expired;
+  private final List<BackupFile> intactBases = new ArrayList<>();
+  private @Nullable IOException failureOfBase;
+
+  Deletion(Repository repository, Pruning.Plan plan) {
+    this.repository = repository;
+    this.plan = plan;
+    this.expired = new ArrayList<>(plan.expired());
+  }
+
+  void run() throws IOException {
+    if (expired.isEmpty() && plan.leftovers().isEmpty()) {
+      return;
+    }
+    for (BackupFile base : plan.bases()) {
+      keepFromIntactCopy(base);
+    }
+    for (String name : plan.leftovers()) {
+      if (failureOfBase == null || BackupFile.isUnfinished(name)) {
+        repository.store().delete(name);
+      }
+    }
+    if (!expired.isEmpty()) {
+      deleteExpired();
+    }
+    if (failureOfBase != null) {
+      throw failureOfBase;
+    }
+  }
+
+  /** Spares the files back to the latest copy of the base's branch that can be read. */
+  private void keepFromIntactCopy(BackupFile base) throws IOException {
+    List<BackupFile> copies = new ArrayList<>(expired);
+    copies.removeIf(file -> file.branch() != base.branch() || !file.isCopy());
+    copies.add(base);
+    for (int i = copies.size() - 1; i >= 0; i--) {
+      BackupFile copy = copies.get(i);
+      expired.remove(copy);
+      if (isIntact(copy)) {
+        intactBases.add(copy);
+        expired.removeIf(
+            file -> file.branch() == copy.branch() && file.lastZxid() > copy.lastZxid());
+        return;
+      }
+    }
+    expired.removeIf(file -> file.branch() == base.branch());
+  }
+
+  private boolean isIntact(BackupFile copy) throws IOException {
+    try {
+      repository.read(copy.name(), ContentVisitor.NONE);
+      return true;
+    } catch (DamagedFileException | UnreadableFileException e) {
+      failureOfBase = failureOfBase == null ? e : failureOfBase;
+      return false;
+    }
+  }
+
+  /** The index changes first, unless the store has no space for it. */
+  private void deleteExpired() throws IOException {
+    Iterator<BackupFile> files = expired.iterator();
+    for (boolean isUnlisted = false; !isUnlisted; ) {
+      try {
+        repository.replaceIndex(this::withoutExpired);
+        isUnlisted = true;
+      } catch (FullStoreException e) {
+        if (!files.hasNext()) {
+          throw e;
+        }
+        repository.store().delete(files.next().name());
+      }
+    }
+    while (files.hasNext()) {
+      repository.store().delete(files.next().name());
+    }
+  }
+
+  private Index withoutExpired(Index index) throws IOException {
+    Index rest = index.without(expired);
+    if (!intactBases.stream().allMatch(rest::lists)) {
+      throw new IOException("another process has removed a kept copy; prune again");
+    }
+    Set<Integer> removedBranches = new HashSet<>();
+    expired.forEach(file -> removedBranches.add(file.branch()));
+    intactBases.forEach(base -> removedBranches.remove(base.branch()));
+    if (rest.files().stream().anyMatch(file -> removedBranches.contains(file.branch()))) {
+      throw new IOException("an expired branch has got new files; prune again");
+    }
+    return rest;
+  }
+}

@@ -1,0 +1,179 @@
+package conclave.backup.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Repeats calls while a store is unreachable, and resumes downloads. A file that keeps failing
+ * while the store answers other calls is unreadable.
+ */
+public final class RetryingStore implements ObjectStore {
+  /** A store that has never answered probably has a wrong address. */
+  private static final int ATTEMPTS_AT_FIRST_CONTACT = 3;
+
+  private static final int FAILURES_OF_UNREADABLE_FILE = 3;
+
+  /** Limits the attempts of a call that ends by a timeout each time. */
+  private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(2);
+
+  private final ObjectStore store;
+  private final Retries retries;
+  private volatile boolean hasAnswered;
+
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  public RetryingStore(ObjectStore store, Retries retries) {
+    this.store = store;
+    this.retries = retries;
+  }
+
+  /**
+   * @param readName the file that the call reads; null for other calls
+   */
+  private <T> T repeat(@Nullable String readName, Call<T> call) throws IOException {
+    long beganNanos = 0;
+    int failuresOfFile = 0;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        T result = call.run();
+        hasAnswered = true;
+        return result;
+      } catch (UnreachableStoreException e) {
+        beganNanos = attempt == 1 ? System.nanoTime() : beganNanos;
+        if (readName != null && attempt > 1) {
+          failuresOfFile = answersBeside(readName) ? failuresOfFile + 1 : 0;
+          if (failuresOfFile == FAILURES_OF_UNREADABLE_FILE) {
+            throw new UnreadableFileException(readName, e.reason(), e);
+          }
+        }
+        if (failuresOfFile == 0 && isLast(attempt, beganNanos)) {
+          throw e;
+        }
+        retries.pauseAfter(failuresOfFile == 0 ? attempt : failuresOfFile + 1);
+      }
+    }
+  }
+
+  private boolean isLast(int attempt, long beganNanos) {
+    return attempt >= (hasAnswered ? retries.attempts() : ATTEMPTS_AT_FIRST_CONTACT)
+        || System.nanoTime() - beganNanos > LONGEST_OUTAGE.toNanos();
+  }
+
+  /** An empty folder is no answer, because a lost mount looks like that. */
+  private boolean answersBeside(String name) {
+    String folder = name.replaceFirst("/.*", "");
+    try {
+      return !store.list(folder).isEmpty() || folder.equals(name);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public void put(String name, Path file) throws IOException {
+    repeat(
+        null,
+        () -> {
+          store.put(name, file);
+          return true;
+        });
+  }
+
+  @Override
+  public @Nullable InputStream open(String name, long offset) throws IOException {
+    Resuming download = new Resuming(name, offset);
+    return repeat(name, download::connect) ? download : null;
+  }
+
+  @Override
+  public @Nullable Version read(String name) throws IOException {
+    return repeat(name, () -> Optional.ofNullable(store.read(name))).orElse(null);
+  }
+
+  @Override
+  public boolean replace(String name, @Nullable Version expected, byte[] bytes) throws IOException {
+    return repeat(null, () -> store.replace(name, expected, bytes));
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    repeat(
+        null,
+        () -> {
+          store.delete(name);
+          return true;
+        });
+  }
+
+  @Override
+  public List<Listed> list(String folderPrefix) throws IOException {
+    return repeat(null, () -> store.list(folderPrefix));
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  @Override
+  public String toString() {
+    return store.toString();
+  }
+
+  /** Each read has attempts of its own, so a download continues for as long as it advances. */
+  private final class Resuming extends Download {
+    private final String name;
+    private long offset;
+    private @Nullable InputStream in;
+
+    Resuming(String name, long offset) {
+      this.name = name;
+      this.offset = offset;
+    }
+
+    boolean connect() throws IOException {
+      in = store.open(name, offset);
+      return in != null;
+    }
+
+    @Override
+    int readSome(byte[] bytes, int from, int count) throws IOException {
+      int found = repeat(name, () -> attempt(bytes, from, count));
+      offset += Math.max(found, 0);
+      return found;
+    }
+
+    /** A file that was deleted meanwhile ends here. */
+    private int attempt(byte[] bytes, int from, int count) throws IOException {
+      try {
+        if (in == null) {
+          in = store.open(name, offset);
+        }
+        return in == null ? -1 : in.read(bytes, from, count);
+      } catch (UnreachableStoreException e) {
+        close();
+        throw e;
+      }
+    }
+
+    @Override
+    public void close() {
+      InputStream open = in;
+      in = null;
+      try {
+        if (open != null) {
+          open.close();
+        }
+      } catch (IOException broken) {
+        // The bytes that were read stay valid.
+      }
+    }
+  }
+}
