@@ -21,6 +21,8 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -108,7 +110,9 @@ class BackupCommandTest {
     Files.move(server.dataDir().resolve("version-2"), home.resolve("lost"));
 
     assertThat(run(0, "restore", repository, "--to", moment, "--config", config))
-        .contains("Last transaction: " + moment, "New epoch: 1000", "New revision: 1000000003");
+        .contains("Last transaction: " + moment)
+        .containsPattern("New epoch: 10\\d\\d ")
+        .containsPattern("New revision: 10\\d\\d000003 ");
     server.restart();
     assertThat(allKeys()).containsExactly("k=old");
     assertThat(run(0, "get", "--server", server.connectString(), "/a")).startsWith("old");
@@ -122,6 +126,82 @@ class BackupCommandTest {
         .startsWith("wrong");
     assertThat(run(0, "backup", "prune", repository, "--keep", "7d")).contains("Deleted 0");
     run(0, "backup", "verify", repository);
+  }
+
+  private static long number(String name, String plan) {
+    return Long.parseLong(plan.replaceAll("(?s).*New " + name + ": (\\d+).*", "$1"));
+  }
+
+  private String replaceServer(Object source, String aside, Object... options) throws IOException {
+    server.stop();
+    Files.move(server.dataDir().resolve("version-2"), server.dataDir().resolve(aside));
+    Stream<Object> words = Stream.of("restore", source, "--config", config(server.dataDir()));
+    String plan = run(0, Stream.concat(words, Stream.of(options)).toArray());
+    server.restart();
+    return plan;
+  }
+
+  @Test
+  void aSecondRestoreBeginsAboveTheFilesOfTheFirst() throws Exception {
+    put("k", "v");
+    backUp();
+    String first =
+        replaceServer(
+            repository, "old", "--epoch-margin", 7000, "--revision-margin", 7_000_000_000L);
+    put("k", "later");
+
+    String second = replaceServer(repository, "version-2.first");
+
+    assertThat(number("epoch", first)).isEqualTo(7000);
+    assertThat(number("epoch", second)).isGreaterThanOrEqualTo(8000);
+    assertThat(number("revision", second)).isGreaterThan(8_000_000_000L);
+    assertThat(second).contains("earlier restore");
+  }
+
+  @Test
+  void theAgeOfABackupRaisesTheEpochAndADryRunNeedsNoConfiguration() throws Exception {
+    Path file = Files.copy(server.dataDir().resolve("version-2/snapshot.0"), home.resolve("old"));
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().minusSeconds(86_400)));
+
+    assertThat(number("epoch", run(0, "restore", file, "--dry-run"))).isBetween(87_400L, 87_700L);
+  }
+
+  @Test
+  void aDataDirectoryIsASource() throws Exception {
+    put("k", "old");
+    String moment = backUp();
+    put("k", "wrong");
+    Path copy = Files.createDirectory(server.dataDir().resolve("before"));
+
+    replaceServer(copy, "before/version-2", "--to", moment);
+
+    assertThat(allKeys()).containsExactly("k=old");
+  }
+
+  @Test
+  void anUndoTakesDataFromTheBranchBeforeARestore() throws Exception {
+    String servers = server.connectString();
+    run(0, "create", "--server", servers, "/a", "old");
+    run(0, "create", "--server", servers, "/b", "old");
+    put("k", "old");
+    // A restore gives the standalone server an ensemble id.
+    replaceServer(Files.createDirectory(server.dataDir().resolve("plain")), "plain/version-2");
+    String fork = backUp();
+    run(0, "set", "--server", servers, "/a", "wanted");
+    run(0, "set", "--server", servers, "/b", "wanted");
+    put("k", "wanted");
+    String later = backUp();
+    replaceServer(repository, "old", "--to", fork);
+    Object[] source = {"--from", repository, "--branch", 1, "--to", later, "-y"};
+
+    run(0, Stream.concat(Stream.of("undo", "/a", servers), Stream.of(source)).toArray());
+    backUp();
+    run(0, Stream.concat(Stream.of("undo", "/b", servers), Stream.of(source)).toArray());
+    run(0, Stream.concat(Stream.of("undo", "--key", "k", etcd), Stream.of(source)).toArray());
+
+    assertThat(run(0, "get", "--server", servers, "/a")).startsWith("wanted");
+    assertThat(run(0, "get", "--server", servers, "/b")).startsWith("wanted");
+    assertThat(allKeys()).containsExactly("k=wanted");
   }
 
   @Test

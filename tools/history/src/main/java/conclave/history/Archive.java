@@ -2,8 +2,11 @@ package conclave.history;
 
 import conclave.admin.text.Moment;
 import conclave.protocol.LoggedTxn;
+import conclave.state.Lineage;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A source of past states and transactions. */
 public interface Archive {
@@ -20,6 +23,31 @@ public interface Archive {
 
     /** Receives a transaction, and must apply it to the state before it returns. */
     void apply(LoggedTxn txn, StateMachine state);
+  }
+
+  /**
+   * A state.
+   *
+   * @param lastTxnMs the time of its last transaction, if that is known
+   */
+  record Past(StateMachine state, OptionalLong lastTxnMs) {}
+
+  /** Like {@link #stateAt}, for a report to the user. */
+  default Past pastAt(Moment moment) throws HistoryException {
+    return new Past(stateAt(moment), OptionalLong.empty());
+  }
+
+  /**
+   * Returns the latest known state of an ensemble that has another id because it was restored from
+   * this history.
+   */
+  default Optional<StateMachine> continuationIn(Lineage restored) throws HistoryException {
+    return Optional.empty();
+  }
+
+  /** Returns the history of the ensemble whose keys have this revision, which a restore raises. */
+  default Archive continuedUpTo(long revision) throws HistoryException {
+    return this;
   }
 
   /** Returns the exact state at a moment, or fails. */

@@ -11,6 +11,7 @@ import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.log.LogTail;
 import conclave.storage.replay.Replayer;
+import conclave.storage.replay.TimeSearch;
 import conclave.storage.replay.Timeline;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -19,6 +20,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** The files of a server of Conclave or ZooKeeper, which may be running. Only reads. */
 public final class DataDirectory implements Archive {
@@ -84,9 +86,16 @@ public final class DataDirectory implements Archive {
 
   @Override
   public StateMachine stateAt(Moment moment) throws HistoryException {
+    return pastAt(moment).state();
+  }
+
+  @Override
+  public Past pastAt(Moment moment) throws HistoryException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return read(moment);
+        return moment instanceof Moment.AtTime at
+            ? read(at.time().toInstant().toEpochMilli())
+            : new Past(read(moment), OptionalLong.empty());
       } catch (IOException | DamagedException e) {
         if (attempt == ATTEMPTS) {
           throw failure(e);
@@ -95,10 +104,12 @@ public final class DataDirectory implements Archive {
     }
   }
 
+  private Past read(long timeMs) throws IOException {
+    TimeSearch.Found place = replayer.findTime(timeMs, System.currentTimeMillis());
+    return new Past(replayer.upToTime(place).state(), OptionalLong.of(place.last().timeMs()));
+  }
+
   private StateMachine read(Moment moment) throws IOException, HistoryException {
-    if (moment instanceof Moment.AtTime at) {
-      return replayer.upToTime(at.time().toInstant().toEpochMilli()).state();
-    }
     if (moment instanceof Moment.AtZxid at) {
       StateMachine state = replayer.upToZxid(at.zxid()).state();
       if (state.lastAppliedZxid() < at.zxid() && lastZxid() < at.zxid()) {

@@ -56,9 +56,10 @@ public final class KeyUndo {
       boolean force,
       Consumer<KeyValue> admit)
       throws HistoryException {
-    Keyspace latest = archive.stateAt(new Moment.Latest()).keys().keyspace();
-    long clusterId = client.count(range).clusterId();
-    if (latest.clusterId() != 0 && latest.clusterId() != clusterId) {
+    KeyClient.Count count = client.count(range);
+    Keyspace latest =
+        archive.continuedUpTo(count.revision()).stateAt(new Moment.Latest()).keys().keyspace();
+    if (latest.clusterId() != 0 && latest.clusterId() != count.clusterId()) {
       throw new HistoryException(
           Kind.REFUSED,
           "The files and the servers have different cluster ids. Nothing was changed.");

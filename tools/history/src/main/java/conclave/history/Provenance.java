@@ -1,7 +1,6 @@
 package conclave.history;
 
 import conclave.admin.subtree.TreeSession;
-import conclave.client.Node;
 import conclave.history.HistoryException.Kind;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
@@ -25,11 +24,44 @@ final class Provenance {
   private @Nullable String oldestPath;
   private @Nullable Stat oldest;
 
-  /**
-   * @param files the state at the end of the files
-   */
-  Provenance(StateMachine files) {
+  /** Whether the files and the servers have the same ensemble id. */
+  private final boolean isProven;
+
+  private Provenance(StateMachine files, boolean isProven) {
     this.files = files;
+    this.isProven = isProven;
+  }
+
+  /** Refuses files with another id, unless the servers were restored from their history. */
+  static Provenance of(Archive archive, TreeSession session) throws HistoryException {
+    StateMachine latest = archive.stateAt(new Moment.Latest());
+    Lineage stored = latest.lineage();
+    Optional<Lineage> live =
+        stored.exists()
+            ? session
+                .unless(session.node(Paths.ZOOKEEPER), ErrorCode.NO_AUTH)
+                .join()
+                .map(node -> Lineage.parse(node.data()))
+            : Optional.empty();
+    if (live.isEmpty() || live.get().ensembleId() == stored.ensembleId()) {
+      return new Provenance(latest, live.isPresent());
+    }
+    latest.release();
+    Optional<StateMachine> restored = archive.continuationIn(live.get());
+    if (restored.isEmpty()) {
+      throw new HistoryException(
+          Kind.REFUSED,
+          "The files belong to ensemble "
+              + Lineage.format(stored.ensembleId())
+              + ", and the servers to another one. Nothing was changed.");
+    }
+    StateMachine files = restored.get();
+    return new Provenance(files, files.lineage().ensembleId() == live.get().ensembleId());
+  }
+
+  /** Returns the last state of the servers that the files know. */
+  StateMachine files() {
+    return files;
   }
 
   /** Notes a znode of the ensemble. */
@@ -48,20 +80,9 @@ final class Provenance {
   }
 
   void check(TreeSession session) throws HistoryException {
-    Lineage lineage = files.lineage();
-    Optional<Node> id =
-        lineage.exists()
-            ? session.unless(session.node(Paths.ZOOKEEPER), ErrorCode.NO_AUTH).join()
-            : Optional.empty();
-    if (id.isEmpty()) {
+    if (!isProven) {
       addChildrenOfRoot(session);
       checkZnodes();
-    } else if (Lineage.parse(id.get().data()).ensembleId() != lineage.ensembleId()) {
-      throw new HistoryException(
-          Kind.REFUSED,
-          "The files belong to ensemble "
-              + Lineage.format(lineage.ensembleId())
-              + ", and the servers to another one. Nothing was changed.");
     }
   }
 

@@ -12,7 +12,6 @@ import conclave.admin.subtree.TreePaths;
 import conclave.admin.subtree.TreeSession;
 import conclave.admin.subtree.Znode;
 import conclave.admin.subtree.ZnodeReader;
-import conclave.admin.text.Moment;
 import conclave.history.HistoryException.Kind;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
@@ -38,12 +37,12 @@ public final class UndoPlan {
   private boolean hasTop;
   private @Nullable String unreadable;
 
-  private UndoPlan(String top, StateMachine latest, TreeSession session, boolean force) {
+  private UndoPlan(String top, Provenance provenance, TreeSession session, boolean force) {
     this.top = top;
-    this.latest = latest;
+    this.latest = provenance.files();
     this.session = session;
     this.force = force;
-    this.provenance = new Provenance(latest);
+    this.provenance = provenance;
   }
 
   /**
@@ -56,7 +55,7 @@ public final class UndoPlan {
     if (TreePaths.contains(Paths.ZOOKEEPER, past.top())) {
       throw new HistoryException(Kind.INVALID, "undo doesn't write below /zookeeper.");
     }
-    UndoPlan undo = new UndoPlan(past.top(), archive.stateAt(new Moment.Latest()), session, force);
+    UndoPlan undo = new UndoPlan(past.top(), Provenance.of(archive, session), session, force);
     session.client().sync(Paths.ROOT).join();
     Plan plan;
     try (ZnodeReader live = ZnodeReader.ifPresent(session, past.top())) {

@@ -55,21 +55,41 @@ public final class Replayer {
   }
 
   /**
-   * Returns the state before the first transaction whose time is later than {@code timeMs}. A
-   * transaction has the time of its leader's clock. Snapshots have none, so the log must begin at
-   * or before that time.
+   * Finds the last transaction until a time. Snapshots have no time, so the log must begin at or
+   * before it.
    *
    * @param timeMs milliseconds since 1970
+   * @param nowMs this machine's clock
    */
-  public Recovered upToTime(long timeMs) throws IOException {
-    Inventory files = inventory();
-    Boundary boundary = boundaryAt(files, timeMs);
-    if (boundary.before() < 0) {
-      throw notInLog(timeMs, "no transaction in the log is that old");
+  public TimeSearch.Found findTime(long timeMs, long nowMs) throws IOException {
+    TimeSearch search = new TimeSearch(timeMs, nowMs);
+    for (long log : inventory().logs()) {
+      try (LogScanner scanner =
+          LogScanner.open(disk, options.logFile(log), options.maxEntryBytes())) {
+        while (scanner.next()) {
+          search.add(scanner.entryZxid(), scanner.entryTimeMs());
+        }
+      }
     }
-    Recovered found = upTo(files, boundary.after() - 1);
-    if (found.lastZxid() != boundary.before()) {
-      throw notInLog(timeMs, "the log has a gap after " + Zxid.hex(boundary.before()));
+    TimeSearch.Result result = search.result();
+    if (result instanceof TimeSearch.Found found) {
+      return found;
+    }
+    throw notInLog(
+        timeMs,
+        result instanceof TimeSearch.Ambiguous ambiguous
+            ? ambiguous.reason()
+            : "no transaction in the log is that old");
+  }
+
+  /** Returns the state at a result of {@link #findTime}, unless the log has a gap there. */
+  public Recovered upToTime(TimeSearch.Found place) throws IOException {
+    long last = place.last().zxid();
+    Recovered found = upTo(inventory(), place.nextZxid() - 1);
+    if (found.lastZxid() != last) {
+      throw new DamagedException(
+          options.logDirectory(),
+          "the state at that time is unknown: the log has a gap after " + Zxid.hex(last));
     }
     return found;
   }
@@ -86,29 +106,6 @@ public final class Replayer {
     }
     replay.run();
     return replay.result();
-  }
-
-  /**
-   * The transactions on both sides of a time.
-   *
-   * @param before &minus;1 if the log has none
-   */
-  private record Boundary(long before, long after) {}
-
-  private Boundary boundaryAt(Inventory files, long timeMs) throws IOException {
-    long before = -1;
-    for (long log : files.logs()) {
-      try (LogScanner scanner =
-          LogScanner.open(disk, options.logFile(log), options.maxEntryBytes())) {
-        while (scanner.next()) {
-          if (scanner.entryTimeMs() > timeMs) {
-            return new Boundary(before, scanner.entryZxid());
-          }
-          before = Math.max(before, scanner.entryZxid());
-        }
-      }
-    }
-    return new Boundary(before, END_OF_LOG);
   }
 
   private DamagedException notInLog(long timeMs, String why) {

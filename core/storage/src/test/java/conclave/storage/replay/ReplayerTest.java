@@ -3,6 +3,8 @@ package conclave.storage.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.TxnHeader;
 import conclave.state.Notices;
 import conclave.state.StateMachine;
 import conclave.storage.DamagedException;
@@ -53,13 +55,17 @@ class ReplayerTest {
     assertThat(replayer.toEnd().lastZxid()).isEqualTo(50);
   }
 
+  private static Recovered upToTime(Replayer replayer, long timeMs) throws IOException {
+    return replayer.upToTime(replayer.findTime(timeMs, Long.MAX_VALUE));
+  }
+
   @Test
   void stateAtATimeEndsWithTheLastTransactionUntilThen() throws IOException {
     TestStorage.History history = TestStorage.History.of(70, OPTIONS);
     disk = SimulatedDisk.of(history.files(), Faults.NONE);
     Replayer replayer = replayer();
     for (long ms = 1; ms <= 72; ms++) {
-      Recovered found = replayer.upToTime(BEGIN_MS + ms);
+      Recovered found = upToTime(replayer, BEGIN_MS + ms);
       assertThat(found.lastZxid()).isEqualTo(Math.min(ms, 70));
       assertThat(found.state().digest()).isEqualTo(history.digests().get(found.lastZxid()));
     }
@@ -73,7 +79,26 @@ class ReplayerTest {
         TestStorage.write(storage, state, Workload.create(state, zxid, 1));
       }
     }
-    assertThat(replayer().upToTime(BEGIN_MS + 1000).lastZxid()).isEqualTo(2);
+    assertThat(upToTime(replayer(), BEGIN_MS + 1000).lastZxid()).isEqualTo(2);
+  }
+
+  @Test
+  void timeAfterAWriteFromTheFutureIsRefusedWithBothZxids() throws IOException {
+    try (Storage storage = Storage.open(OPTIONS, disk)) {
+      StateMachine state = TestStorage.recover(storage).state();
+      for (long zxid = 1; zxid <= 5; zxid++) {
+        LoggedTxn txn = Workload.create(state, zxid, 1);
+        TxnHeader header = txn.header();
+        long timeMs = header.timeMs() + (zxid == 2 ? 86_400_000 : 0);
+        TestStorage.write(
+            storage,
+            state,
+            new LoggedTxn(
+                new TxnHeader(header.clientId(), header.cxid(), zxid, timeMs), txn.txn(), null));
+      }
+    }
+    assertThatThrownBy(() -> upToTime(replayer(), BEGIN_MS + 4))
+        .hasMessageContainingAll("after 0x1 ", "after 0x4 ");
   }
 
   @Test
@@ -82,10 +107,10 @@ class ReplayerTest {
     disk.remove(DATA.resolve("log.1"));
     disk.remove(DATA.resolve("log.2e"));
     Replayer replayer = replayer();
-    assertThatThrownBy(() -> replayer.upToTime(BEGIN_MS + 5))
+    assertThatThrownBy(() -> upToTime(replayer, BEGIN_MS + 5))
         .isInstanceOf(DamagedException.class)
         .hasMessageContaining("no transaction in the log is that old");
-    assertThatThrownBy(() -> replayer.upToTime(BEGIN_MS + 50))
+    assertThatThrownBy(() -> upToTime(replayer, BEGIN_MS + 50))
         .isInstanceOf(DamagedException.class)
         .hasMessageContaining("gap after 0x2d");
   }

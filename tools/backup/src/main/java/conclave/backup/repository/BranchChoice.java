@@ -52,7 +52,7 @@ public record BranchChoice(Index index, int diverged, boolean acceptsForeign) {
   }
 
   /** Only a restore writes a term with the counter 0. */
-  private static boolean isRestored(Lineage lineage) {
+  static boolean isRestored(Lineage lineage) {
     return lineage.exists() && Zxid.counter(lineage.terms().get(0).zxid()) == 0;
   }
 

@@ -1,34 +1,129 @@
 package conclave.backup.repository;
 
 import conclave.admin.text.Moment;
+import conclave.protocol.JuteReader;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
+import conclave.storage.replay.TimeSearch;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Finds the period that contains a moment. It never guesses between branches, or across a gap. */
-final class PeriodChoice {
-  private PeriodChoice() {}
+/**
+ * Finds the period and the zxid of a moment. It never guesses between branches, across a gap, or
+ * where a clock has jumped.
+ *
+ * @param periods at least one
+ */
+record PeriodChoice(Repository repository, List<Period> periods) {
+  private static final Logger LOG = LoggerFactory.getLogger(PeriodChoice.class);
 
-  /**
-   * @param periods at least one
-   */
-  static Period at(Moment moment, List<Period> periods) throws RefusedBackupException {
-    List<Period> found;
-    if (moment instanceof Moment.AtZxid at) {
-      found =
-          containing(at.zxid(), Zxid.hex(at.zxid()), periods, Period::firstZxid, Period::lastZxid);
-    } else if (moment instanceof Moment.AtTime at) {
-      found =
-          containing(
-              at.time().toInstant().toEpochMilli(),
-              Moment.text(at.time()),
-              periods,
-              Period::fromMs,
-              Period::untilMs);
-    } else {
-      found = latest(periods);
+  /** The state after this zxid, or after the last transaction before it. */
+  record Place(Period period, long zxid) {}
+
+  Place at(Moment moment) throws IOException {
+    if (moment instanceof Moment.AtTime at) {
+      return atTime(at.time().toInstant().toEpochMilli(), Moment.text(at.time()));
     }
+    if (moment instanceof Moment.AtZxid at) {
+      String text = Zxid.hex(at.zxid());
+      return new Place(
+          last(containing(at.zxid(), text, periods, Period::firstZxid, Period::lastZxid)),
+          at.zxid());
+    }
+    Period latest = last(latest(periods));
+    return new Place(latest, latest.lastZxid());
+  }
+
+  /** The times of copies only select the branch. Its logs decide, and they may contradict them. */
+  private Place atTime(long timeMs, String text) throws IOException {
+    Period chosen =
+        last(containing(timeMs, text, periods, PeriodChoice::earliestMs, Period::untilMs));
+    List<Period> ofBranch =
+        periods.stream().filter(period -> period.branch().equals(chosen.branch())).toList();
+    long nowMs = System.currentTimeMillis();
+    TimeSearch search = new TimeSearch(timeMs, nowMs);
+    for (Period period : ofBranch) {
+      search.add(period.firstZxid(), earliestMs(period));
+      for (BackupFile log : period.logs()) {
+        scan(log, timeMs, search);
+      }
+    }
+    TimeSearch.Result result = search.result();
+    if (result instanceof TimeSearch.Ambiguous ambiguous) {
+      throw unknown(text, ambiguous.reason());
+    }
+    if (!(result instanceof TimeSearch.Found found)
+        || found.last().zxid() < chosen.firstZxid()
+        || found.last().zxid() > chosen.lastZxid()
+        || found.last().zxid() == chosen.lastZxid() && endsTooLate(chosen, ofBranch, nowMs)) {
+      throw unknown(
+          text, "a clock has jumped in the period from " + chosen.text() + ". Give a zxid instead");
+    }
+    return new Place(chosen, found.last().zxid());
+  }
+
+  private static RefusedBackupException unknown(String time, String reason) {
+    return new RefusedBackupException("The state at " + time + " is unknown: " + reason + ".");
+  }
+
+  /** A copy has the time of another clock than the leader's, and precedes the logs after it. */
+  private static long earliestMs(Period period) {
+    return period.logs().stream()
+        .limit(1)
+        .filter(log -> log.timeMs() + TimeSearch.MOST_SKEW_MS < period.fromMs())
+        .mapToLong(BackupFile::timeMs)
+        .findFirst()
+        .orElse(period.fromMs());
+  }
+
+  /** Whether the period claims to be complete at a time at which it can't have been. */
+  private static boolean endsTooLate(Period period, List<Period> ofBranch, long nowMs) {
+    long limitMs =
+        ofBranch.stream()
+            .filter(other -> other.firstZxid() > period.lastZxid())
+            .mapToLong(Period::fromMs)
+            .reduce(nowMs, Math::min);
+    return period.untilMs() - TimeSearch.MOST_SKEW_MS > limitMs;
+  }
+
+  /** A damaged log is skipped if the time has been passed before it. */
+  private void scan(BackupFile log, long timeMs, TimeSearch search) throws IOException {
+    if (log.timeMs() <= timeMs) {
+      search.add(log.lastZxid(), log.timeMs());
+      return;
+    }
+    try {
+      repository.read(
+          log.name(),
+          body -> {
+            TxnHeader header = LoggedTxn.read(new JuteReader(body)).header();
+            search.add(header.zxid(), header.timeMs());
+          });
+    } catch (DamagedFileException e) {
+      Index current = repository.index();
+      if (!current.lists(log)) {
+        // Another process has merged the file into a larger one.
+        for (BackupFile merged : current.logsAfter(log.branch(), log.afterZxid())) {
+          if (merged.afterZxid() < log.lastZxid()) {
+            scan(merged, timeMs, search);
+          }
+        }
+        return;
+      }
+      if (!(search.result() instanceof TimeSearch.Found found)
+          || found.nextZxid() > log.lastZxid()) {
+        throw RepositoryArchive.refusalOfLog(e);
+      }
+      LOG.warn("{} It isn't checked for jumps of the clock.", e.getMessage());
+    }
+  }
+
+  private static Period last(List<Period> found) throws RefusedBackupException {
     List<String> branches =
         found.stream().map(period -> period.branch().text()).distinct().toList();
     if (branches.size() > 1) {

@@ -87,12 +87,12 @@ final class Playback {
   }
 
   /**
-   * Applies transactions until the first that is later than a zxid or a time.
+   * Applies transactions up to a zxid.
    *
    * @param index has a period that reaches from the state to {@code upToZxid}
    * @param applier must apply each transaction to the state
    */
-  void advance(Index index, long upToZxid, long upToMs, BiConsumer<LoggedTxn, StateMachine> applier)
+  void advance(Index index, long upToZxid, BiConsumer<LoggedTxn, StateMachine> applier)
       throws IOException {
     hasStopped = false;
     Iterator<BackupFile> logs = index.logsAfter(branch, state().lastAppliedZxid()).iterator();
@@ -103,7 +103,7 @@ final class Playback {
       }
       BackupFile log = logs.next();
       try {
-        play(log, upToZxid, upToMs, applier);
+        play(log, upToZxid, applier);
       } catch (DamagedFileException e) {
         Index current = repository.index();
         if (current.lists(log)) {
@@ -115,15 +115,14 @@ final class Playback {
     }
   }
 
-  private void play(
-      BackupFile log, long upToZxid, long upToMs, BiConsumer<LoggedTxn, StateMachine> applier)
+  private void play(BackupFile log, long upToZxid, BiConsumer<LoggedTxn, StateMachine> applier)
       throws IOException {
     repository.read(
         log.name(),
         body -> {
           LoggedTxn txn = LoggedTxn.read(new JuteReader(body));
           if (txn.zxid() > state().lastAppliedZxid()) {
-            hasStopped |= txn.zxid() > upToZxid || txn.header().timeMs() > upToMs;
+            hasStopped |= txn.zxid() > upToZxid;
             if (!hasStopped) {
               apply(txn, applier);
               checkDigest(log);

@@ -5,9 +5,15 @@ import conclave.backup.store.UnreadableFileException;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
 import conclave.protocol.LoggedTxn;
+import conclave.state.Lineage;
 import conclave.state.StateMachine;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,38 +41,75 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
     return find(moment).state();
   }
 
-  /** Computes the state at a moment from the latest intact copy before it. */
-  public Found find(Moment moment) throws HistoryException {
+  @Override
+  public Past pastAt(Moment moment) throws HistoryException {
+    Found found = find(moment);
+    LoggedTxn last = found.last();
+    return new Past(
+        found.state(),
+        last == null ? OptionalLong.empty() : OptionalLong.of(last.header().timeMs()));
+  }
+
+  /** Only for a branch that the user has named. */
+  @Override
+  public Optional<StateMachine> continuationIn(Lineage restored) throws HistoryException {
+    if (branch == 0 || !restored.exists()) {
+      return Optional.empty();
+    }
+    Optional<Archive> own = descendant(head -> head.ensembleId() == restored.ensembleId());
+    if (own.isPresent()) {
+      return Optional.of(own.get().stateAt(new Moment.Latest()));
+    }
+    return BranchChoice.isRestored(restored)
+        ? Optional.of(stateAt(new Moment.AtZxid(restored.terms().get(0).previousZxid())))
+        : Optional.empty();
+  }
+
+  @Override
+  public Archive continuedUpTo(long revision) throws HistoryException {
+    return descendant(head -> head.revision() != 0 && head.revision() <= revision).orElse(this);
+  }
+
+  /** Returns the newest of the selected branches that descend from this one. */
+  private Optional<Archive> descendant(Predicate<Head> isSelected) throws HistoryException {
     try {
-      Index index = repository.index();
-      Period period = PeriodChoice.at(moment, periods(index));
-      long upToZxid = moment instanceof Moment.AtZxid at ? at.zxid() : period.lastZxid();
-      long upToMs =
-          moment instanceof Moment.AtTime at
-              ? at.time().toInstant().toEpochMilli()
-              : Long.MAX_VALUE;
-      for (int i = period.copies().size() - 1; i > 0; i--) {
-        BackupFile copy = period.copies().get(i);
-        Playback playback =
-            copy.lastZxid() <= upToZxid && precedes(copy, upToMs, period)
-                ? loadIfIntact(copy)
-                : null;
-        if (playback != null) {
-          return advance(playback, index, copy, upToZxid, upToMs);
+      Set<Integer> family = new HashSet<>();
+      Optional<Archive> newest = Optional.empty();
+      for (Branch each : repository.index().branches()) {
+        if (each.number() == branch) {
+          family.add(branch);
+        } else if (family.contains(each.parent())) {
+          family.add(each.number());
+          if (isSelected.test(each.head())) {
+            newest = Optional.of(new RepositoryArchive(repository, each.number(), checksDigests));
+          }
         }
       }
-      BackupFile first = period.copies().get(0);
-      return advance(
-          Playback.from(repository, first, checksDigests), index, first, upToZxid, upToMs);
+      return newest;
     } catch (IOException e) {
       throw Failures.of(e);
     }
   }
 
-  /** The logs decide, because a copy has the time of another clock than the leader's. */
-  private static boolean precedes(BackupFile copy, long timeMs, Period period) {
-    return period.logs().stream()
-        .noneMatch(log -> log.afterZxid() < copy.lastZxid() && log.timeMs() > timeMs);
+  /** Computes the state at a moment from the latest intact copy before it. */
+  public Found find(Moment moment) throws HistoryException {
+    try {
+      Index index = repository.index();
+      PeriodChoice.Place place = new PeriodChoice(repository, periods(index)).at(moment);
+      Period period = place.period();
+      long upToZxid = place.zxid();
+      for (int i = period.copies().size() - 1; i > 0; i--) {
+        BackupFile copy = period.copies().get(i);
+        Playback playback = copy.lastZxid() <= upToZxid ? loadIfIntact(copy) : null;
+        if (playback != null) {
+          return advance(playback, index, copy, upToZxid);
+        }
+      }
+      BackupFile first = period.copies().get(0);
+      return advance(Playback.from(repository, first, checksDigests), index, first, upToZxid);
+    } catch (IOException e) {
+      throw Failures.of(e);
+    }
   }
 
   private @Nullable Playback loadIfIntact(BackupFile copy) throws IOException {
@@ -78,17 +121,20 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
     }
   }
 
-  private static Found advance(
-      Playback playback, Index index, BackupFile copy, long upToZxid, long upToMs)
+  private static Found advance(Playback playback, Index index, BackupFile copy, long upToZxid)
       throws IOException {
     try {
-      playback.advance(index, upToZxid, upToMs, Playback.APPLY);
+      playback.advance(index, upToZxid, Playback.APPLY);
     } catch (DamagedFileException e) {
-      throw new RefusedBackupException(
-          e.getMessage() + " The first number in its name is the last zxid before it.");
+      throw refusalOfLog(e);
     }
     return new Found(
         playback.state(), index, index.branch(copy.branch()).orElseThrow(), copy, playback.last());
+  }
+
+  static RefusedBackupException refusalOfLog(IOException e) {
+    return new RefusedBackupException(
+        e.getMessage() + " The first number in its name is the last zxid before it.");
   }
 
   private List<Period> periods(Index index) throws RefusedBackupException {
@@ -128,7 +174,7 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
       try {
         if (copy.lastZxid() < period.lastZxid()) {
           playback = Playback.from(repository, copy, checksDigests);
-          playback.advance(index, period.lastZxid(), Long.MAX_VALUE, listener::apply);
+          playback.advance(index, period.lastZxid(), listener::apply);
         }
         return;
       } catch (DamagedFileException | UnreadableFileException e) {

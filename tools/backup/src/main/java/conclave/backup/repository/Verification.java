@@ -88,8 +88,7 @@ public final class Verification {
       if (expected != null && !expected.equals(Digests.of(playback.state()))) {
         problems.add(copy.name() + " differs from the result of the copy and the log before it.");
       }
-      playback.advance(
-          index, upToZxid, Long.MAX_VALUE, Playback.APPLY.andThen((txn, state) -> transactions++));
+      playback.advance(index, upToZxid, Playback.APPLY.andThen((txn, state) -> transactions++));
       index.logsAfter(copy.branch(), copy.lastZxid()).stream()
           .filter(log -> log.lastZxid() <= upToZxid)
           .forEach(replayed::add);

@@ -9,6 +9,7 @@ import conclave.history.HistoryException.Kind;
 import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,11 @@ public record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
             .formatted((keys.sizeBytes() >> 20) + 1));
     notes.addAll(contents.warnings());
     return Loaded.ofKeys(keys, notes.toArray(String[]::new));
+  }
+
+  @Override
+  public long endMs() throws IOException {
+    return Files.getLastModifiedTime(file).toMillis();
   }
 
   private EtcdSnapshotReader.Contents read() throws HistoryException {

@@ -3,12 +3,14 @@ package conclave.backup.restore;
 import conclave.admin.text.Moment;
 import conclave.backup.repository.Branch;
 import conclave.backup.repository.Head;
+import conclave.backup.repository.Period;
 import conclave.backup.repository.RepositoryArchive;
 import conclave.history.HistoryException;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
+import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,6 +42,14 @@ public record RepositorySource(RepositoryArchive archive) implements RestoreSour
             "Last transaction: "
                 + Zxid.hex(found.state().lastAppliedZxid())
                 + details(found.last())));
+  }
+
+  @Override
+  public long endMs() throws IOException {
+    return archive.repository().index().periods().stream()
+        .mapToLong(Period::untilMs)
+        .max()
+        .orElse(0);
   }
 
   private static String details(@Nullable LoggedTxn last) {

@@ -5,6 +5,7 @@ import conclave.history.Archive;
 import conclave.history.HistoryException;
 import conclave.keyspace.Keyspace;
 import conclave.state.StateMachine;
+import java.io.IOException;
 import java.util.List;
 
 /** A backup that a new ensemble can begin with. */
@@ -38,4 +39,7 @@ public interface RestoreSource {
    * get the same data; all but the first ask for the zxid of the first one's state.
    */
   Loaded load(Moment moment) throws HistoryException;
+
+  /** Returns when the backup has ended, by the clock of the machine that made it. */
+  long endMs() throws IOException;
 }

@@ -14,6 +14,7 @@ import conclave.storage.DamagedException;
 import conclave.storage.RealDisk;
 import conclave.storage.snapshot.Backup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,11 @@ public record SnapshotSource(Path file) implements RestoreSource {
     state.endCatchingUp();
     Keyspace keys = state.keys().keyspace();
     return new Loaded(state, keys, zxid, NewEnsemble.revisionOf(state), 0, notes);
+  }
+
+  @Override
+  public long endMs() throws IOException {
+    return Files.getLastModifiedTime(file).toMillis();
   }
 
   private StateMachine read() throws HistoryException {

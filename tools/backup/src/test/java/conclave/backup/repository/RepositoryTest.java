@@ -43,6 +43,18 @@ class RepositoryTest extends RepositoryFixture {
     return Encryption.withKeyIn(Files.write(local.resolve("key"), content));
   }
 
+  @Test
+  void aTimeThatALeadersClockHasPassedTwiceIsRefusedWithBothZxids() throws Exception {
+    copy(2);
+    source.write(1, 86_400_000);
+    log(2, 4);
+    log(4, 6);
+    log(6, 9);
+
+    assertThatThrownBy(() -> stateAt(time(7))).hasMessageContainingAll("0x2 ", "0x7 ");
+    assertThat(FakeSource.digestOf(stateAt(new Moment.AtZxid(7)))).isEqualTo(source.digestAt(7));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void eachDamagedFileIsNamedAndNeverRestoredWrongly(boolean isEncrypted) throws Exception {
@@ -158,7 +170,7 @@ class RepositoryTest extends RepositoryFixture {
     merging.merge(old, merging.due(old, 1), local.resolve("merged"));
 
     assertThat(repository.storedFiles()).hasSize(4);
-    running.advance(old, 21, Long.MAX_VALUE, Playback.APPLY);
+    running.advance(old, 21, Playback.APPLY);
     assertThat(FakeSource.digestOf(running.state())).isEqualTo(source.digestAt(21));
     assertRestores(2, 21);
   }

@@ -1,10 +1,15 @@
 package conclave.cli.backup;
 
+import static java.util.Objects.requireNonNullElse;
+
 import conclave.admin.keys.KeyClient;
 import conclave.admin.text.Moment;
 import conclave.backup.repository.Failures;
+import conclave.backup.restore.DataDirectorySource;
 import conclave.backup.restore.EtcdImport;
 import conclave.backup.restore.EtcdSource;
+import conclave.backup.restore.Leftovers;
+import conclave.backup.restore.Margins;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.restore.RestoreSource;
 import conclave.backup.restore.RestoreSource.Loaded;
@@ -81,7 +86,8 @@ public final class RestoreCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "SOURCE",
-      description = "A repository, or a snapshot file of Conclave, ZooKeeper or etcd.")
+      description =
+          "A repository, a server's dataDir, or a snapshot file of Conclave, ZooKeeper or etcd.")
   String location = "";
 
   @Option(
@@ -89,6 +95,12 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "ZOO_CFG",
       description = "The configuration of the server to restore.")
   @Nullable Path configFile;
+
+  @Option(
+      names = "--log-dir",
+      paramLabel = "DIR",
+      description = "The dataLogDir that belongs to SOURCE, if it has one.")
+  @Nullable Path sourceLogDir;
 
   @Option(
       names = "--into",
@@ -114,18 +126,20 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--epoch-margin",
       paramLabel = "N",
-      description = "Added to the highest epoch in the backup. Default: 1000.")
-  long epochMargin = NewEnsemble.EPOCH_MARGIN;
+      description =
+          "Added to the highest epoch in the backup. Default: 1000, and 1 for each second since its end.")
+  @Nullable Long epochMargin;
 
   @Option(
       names = "--revision-margin",
       paramLabel = "N",
-      description = "Added to the highest revision of etcd's keys. Default: 1000000000.")
-  long revisionMargin = NewEnsemble.REVISION_MARGIN;
+      description =
+          "Added to the highest revision of etcd's keys. Default: 1000000000; without --into, also 1000000 for each second since the backup's end.")
+  @Nullable Long revisionMargin;
 
   @Option(
       names = "--dry-run",
-      description = "Read the backup and print the plan, but write nothing.")
+      description = "Read the backup and print the plan, but write nothing. Needs no --config.")
   boolean dryRun;
 
   @Mixin ArchiveOptions repository = new ArchiveOptions();
@@ -140,7 +154,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (into != null || ensemble.typedServers() != null) {
       return importInto(into);
     }
-    if (configFile == null) {
+    if (configFile == null && !dryRun) {
       throw new CommandFailure(ExitCode.USAGE, "Name the server's configuration with --config.");
     }
     RestoreToken given = givenToken();
@@ -148,21 +162,30 @@ public final class RestoreCommand implements Callable<Integer> {
       repository.branch = given.branch();
     }
     Moment moment = given == null ? MomentOption.past(to) : new Moment.AtZxid(given.zxid());
-    ServerConfig config = ConfigFiles.load(configFile);
-    EmptyDirectories target = new EmptyDirectories(new RealDisk(), ServerFiles.options(config));
+    ServerConfig config = configFile == null ? null : ConfigFiles.load(configFile);
+    EmptyDirectories target =
+        config == null ? null : new EmptyDirectories(new RealDisk(), ServerFiles.options(config));
     try {
-      if (!dryRun) {
+      if (target != null && !dryRun) {
         target.check();
       }
-      Loaded data = source(config).load(moment);
-      RestoreToken token =
-          given != null
-              ? given
-              : RestoreToken.choose(data, epochMargin, revisionMargin, System.currentTimeMillis());
+      Leftovers leftovers =
+          config == null || given != null
+              ? Leftovers.NONE
+              : Leftovers.in(
+                  List.of(config.directories().dataDir(), config.directories().dataLogDir()));
+      RestoreSource source = source(config);
+      Loaded data = source.load(moment);
+      RestoreToken token = given != null ? given : choose(source, data, leftovers);
       StateMachine state = token.apply(data);
-      print("Restoring " + location + " into " + target.options().dataDir().toAbsolutePath());
+      String place = target == null ? "" : " into " + target.options().dataDir().toAbsolutePath();
+      print("Restoring " + location + place);
       printPlan(moment, data, token);
-      if (dryRun) {
+      if (given == null) {
+        print(
+            "  If clients have used an earlier restore with higher numbers, raise --epoch-margin and --revision-margin.");
+      }
+      if (dryRun || target == null || config == null) {
         print("Nothing was written.");
       } else {
         target.fill(state);
@@ -179,6 +202,21 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
+  private RestoreToken choose(RestoreSource source, Loaded data, Leftovers leftovers)
+      throws HistoryException {
+    try {
+      long nowMs = System.currentTimeMillis();
+      Margins usual = Margins.of(data, leftovers, nowMs - source.endMs());
+      return RestoreToken.choose(
+          data,
+          requireNonNullElse(epochMargin, usual.epochs()),
+          requireNonNullElse(revisionMargin, usual.revisions()),
+          nowMs);
+    } catch (IOException e) {
+      throw Failures.of(e);
+    }
+  }
+
   private int importInto(@Nullable String hosts) throws CommandFailure, HistoryException {
     for (OptionSpec option : givenOptions()) {
       if (!FOR_IMPORT.contains(option.longestName())) {
@@ -187,19 +225,36 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     }
     new EtcdImport(KeyClient.of(ensemble.target(hosts)), RestoreCommand::print)
-        .run(Path.of(location), revisionMargin, dryRun);
+        .run(
+            Path.of(location),
+            requireNonNullElse(revisionMargin, NewEnsemble.REVISION_MARGIN),
+            dryRun);
     return ExitCode.DONE;
   }
 
   /** Recognises the kind of the backup. */
-  private RestoreSource source(ServerConfig config) throws CommandFailure {
+  private RestoreSource source(@Nullable ServerConfig config) throws CommandFailure {
+    if (!location.contains("://") && isDataDirectory(Path.of(location))) {
+      return new DataDirectorySource(
+          Path.of(location), requireNonNullElse(sourceLogDir, Path.of(location)));
+    }
+    if (sourceLogDir != null) {
+      throw new CommandFailure(ExitCode.USAGE, "Remove --log-dir: " + location + " is no dataDir.");
+    }
     if (location.contains("://") || Files.isDirectory(Path.of(location))) {
       return new RepositorySource(repository.open(location));
     }
     if (EtcdSnapshotReader.recognises(Path.of(location))) {
-      return new EtcdSource(Path.of(location), config.limits().maxRecordBytes());
+      return new EtcdSource(
+          Path.of(location), config == null ? Long.MAX_VALUE : config.limits().maxRecordBytes());
     }
     return new SnapshotSource(Path.of(location));
+  }
+
+  private boolean isDataDirectory(Path path) throws CommandFailure {
+    return Files.isDirectory(path)
+        && (path.endsWith("version-2") || Files.isDirectory(path.resolve("version-2")))
+        && !RepositoryOptions.isRepository(location);
   }
 
   private @Nullable RestoreToken givenToken() throws CommandFailure, HistoryException {

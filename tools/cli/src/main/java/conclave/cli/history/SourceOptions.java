@@ -15,6 +15,7 @@ import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.state.StateMachine;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -57,13 +58,18 @@ public final class SourceOptions {
   /** Returns the state at a moment, and reports on standard error how the moment was understood. */
   StateMachine stateAt(String typed) throws CommandFailure, HistoryException {
     Moment moment = MomentOption.past(typed);
-    StateMachine state = open().stateAt(moment);
+    Archive.Past past = open().pastAt(moment);
+    StateMachine state = past.state();
+    OptionalLong lastMs = past.lastTxnMs();
     System.err.println(
         "State"
             + (moment instanceof Moment.AtTime at ? " at " + Moment.text(at.time()) + "," : "")
             + " after zxid "
             + Zxid.hex(state.lastAppliedZxid())
-            + ".");
+            + "."
+            + (lastMs.isEmpty()
+                ? ""
+                : " That transaction has the time " + Moment.text(lastMs.getAsLong()) + "."));
     return state;
   }
 

@@ -1,0 +1,101 @@
+package conclave.backup.restore;
+
+import conclave.history.DataDirectory;
+import conclave.history.HistoryException;
+import conclave.protocol.Zxid;
+import conclave.state.NewEnsemble;
+import conclave.state.StateMachine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The highest numbers in the files that were moved aside within a server's directories, such as
+ * {@code version-2.old}. Clients may have seen them. Files that can't be read show nothing.
+ */
+public record Leftovers(long epoch, long revision) {
+  public static final Leftovers NONE = new Leftovers(0, 0);
+
+  private static final Pattern NAMED_BY_ZXID =
+      Pattern.compile("(?:snapshot|log)\\.([0-9a-f]{1,15})(?:\\.gz|\\.snappy)?");
+  private static final int DEPTH = 2;
+
+  /** Reads the directories and the folders in them. */
+  public static Leftovers in(List<Path> directories) {
+    return directories.stream()
+        .distinct()
+        .map(directory -> below(directory, DEPTH))
+        .reduce(NONE, Leftovers::max);
+  }
+
+  private Leftovers max(Leftovers other) {
+    return new Leftovers(Math.max(epoch, other.epoch), Math.max(revision, other.revision));
+  }
+
+  private static Leftovers below(Path folder, int depth) {
+    try (Stream<Path> list = Files.list(folder)) {
+      List<Path> entries = list.toList();
+      boolean hasKeys = entries.stream().anyMatch(entry -> name(entry).startsWith("keys."));
+      Leftovers found = new Leftovers(0, hasKeys ? revisionIn(folder) : 0);
+      for (Path entry : entries) {
+        found =
+            found.max(
+                depth > 0 && Files.isDirectory(entry)
+                    ? below(entry, depth - 1)
+                    : new Leftovers(epochOf(entry), 0));
+      }
+      return found;
+    } catch (IOException | UncheckedIOException unreadable) {
+      return NONE;
+    }
+  }
+
+  private static String name(Path file) {
+    return String.valueOf(file.getFileName());
+  }
+
+  private static long epochOf(Path file) {
+    Matcher named = NAMED_BY_ZXID.matcher(name(file));
+    if (named.matches()) {
+      return Zxid.epoch(Long.parseLong(named.group(1), 16));
+    }
+    try {
+      return name(file).matches("(accepted|current)Epoch")
+          ? Integer.parseInt(Files.readString(file).strip())
+          : 0;
+    } catch (IOException | NumberFormatException damaged) {
+      return 0;
+    }
+  }
+
+  /** The reader of a server's files needs the name {@code version-2}. */
+  private static long revisionIn(Path folder) {
+    Path[] created = new Path[2];
+    try {
+      Path top = Files.createTempDirectory("conclave-restore");
+      created[1] = top;
+      created[0] = Files.createSymbolicLink(top.resolve("version-2"), folder.toAbsolutePath());
+      StateMachine state = DataDirectory.open(top, top).newestSnapshot();
+      long revision = NewEnsemble.revisionOf(state);
+      state.release();
+      return revision;
+    } catch (IOException | HistoryException unreadable) {
+      return 0;
+    } finally {
+      Arrays.stream(created).forEach(Leftovers::delete);
+    }
+  }
+
+  private static void delete(@Nullable Path temporary) {
+    if (temporary != null && !temporary.toFile().delete()) {
+      temporary.toFile().deleteOnExit();
+    }
+  }
+}
