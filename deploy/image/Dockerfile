@@ -3,7 +3,8 @@
 FROM debian:12-slim AS build
 RUN apt-get update \
  && mkdir -p /usr/share/man/man1 \
- && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven binutils busybox
+ && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven binutils busybox \
+    ca-certificates curl netcat-openbsd tini
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -pl deploy/packaging -am package

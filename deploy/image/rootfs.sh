@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Assembles the image's files from an unpacked archive of Conclave and from this machine's JDK, bash and BusyBox.
+# Assembles the image's files from an unpacked archive of Conclave and from this machine's JDK and programs.
 # Usage: rootfs.sh UNPACKED-ARCHIVE NEW-DIRECTORY. Needs Debian or Ubuntu, and root or user namespaces.
 set -euo pipefail
 umask 022
@@ -10,9 +10,9 @@ if [ $# -ne 2 ] || [ ! -d "$1/lib" ] || [ -e "$2" ]; then
 fi
 [ "$EUID" -eq 0 ] || exec unshare --map-root-user bash "$0" "$@"
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH:/usr/sbin
-for program in jlink jar objcopy busybox dpkg-query chroot; do
+for program in jlink jar objcopy busybox curl nc.openbsd tini dpkg-query chroot; do
   if ! command -v "$program" >/dev/null; then
-    echo "$program is missing: apt-get install openjdk-17-jdk-headless binutils busybox" >&2
+    echo "$program is missing: apt-get install openjdk-17-jdk-headless binutils busybox curl netcat-openbsd tini" >&2
     exit 2
   fi
 done
@@ -82,7 +82,7 @@ add_java() {
 
 add_system() {
   local file
-  for file in bash busybox; do
+  for file in bash busybox curl nc.openbsd tini; do
     copied+=("$(command -v "$file")")
     install "${copied[-1]}" "$root/usr/bin"
   done
@@ -91,6 +91,8 @@ add_system() {
     install -D "$file" "$root$file"
     copied+=("$file")
   done
+  ln -s nc.openbsd "$root/usr/bin/nc"
+  [ ! -f /etc/ssl/certs/ca-certificates.crt ] || cp -L --parents /etc/ssl/certs/ca-certificates.crt "$root"
   for file in $(busybox --list); do
     [ -e "$root/usr/bin/$file" ] || ln -s busybox "$root/usr/bin/$file"
   done

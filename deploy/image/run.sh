@@ -2,6 +2,9 @@
 # Starts the image's server. Translates the variables of other images that concern the JVM.
 set -euo pipefail
 
+# Java as process 1 wouldn't reap the orphans of probes.
+[ $$ -ne 1 ] || exec tini -- "$0"
+
 export SERVER_JVMFLAGS="${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${KAFKA_OPTS:-} ${SERVER_JVMFLAGS:-}"
 export ZK_SERVER_HEAP=${ZK_SERVER_HEAP:-${ZOO_HEAP_SIZE:-}}
 export CONCLAVE_LOG_LEVEL=${CONCLAVE_LOG_LEVEL:-${ZOO_LOG_LEVEL:-${ZOOKEEPER_LOG4J_ROOT_LOGLEVEL:-}}}

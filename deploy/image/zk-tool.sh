@@ -6,6 +6,7 @@ tool=${0##*/}
 if [ "$tool $*" = 'zkServer.sh start-foreground' ] && [ -z "${ZOOCFGDIR:-}${ZOOCFG:-}" ]; then
   exec /run.sh
 fi
+[ "$$ $tool" != '1 zkServer.sh' ] || exec tini -- "$0" "$@"
 for folder in "${ZOO_CONF_DIR:-/conf}" /opt/bitnami/zookeeper/conf \
   {"${CONCLAVE_DATA_DIR:-${ZOO_DATA_DIR:-/data}}",/bitnami/zookeeper/data,/var/lib/zookeeper/data}/conclave-conf; do
   if [ -f "$folder/${ZOOCFG:-zoo.cfg}" ]; then

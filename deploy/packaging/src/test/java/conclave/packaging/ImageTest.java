@@ -75,8 +75,13 @@ class ImageTest {
                     "conclave health && bin/zkServer.sh status && echo ruok | nc -w 9 localhost 2181")
                 .orFail())
         .contains("ready", "Mode: ", "imok");
-    assertThat(one.exec("cat /proc/1/maps").orFail())
+    assertThat(one.exec("cat /proc/$(pidof java)/maps").orFail())
         .contains("native_epoll", "snappyjava", "/opt/conclave/archive/");
+    assertThat(one.exec("nc -z -v localhost 2181 && curl -sf localhost:8080/commands/ruok").orFail())
+        .contains("\"ruok\"");
+    assertThat(one.exec("nc -z localhost 1").exitCode()).isOne();
+    assertThat(one.exec("echo ruok | timeout 2 nc -q 1 localhost 2181").orFail()).contains("imok");
+    Await.until("no zombie stays", 30_000, () -> !one.exec("ps -o comm").orFail().contains("timeout"));
     assertThat(one.exec("touch /tmp/a").err()).contains("Read-only");
     assertThat(one.log().lines().findFirst().orElseThrow())
         .contains("limit 256 MiB", "buffers 48 MiB");
@@ -169,7 +174,7 @@ class ImageTest {
       System.out.printf(
           "Ready after %d ms and %s ticks of CPU, %d MiB resident; image %d bytes%n",
           (System.nanoTime() - beganNanos) / 1_000_000,
-          one.exec("awk '{print $14 + $15}' /proc/1/stat").orFail().strip(),
+          one.exec("awk '{print $14 + $15}' /proc/$(pidof java)/stat").orFail().strip(),
           one.memoryBytes("VmRSS") >> 20,
           BuiltImage.get().compressedBytes());
     }
@@ -182,7 +187,7 @@ class ImageTest {
     Files.setAttribute(engine.volume("zk/bitnami/zookeeper/data"), "unix:uid", 1001);
     Container server = run("zk", Map.of("ALLOW_ANONYMOUS_LOGIN", "yes"), "/bitnami");
     assertThat(server.awaitEnd()).isEqualTo(3);
-    assertThat(server.log()).contains("uid 1001");
+    assertThat(server.log()).contains("uid 1001", "sudo chown -R 123456:123456 ");
   }
 
   @ParameterizedTest

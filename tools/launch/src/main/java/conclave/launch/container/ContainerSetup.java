@@ -119,14 +119,15 @@ public final class ContainerSetup {
       throws LaunchException, ConfigException, IOException, InterruptedException {
     Map<String, String> settings = image.settings(variables);
     String jaas = image == Image.BITNAMI ? BitnamiUsers.jaas(variables) : "";
-    Image layout = folders.inUse(image);
+    Mounts mounts = Mounts.below(root);
+    Image layout = folders.inUse(image, mounts);
     Path dataDir = folder(settings, "dataDir", "ZOO_DATA_DIR", layout.dataDir);
     Path logDir =
         folder(
             settings,
             "dataLogDir",
             "ZOO_DATA_LOG_DIR",
-            Objects.requireNonNullElse(layout.logDir, dataDir.toString()));
+            folders.logDir(layout, dataDir, mounts).toString());
     reportUnused("the variables are read as those of " + image.title);
     checkFolders(dataDir, logDir);
     addDefaultClientPort(settings);
@@ -193,6 +194,15 @@ public final class ContainerSetup {
     DataFolders.requireWritable(dataDir);
     DataFolders.requireWritable(logDir);
     folders.refuseEmptyBesideData(dataDir, logDir);
+    Mounts mounts = Mounts.below(root);
+    Stream.of(dataDir, logDir)
+        .distinct()
+        .filter(folder -> mounts.areKnown() && mounts.of(folder) == Mounts.Durability.CONTAINER)
+        .forEach(
+            folder ->
+                LOG.warn(
+                    "No volume holds {}. Its data is lost when this container is removed; mount a volume there.",
+                    folder));
   }
 
   private void addDefaultClientPort(Map<String, String> settings) {

@@ -19,15 +19,31 @@ record DataFolders(Path root) {
   private static final List<String> NEARBY =
       List.of("", "data", "log", "zookeeper", "zookeeper/data", "..", "../dataLog");
 
-  /** Returns the image whose folders have data, preferring the given one. */
-  Image inUse(Image preferred) throws IOException {
+  /** Returns the image whose folders have data, or else a volume, preferring the given one. */
+  Image inUse(Image preferred, Mounts mounts) throws IOException {
     List<Image> used = new ArrayList<>();
+    Image mounted = preferred;
     for (Image image : Image.values()) {
       if (hasData(root.resolve(image.dataDir))) {
         used.add(image);
       }
+      if (mounts.ofDataOf(image).compareTo(mounts.ofDataOf(mounted)) > 0) {
+        mounted = image;
+      }
     }
-    return used.size() == 1 ? used.get(0) : preferred;
+    return used.isEmpty() ? mounted : used.size() == 1 ? used.get(0) : preferred;
+  }
+
+  /** Returns the image's folder for the log, unless the log would be lost there and not in dataDir. */
+  Path logDir(Image layout, Path dataDir, Mounts mounts) throws IOException {
+    if (layout.logDir == null) {
+      return dataDir;
+    }
+    Path own = root.resolve(layout.logDir);
+    boolean isFleeting =
+        mounts.of(own) == Mounts.Durability.CONTAINER
+            && mounts.of(dataDir) != Mounts.Durability.CONTAINER;
+    return isFleeting && !hasData(own) ? dataDir : own;
   }
 
   /** Refuses folders without snapshots, or without logs, if another known folder has some. */
@@ -78,15 +94,30 @@ record DataFolders(Path root) {
     }
   }
 
-  /** Refuses a volume that another user has written, and names that user. */
+  /** Refuses a volume that another user has written or created, and names the cure. */
   static void requireWritable(Path folder) throws LaunchException, IOException {
-    for (Path each : List.of(folder, folder.resolve("version-2"))) {
+    Path existing = folder;
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    for (Path each : List.of(existing, folder.resolve("version-2"))) {
       if (Files.exists(each) && !Files.isWritable(each)) {
         throw new LaunchException(
             ExitCode.DATA_DIRECTORY,
-            "%s isn't writable. Mount a volume there, and run the container as its owner (uid %s), or change the owner, or set fsGroup."
-                .formatted(each, Files.getAttribute(each, "unix:uid")));
+            """
+            %s isn't writable. Mount a volume there, and run the container as its owner (uid %s), or \
+            set fsGroup. For a folder of the host, run there:
+              sudo chown -R %s FOLDER\
+            """
+                .formatted(each, Files.getAttribute(each, "unix:uid"), ownUser()));
       }
     }
+  }
+
+  private static String ownUser() throws IOException {
+    Path process = Path.of("/proc/self");
+    return Files.exists(process)
+        ? Files.getAttribute(process, "unix:uid") + ":" + Files.getAttribute(process, "unix:gid")
+        : System.getProperty("user.name");
   }
 }

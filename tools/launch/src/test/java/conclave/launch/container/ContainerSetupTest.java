@@ -1,5 +1,6 @@
 package conclave.launch.container;
 
+import conclave.harness.LogLines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,6 +45,47 @@ class ContainerSetupTest {
     assertThat(config.directories().dataLogDir()).isEqualTo(root.resolve("datalog"));
     assertThat(config.ensemble().isDistributed()).isFalse();
     assertThat(config.warnings()).isEmpty();
+  }
+
+  /** A mount that ends in ? is one of Docker's anonymous volumes. */
+  @ParameterizedTest
+  @CsvSource({
+    "/data /datalog, ALLOW_ANONYMOUS_LOGIN=yes, data, datalog",
+    "/data /datalog, ZOOKEEPER_CLIENT_PORT=2181, data, datalog",
+    "/bitnami, ZOO_MY_ID=1, bitnami/zookeeper/data, bitnami/zookeeper/data",
+    "/data? /datalog? /bitnami/zookeeper, ZOO_MY_ID=1, bitnami/zookeeper/data, bitnami/zookeeper/data",
+    "/data /datalog /bitnami, ZOO_MY_ID=1, data, datalog",
+    "/data /bitnami, ZOO_SERVER_ID=1, bitnami/zookeeper/data, bitnami/zookeeper/data",
+    "/data, ZOO_MY_ID=1, data, data",
+    "/data? /datalog? /var, ZOO_MY_ID=1, data, datalog"
+  })
+  void mountsDecideWhereNewDataGoes(String places, String variable, String data, String log)
+      throws Exception {
+    mount(places);
+    try (LogLines lines = new LogLines()) {
+      ServerConfig.Directories chosen = (variable.startsWith("ZOO_SERVER_ID") ? prepare(variable, ANONYMOUS) : prepare(variable)).directories();
+      assertThat(chosen.dataDir()).isEqualTo(root.resolve(data));
+      assertThat(chosen.dataLogDir()).isEqualTo(root.resolve(log));
+      assertThat(lines.messages()).noneMatch(line -> line.contains("No volume"));
+    }
+  }
+
+  @Test
+  void dataInTheContainersOwnLayerGetsAWarning() throws Exception {
+    mount("/etc/hosts");
+    try (LogLines lines = new LogLines()) {
+      prepare();
+      assertThat(lines.messages()).anyMatch(line -> line.startsWith("No volume holds " + root));
+    }
+  }
+
+  private void mount(String places) throws IOException {
+    StringBuilder table = new StringBuilder("1 0 0:1 / / rw - overlay overlay rw\n");
+    for (String place : places.split(" ")) {
+      String source = "/volumes/" + (place.endsWith("?") ? "a1".repeat(32) : "named") + "/_data";
+      table.append("2 1 8:1 %s %s rw - ext4 /dev/sda1 rw\n".formatted(source, place.replace("?", "")));
+    }
+    write("proc/self/mountinfo", table.toString());
   }
 
   @Test
