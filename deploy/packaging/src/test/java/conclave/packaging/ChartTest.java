@@ -110,7 +110,8 @@ class ChartTest {
     assertThat(text(pod, "containers.1.name")).isEqualTo("agent");
     assertThat(text(pod, "containers.0.image")).isEqualTo("registry.example.com/conclave:1");
     assertThat(text(pod, "imagePullSecrets.1.name")).isEqualTo("mirror");
-    assertThat(text(all.object("PodDisruptionBudget", "conclave"), "spec.unhealthyPodEvictionPolicy"))
+    assertThat(
+            text(all.object("PodDisruptionBudget", "conclave"), "spec.unhealthyPodEvictionPolicy"))
         .isEqualTo("AlwaysAllow");
 
     Object renamed =
@@ -127,7 +128,8 @@ class ChartTest {
   void noReplicasStopThePodsAndRemoveNoMember() throws Exception {
     RenderedChart stopped = RenderedChart.with(EVERYTHING + " --set replicaCount=0");
     assertThat(text(stopped.object("StatefulSet", "conclave"), "spec.replicas")).isEqualTo("0");
-    assertThat(text(stopped.object("Deployment", "conclave-backup"), "spec.replicas")).isEqualTo("0");
+    assertThat(text(stopped.object("Deployment", "conclave-backup"), "spec.replicas"))
+        .isEqualTo("0");
     assertThat(stopped.yaml()).doesNotContain("kind: Job");
   }
 

@@ -159,7 +159,8 @@ final class Container extends ChildProcess {
   /** Returns a figure of the server's process, such as {@code VmRSS}. */
   long memoryBytes(String name) throws Exception {
     return 1024
-        * Long.parseLong(exec("grep " + name + " /proc/$(pidof java)/status").orFail().replaceAll("\\D", ""));
+        * Long.parseLong(
+            exec("grep " + name + " /proc/$(pidof java)/status").orFail().replaceAll("\\D", ""));
   }
 
   @Override

@@ -77,11 +77,13 @@ class ImageTest {
         .contains("ready", "Mode: ", "imok");
     assertThat(one.exec("cat /proc/$(pidof java)/maps").orFail())
         .contains("native_epoll", "snappyjava", "/opt/conclave/archive/");
-    assertThat(one.exec("nc -z -v localhost 2181 && curl -sf localhost:8080/commands/ruok").orFail())
+    assertThat(
+            one.exec("nc -z -v localhost 2181 && curl -sf localhost:8080/commands/ruok").orFail())
         .contains("\"ruok\"");
     assertThat(one.exec("nc -z localhost 1").exitCode()).isOne();
     assertThat(one.exec("echo ruok | timeout 2 nc -q 1 localhost 2181").orFail()).contains("imok");
-    Await.until("no zombie stays", 30_000, () -> !one.exec("ps -o comm").orFail().contains("timeout"));
+    Await.until(
+        "no zombie stays", 30_000, () -> !one.exec("ps -o comm").orFail().contains("timeout"));
     assertThat(one.exec("touch /tmp/a").err()).contains("Read-only");
     assertThat(one.log().lines().findFirst().orElseThrow())
         .contains("limit 256 MiB", "buffers 48 MiB");

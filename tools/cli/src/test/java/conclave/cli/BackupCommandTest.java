@@ -138,6 +138,8 @@ class BackupCommandTest {
     Stream<Object> words = Stream.of("restore", source, "--config", config(server.dataDir()));
     String plan = run(0, Stream.concat(words, Stream.of(options)).toArray());
     server.restart();
+    // Only a read is repeated on a connection that the restart has closed.
+    allKeys();
     return plan;
   }
 
@@ -185,7 +187,8 @@ class BackupCommandTest {
     run(0, "create", "--server", servers, "/b", "old");
     put("k", "old");
     // A restore gives the standalone server an ensemble id.
-    replaceServer(Files.createDirectory(server.dataDir().resolve("plain")), "plain/version-2");
+    run(0, "backup", "create", server.dataDir(), home.resolve("plain"));
+    replaceServer(home.resolve("plain"), "plain");
     String fork = backUp();
     run(0, "set", "--server", servers, "/a", "wanted");
     run(0, "set", "--server", servers, "/b", "wanted");

@@ -1,6 +1,7 @@
 package conclave.history;
 
 import conclave.admin.subtree.TreeSession;
+import conclave.admin.text.Moment;
 import conclave.history.HistoryException.Kind;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;

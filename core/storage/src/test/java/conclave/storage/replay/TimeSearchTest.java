@@ -62,8 +62,9 @@ class TimeSearchTest {
       int at = 1 + random.nextInt(hours.length);
       if (search(at, 20, hours) instanceof TimeSearch.Found found) {
         int zxid = (int) found.last().zxid();
+        assertThat(zxid == hours.length ? 0 : hours[zxid]).isLessThanOrEqualTo(20);
         for (int i = Math.min(zxid, at); i < Math.max(zxid, at); i++) {
-          assertThat(hours[i]).isNotEqualTo(i + 1).isLessThanOrEqualTo(20);
+          assertThat(hours[i]).isNotEqualTo(i + 1);
         }
       }
     }

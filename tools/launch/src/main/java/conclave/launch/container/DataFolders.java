@@ -34,7 +34,9 @@ record DataFolders(Path root) {
     return used.isEmpty() ? mounted : used.size() == 1 ? used.get(0) : preferred;
   }
 
-  /** Returns the image's folder for the log, unless the log would be lost there and not in dataDir. */
+  /**
+   * Returns the image's folder for the log, unless the log would be lost there and not in dataDir.
+   */
   Path logDir(Image layout, Path dataDir, Mounts mounts) throws IOException {
     if (layout.logDir == null) {
       return dataDir;

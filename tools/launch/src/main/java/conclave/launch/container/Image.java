@@ -29,7 +29,10 @@ enum Image {
     this.idVariable = idVariable;
   }
 
-  /** Many deployments carry leftovers of another image, so the most telling variables decide how all are read. They don't decide the folders. */
+  /**
+   * Many deployments carry leftovers of another image, so the most telling variables decide how all
+   * are read. They don't decide the folders.
+   */
   static Image of(Variables variables) throws LaunchException {
     if (variables.hasAny("ZOO_SERVERS")) {
       return variables.get("ZOO_SERVERS", "").contains("=") ? OFFICIAL : BITNAMI;

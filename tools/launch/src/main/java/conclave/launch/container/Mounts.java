@@ -42,7 +42,9 @@ record Mounts(Path root, Map<Path, Durability> byPlace) {
               root.resolve(unescaped(fields[4]).substring(1)),
               fields[4].equals("/")
                   ? Durability.CONTAINER
-                  : ANONYMOUS.matcher(fields[3]).matches() ? Durability.ANONYMOUS : Durability.VOLUME);
+                  : ANONYMOUS.matcher(fields[3]).matches()
+                      ? Durability.ANONYMOUS
+                      : Durability.VOLUME);
         }
       }
     }
@@ -53,7 +55,8 @@ record Mounts(Path root, Map<Path, Durability> byPlace) {
     return ESCAPE
         .matcher(field)
         .replaceAll(
-            code -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
+            code ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
   }
 
   boolean areKnown() {

@@ -1,9 +1,9 @@
 package conclave.launch.container;
 
-import conclave.harness.LogLines;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.LogLines;
 import conclave.launch.LaunchException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
@@ -63,7 +63,9 @@ class ContainerSetupTest {
       throws Exception {
     mount(places);
     try (LogLines lines = new LogLines()) {
-      ServerConfig.Directories chosen = (variable.startsWith("ZOO_SERVER_ID") ? prepare(variable, ANONYMOUS) : prepare(variable)).directories();
+      ServerConfig.Directories chosen =
+          (variable.startsWith("ZOO_SERVER_ID") ? prepare(variable, ANONYMOUS) : prepare(variable))
+              .directories();
       assertThat(chosen.dataDir()).isEqualTo(root.resolve(data));
       assertThat(chosen.dataLogDir()).isEqualTo(root.resolve(log));
       assertThat(lines.messages()).noneMatch(line -> line.contains("No volume"));
@@ -83,7 +85,8 @@ class ContainerSetupTest {
     StringBuilder table = new StringBuilder("1 0 0:1 / / rw - overlay overlay rw\n");
     for (String place : places.split(" ")) {
       String source = "/volumes/" + (place.endsWith("?") ? "a1".repeat(32) : "named") + "/_data";
-      table.append("2 1 8:1 %s %s rw - ext4 /dev/sda1 rw\n".formatted(source, place.replace("?", "")));
+      table.append(
+          "2 1 8:1 %s %s rw - ext4 /dev/sda1 rw\n".formatted(source, place.replace("?", "")));
     }
     write("proc/self/mountinfo", table.toString());
   }
