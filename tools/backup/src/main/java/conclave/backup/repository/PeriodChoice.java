@@ -1,6 +1,7 @@
 package conclave.backup.repository;
 
 import conclave.admin.text.Moment;
+import conclave.backup.store.UnreadableFileException;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.TxnHeader;
@@ -91,7 +92,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
     return period.untilMs() - TimeSearch.MOST_SKEW_MS > limitMs;
   }
 
-  /** A damaged log is skipped if the time has been passed before it. */
+  /** A log that is damaged or can't be read is skipped if the time has been passed before it. */
   private void scan(BackupFile log, long timeMs, TimeSearch search) throws IOException {
     if (log.timeMs() <= timeMs) {
       search.add(log.lastZxid(), log.timeMs());
@@ -104,7 +105,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
             TxnHeader header = LoggedTxn.read(new JuteReader(body)).header();
             search.add(header.zxid(), header.timeMs());
           });
-    } catch (DamagedFileException e) {
+    } catch (DamagedFileException | UnreadableFileException e) {
       Index current = repository.index();
       if (!current.lists(log)) {
         // Another process has merged the file into a larger one.
@@ -117,7 +118,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
       }
       if (!(search.result() instanceof TimeSearch.Found found)
           || found.nextZxid() > log.lastZxid()) {
-        throw RepositoryArchive.refusalOfLog(e);
+        throw e instanceof DamagedFileException ? RepositoryArchive.refusalOfLog(e) : e;
       }
       LOG.warn("{} It isn't checked for jumps of the clock.", e.getMessage());
     }

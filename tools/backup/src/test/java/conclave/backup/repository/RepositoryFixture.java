@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.admin.text.Moment;
 import conclave.backup.FakeSource;
 import conclave.history.HistoryException;
+import conclave.protocol.JuteReader;
+import conclave.protocol.LoggedTxn;
 import conclave.state.Lineage;
 import conclave.state.StateMachine;
 import java.io.IOException;
@@ -48,14 +50,16 @@ abstract class RepositoryFixture {
         byte[] snapshot = from.snapshot();
         out.snapshot(snapshot, 0, snapshot.length);
       }
+      long timeMs = lastZxid;
       for (long zxid = afterZxid + 1; zxid <= lastZxid; zxid++) {
         out.transaction(from.body(zxid));
+        timeMs =
+            Math.max(timeMs, LoggedTxn.read(new JuteReader(from.body(zxid))).header().timeMs());
       }
       Branch branch =
           new Branch(1, 0, 0, 0, new Head(Lineage.NONE.at(lastZxid), 0, 0, 0, List.of()));
       LocalFile file =
-          out.finish(
-              branch, isCopy ? BackupFile.COPY : BackupFile.RECEIVED_LOG, lastZxid, lastZxid);
+          out.finish(branch, isCopy ? BackupFile.COPY : BackupFile.RECEIVED_LOG, timeMs, lastZxid);
       repository.add(file);
       return file.label().file();
     }
