@@ -8,6 +8,7 @@ import conclave.backup.repository.LocalFile;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
 import conclave.protocol.Zxid;
+import conclave.server.loop.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,8 @@ public final class ContinuousBackup {
   private final Source source;
   private final Repository repository;
   private final FollowOptions options;
-  private final long startedMs = System.currentTimeMillis();
+  private final long startedMs;
+  private final Clock clock;
   private final Outage sourceOutage = new Outage("Reading the source");
   private final Outage storeOutage = new Outage("Writing to the repository");
   private final Outage upkeepOutage = new Outage("A new copy, a merge or the retention");
@@ -48,6 +50,13 @@ public final class ContinuousBackup {
   private volatile int followed;
 
   public ContinuousBackup(Source source, Repository repository, FollowOptions options) {
+    this(source, repository, options, Clock.SYSTEM);
+  }
+
+  public ContinuousBackup(
+      Source source, Repository repository, FollowOptions options, Clock clock) {
+    this.clock = clock;
+    this.startedMs = clock.wallMs();
     this.source = source;
     this.repository = repository;
     this.options = options;
@@ -79,7 +88,7 @@ public final class ContinuousBackup {
     }
     try (Spool spool = new Spool(options.spool(), repository, index.repositoryId())) {
       Uploader uploads = new Uploader(repository, index, options.interval(), storeOutage);
-      Upkeep upkeep = new Upkeep(source, repository, spool, options.keep());
+      Upkeep upkeep = new Upkeep(source, repository, spool, options.keep(), clock);
       Reception reception =
           new Reception(spool, uploads, upkeep, index.currentBranch().orElse(null));
       for (LocalFile file : spool.recover()) {
@@ -161,7 +170,7 @@ public final class ContinuousBackup {
   private void keepUp(Upkeep upkeep, Uploader uploads) throws InterruptedException {
     while (isRunning()) {
       try {
-        upkeep.step(uploads.stored(), followed, System.currentTimeMillis());
+        upkeep.step(uploads.stored(), followed, clock.wallMs());
         upkeepOutage.succeeded();
         pause(options.interval());
       } catch (IOException e) {
@@ -179,8 +188,7 @@ public final class ContinuousBackup {
     long completeMs = uploads == null ? 0 : uploads.completeMs();
     return switch (metric) {
       case LAG_SECONDS ->
-          Math.max(0, System.currentTimeMillis() - (completeMs == 0 ? startedMs : completeMs))
-              / 1000.0;
+          Math.max(0, clock.wallMs() - (completeMs == 0 ? startedMs : completeMs)) / 1000.0;
       case CONNECTED -> followed == 0 ? 0 : 1;
       case STORED_ZXID ->
           uploads == null
@@ -255,7 +263,9 @@ public final class ContinuousBackup {
 
     private void read() throws IOException {
       Source.End end =
-          branch == null ? Source.End.MISSED : Recorder.resume(source, branch, true, spool, this);
+          branch == null
+              ? Source.End.MISSED
+              : Recorder.resume(source, branch, true, spool, clock, this);
       followed = 0;
       if (end != Source.End.DONE) {
         int diverged = branch != null && end == Source.End.DIVERGED ? branch.number() : 0;
@@ -264,6 +274,7 @@ public final class ContinuousBackup {
             source,
             (head, lineage) -> announce(choice.of(head, lineage), choice.index()),
             spool,
+            clock,
             this);
       }
     }

@@ -9,6 +9,7 @@ import conclave.history.Archive;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Zxid;
+import conclave.server.loop.Clock;
 import conclave.state.CommitMark;
 import conclave.state.Lineage;
 import conclave.state.Restore;
@@ -53,6 +54,7 @@ final class Recorder implements Source.Receiver {
   }
 
   private final Spool spool;
+  private final Clock clock;
   private final Output output;
   private final Placement placement;
   private final HeadTracker history = new HeadTracker();
@@ -70,16 +72,18 @@ final class Recorder implements Source.Receiver {
   private boolean isUpToDate;
   private Source.@Nullable End end;
 
-  private Recorder(Spool spool, Output output, Placement placement) {
+  private Recorder(Spool spool, Clock clock, Output output, Placement placement) {
     this.spool = spool;
+    this.clock = clock;
     this.output = output;
     this.placement = placement;
   }
 
   /** Records a copy, and then logs for as long as the output wants them. */
-  static Source.End copy(Source source, Placement placement, Spool spool, Output output)
+  static Source.End copy(
+      Source source, Placement placement, Spool spool, Clock clock, Output output)
       throws IOException {
-    Recorder recorder = new Recorder(spool, output, placement);
+    Recorder recorder = new Recorder(spool, clock, output, placement);
     Source.End end = recorder.run(source, Source.SNAPSHOT);
     if (end != Source.End.DONE && recorder.branch == null) {
       throw new IOException("the transactions after the snapshot have a gap");
@@ -94,13 +98,13 @@ final class Recorder implements Source.Receiver {
    *     it has the same history
    */
   static Source.End resume(
-      Source source, Branch branch, boolean needsProof, Spool spool, Output output)
+      Source source, Branch branch, boolean needsProof, Spool spool, Clock clock, Output output)
       throws IOException {
     Head head = branch.head();
     if (needsProof && head.fingerprint() == 0) {
       return Source.End.MISSED;
     }
-    Recorder recorder = new Recorder(spool, output, (copy, lineage) -> branch);
+    Recorder recorder = new Recorder(spool, clock, output, (copy, lineage) -> branch);
     recorder.branch = branch;
     recorder.history.begin(head);
     recorder.awaitedFingerprint = needsProof ? head.fingerprint() : 0;
@@ -170,7 +174,7 @@ final class Recorder implements Source.Receiver {
   private void append(byte[] body) throws IOException {
     if (file == null) {
       file = spool.newFile(history.zxid());
-      fileBeganNanos = System.nanoTime();
+      fileBeganNanos = clock.nanos();
       lastTimeMs = 0;
     }
     try {
@@ -195,7 +199,7 @@ final class Recorder implements Source.Receiver {
         throw new IOException("the leader sent no snapshot");
       }
       branch = placement.of(history.head(), history.lineage());
-      finish(BackupFile.COPY, Math.max(lastTimeMs, System.currentTimeMillis()));
+      finish(BackupFile.COPY, Math.max(lastTimeMs, clock.wallMs()));
     }
     isUpToDate = true;
     finishLog();
@@ -216,8 +220,7 @@ final class Recorder implements Source.Receiver {
   public boolean tick() throws IOException {
     if (isUpToDate
         && file != null
-        && output.isLogDue(
-            Duration.ofNanos(System.nanoTime() - fileBeganNanos), file.contentBytes())) {
+        && output.isLogDue(Duration.ofNanos(clock.nanos() - fileBeganNanos), file.contentBytes())) {
       finishLog();
     }
     return end == null && output.wantsMore(isUpToDate);

@@ -6,6 +6,7 @@ import conclave.backup.repository.Label;
 import conclave.backup.repository.LocalFile;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
+import conclave.server.loop.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,16 +31,28 @@ public final class SingleCopy {
   public static Label take(
       Source source, Repository repository, @Nullable Path spoolDirectory, boolean acceptsForeign)
       throws IOException {
+    return take(source, repository, spoolDirectory, acceptsForeign, Clock.SYSTEM);
+  }
+
+  /** Takes the copy, with the time of another clock. */
+  public static Label take(
+      Source source,
+      Repository repository,
+      @Nullable Path spoolDirectory,
+      boolean acceptsForeign,
+      Clock clock)
+      throws IOException {
     Index index = repository.openOrCreate();
     try (Spool spool = new Spool(spoolDirectory, repository, index.repositoryId());
-        LocalFile copy = record(source, new BranchChoice(index, 0, acceptsForeign)::of, spool)) {
+        LocalFile copy =
+            record(source, new BranchChoice(index, 0, acceptsForeign)::of, spool, clock)) {
       repository.add(copy);
       return copy.label();
     }
   }
 
   /** Writes a copy to the spool. An election or a purge may interrupt an attempt. */
-  static LocalFile record(Source source, Recorder.Placement placement, Spool spool)
+  static LocalFile record(Source source, Recorder.Placement placement, Spool spool, Clock clock)
       throws IOException {
     List<LocalFile> copies = new ArrayList<>();
     for (int attempt = 1; copies.isEmpty(); attempt++) {
@@ -48,6 +61,7 @@ public final class SingleCopy {
             source,
             placement,
             spool,
+            clock,
             file -> {
               if (file.label().file().isCopy()) {
                 copies.add(file);

@@ -11,6 +11,7 @@ import conclave.backup.repository.Pruning;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
 import conclave.protocol.Zxid;
+import conclave.server.loop.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,13 +42,15 @@ final class Upkeep {
   private final Repository repository;
   private final Spool spool;
   private final @Nullable Duration keep;
+  private final Clock clock;
   private final Merging merging;
   private final AtomicReference<@Nullable Branch> beforeGap = new AtomicReference<>();
   private boolean isFileLost;
   private long nextPruneMs;
   private long nextCheckMs;
 
-  Upkeep(Source source, Repository repository, Spool spool, @Nullable Duration keep) {
+  Upkeep(Source source, Repository repository, Spool spool, @Nullable Duration keep, Clock clock) {
+    this.clock = clock;
     this.source = source;
     this.repository = repository;
     this.spool = spool;
@@ -103,7 +106,7 @@ final class Upkeep {
   private void closeGap(Branch old) throws IOException {
     List<LocalFile> logs = new ArrayList<>();
     try {
-      if (Recorder.resume(source, old, false, spool, logs::add) != Source.End.DONE) {
+      if (Recorder.resume(source, old, false, spool, clock, logs::add) != Source.End.DONE) {
         LOG.warn(
             "The backup has a gap from {} to the new copy: the source no longer sends those transactions",
             Zxid.hex(old.head().zxid()));
@@ -160,7 +163,7 @@ final class Upkeep {
           }
           return branch.at(head);
         };
-    try (LocalFile copy = SingleCopy.record(source, sameBranch, spool)) {
+    try (LocalFile copy = SingleCopy.record(source, sameBranch, spool, clock)) {
       repository.add(copy);
       LOG.info("Stored {}", copy.label().file().name());
     }

@@ -17,6 +17,7 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
+import conclave.server.loop.Clock;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -75,7 +76,7 @@ class ObserverProtocolTest {
       assertThatThrownBy(
               () ->
                   Recorder.copy(
-                      leader, new BranchChoice(index, 0, false)::of, spool, repository::add))
+                      leader, new BranchChoice(index, 0, false)::of, spool, Clock.SYSTEM, repository::add))
           .isInstanceOf(IOException.class);
     }
     return repository;
