@@ -12,6 +12,9 @@ public record LearnerInfo(long serverId, int protocolVersion, long configVersion
   /** ZAB 1.0: the leader answers with LEADERINFO. */
   public static final int PROTOCOL_VERSION = 0x10000;
 
+  /** Backups have this id or a lower one. Observers without an id count down from -1. */
+  public static final long HIGHEST_BACKUP_ID = -1_000;
+
   private static final int LENGTH = 28;
 
   public byte[] toBytes() {

@@ -341,6 +341,7 @@ final class ServerStatus implements ServerView {
             of.syncedNonVotingFollowers(),
             of.silentVoters(),
             of.syncedObservers(),
+            of.attachedBackups(),
             of.pendingSyncs(),
             of.lastProposalBytes(),
             of.minProposalBytes(),

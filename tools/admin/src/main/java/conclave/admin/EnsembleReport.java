@@ -202,11 +202,25 @@ public record EnsembleReport(
     String step = NextStep.of(servers);
     return out
         + "\n"
+        + backups()
         + identities().text()
         + sentence()
         + "\n"
         + (step == null ? "" : step + "\n")
         + keys();
+  }
+
+  /** Returns the number of backups that follow the leader; null if it doesn't report that. */
+  private @Nullable Long attachedBackups() {
+    long count = leader == null ? -1 : leader.monitored("attached_backups");
+    return count < 0 ? null : count;
+  }
+
+  private String backups() {
+    Long count = attachedBackups();
+    return count == null
+        ? ""
+        : "Continuous backups: " + (count == 0 ? "none" : count) + " attached.\n";
   }
 
   private IdentityReport identities() {
@@ -361,6 +375,10 @@ public record EnsembleReport(
                 verdict().fields(),
                 "etcd",
                 keysAsJson()));
+    Long backups = attachedBackups();
+    if (backups != null) {
+      fields.put("attached_backups", backups);
+    }
     String step = NextStep.of(servers);
     if (step != null) {
       fields.put("next_step", step);

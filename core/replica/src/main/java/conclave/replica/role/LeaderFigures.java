@@ -1,6 +1,7 @@
 package conclave.replica.role;
 
 import conclave.consensus.LearnerView;
+import conclave.protocol.LearnerInfo;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,12 @@ public final class LeaderFigures {
 
   public int syncedObservers() {
     return observerIds().size();
+  }
+
+  /** The backups among {@link #syncedObservers}. One backup may have several connections. */
+  public int attachedBackups() {
+    return (int)
+        observerIds().stream().filter(id -> id <= LearnerInfo.HIGHEST_BACKUP_ID).distinct().count();
   }
 
   /** Server ids of synchronised observers. */

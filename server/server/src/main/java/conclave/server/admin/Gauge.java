@@ -67,6 +67,7 @@ public enum Gauge implements Metric {
   SYNCED_NON_VOTING_FOLLOWERS("leader: synchronised followers without a vote"),
   SILENT_VOTERS("leader: synchronised voters that have stopped answering heartbeats"),
   SYNCED_OBSERVERS("leader, or follower with observerMasterPort: synchronised observers"),
+  ATTACHED_BACKUPS("leader: backups that receive its transactions"),
   PENDING_SYNCS("leader: sync requests that wait"),
   LAST_PROPOSAL_SIZE("leader: bytes of the last proposal"),
   MIN_PROPOSAL_SIZE("leader: bytes of the smallest proposal"),

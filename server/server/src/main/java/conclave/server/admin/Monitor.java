@@ -63,6 +63,7 @@ public final class Monitor {
       sink.gauge(Gauge.MAX_PROPOSAL_SIZE, leader.maxProposalBytes());
       sink.gauge(Gauge.MIN_PROPOSAL_SIZE, leader.minProposalBytes());
       sink.gauge(Gauge.SILENT_VOTERS, leader.silentVoters());
+      sink.gauge(Gauge.ATTACHED_BACKUPS, leader.attachedBackups());
     }
     sink.gauge(Gauge.CUT_OFF, view.isCutOff() ? 1 : 0);
     sink.gauge(Gauge.LEADER_TIMEOUT_MS, view.leaderTimeoutMs());

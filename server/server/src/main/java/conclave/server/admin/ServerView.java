@@ -134,6 +134,7 @@ public interface ServerView {
       int syncedNonVotingFollowers,
       int silentVoters,
       int syncedObservers,
+      int attachedBackups,
       int pendingSyncs,
       int lastProposalBytes,
       int minProposalBytes,

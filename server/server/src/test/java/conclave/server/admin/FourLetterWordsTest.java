@@ -152,7 +152,7 @@ class FourLetterWordsTest {
 
   @Test
   void srvrOfALeaderHasProposalSizes() {
-    server.member = member(new ServerView.LeaderView(3, 2, 0, 2, 1, 0, 48, 44, 105, 2775));
+    server.member = member(new ServerView.LeaderView(3, 2, 0, 2, 1, 1, 0, 48, 44, 105, 2775));
     assertThat(answer("srvr")).endsWith("Node count: 11\nProposal sizes last/min/max: 48/44/105\n");
     server.member = member(null);
     assertThat(answer("srvr")).endsWith("Node count: 11\n");
@@ -171,14 +171,15 @@ class FourLetterWordsTest {
 
   @Test
   void mntrOfAMemberHasTheEnsemblesMetrics() {
-    server.member = member(new ServerView.LeaderView(3, 2, 0, 2, 1, 0, 48, 44, 105, 2775));
+    server.member = member(new ServerView.LeaderView(3, 2, 0, 2, 1, 1, 0, 48, 44, 105, 2775));
     assertThat(answer("mntr"))
         .contains(
             "zk_peer_state\tleading - broadcast\nzk_quorum_size\t3\n"
                 + "zk_ensemble_conflicts\t0\nzk_leader_uptime\t2775\n"
                 + "zk_learners\t3\nzk_synced_followers\t2\nzk_synced_non_voting_followers\t0\n"
                 + "zk_synced_observers\t1\nzk_pending_syncs\t0\nzk_last_proposal_size\t48\n"
-                + "zk_max_proposal_size\t105\nzk_min_proposal_size\t44\nzk_silent_voters\t2\n");
+                + "zk_max_proposal_size\t105\nzk_min_proposal_size\t44\nzk_silent_voters\t2\n"
+                + "zk_attached_backups\t1\n");
     server.member = member(null);
     assertThat(answer("mntr"))
         .contains("zk_quorum_size\t3\nzk_ensemble_conflicts\t0\nzk_observer_master_id\t3\n")
