@@ -152,6 +152,18 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The backup of {{ $labels.job }} doesn't run, or Prometheus can't reach it."
+      - alert: BackupUnverified
+        expr: conclave_backup_unverified_seconds > 6 * 3600
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} hasn't read its latest backup back intact for six hours."
+      - alert: BackupLostFiles
+        # The first round of reading back may end before the first scrape.
+        expr: increase(conclave_backup_losses_total[1d]) > 0 or (conclave_backup_losses_total > 0 unless conclave_backup_losses_total offset 1h)
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has found files of its backup missing, damaged or unreadable."
       - alert: BackupUpkeepFailing
         expr: increase(conclave_backup_upkeep_errors_total[3h]) > 2
         for: 5m

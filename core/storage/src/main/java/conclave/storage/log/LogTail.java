@@ -25,6 +25,7 @@ public final class LogTail {
   private long lastZxid;
   private @Nullable Cursor cursor;
   private boolean isAtEnd;
+  private boolean isBehind;
 
   /** The last entry that was read. Finding it again proves that the file wasn't replaced. */
   private record Cursor(long log, long offset, long zxid, long timeMs) {}
@@ -38,6 +39,11 @@ public final class LogTail {
   /** Whether the last call of {@link #next} found neither an entry nor a part of one. */
   public boolean isAtEnd() {
     return isAtEnd;
+  }
+
+  /** Whether the last call of {@link #next} stopped before the end of the newest file. */
+  public boolean isBehind() {
+    return isBehind;
   }
 
   /**
@@ -56,10 +62,12 @@ public final class LogTail {
       throw missing();
     }
     isAtEnd = true;
+    isBehind = false;
     for (long log : logs) {
       List<byte[]> entries = log < first ? List.of() : read(log, snapshots);
       if (!entries.isEmpty()) {
         isAtEnd = false;
+        isBehind |= logs.stream().anyMatch(later -> later > log);
         try (DiskFile file = disk.openForRead(options.logFile(log))) {
           file.force(false);
         }
@@ -105,6 +113,7 @@ public final class LogTail {
         }
         cursor = cursorAt(log, scanner);
       }
+      isBehind = bytes >= BATCH_BYTES;
       isAtEnd = scanner.isAtUnwrittenSpace();
     }
     return entries;

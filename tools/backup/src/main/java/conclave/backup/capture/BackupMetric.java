@@ -6,14 +6,17 @@ import conclave.http.Metric;
 public enum BackupMetric implements Metric {
   LAG_SECONDS("Time since the last moment up to which the repository has every transaction"),
   CONNECTED("1 while transactions are received from the source"),
+  SOURCE_REFUSED("1 while the source is refused, as another ensemble is"),
   STORED_ZXID("The last transaction in the repository"),
   SPOOL_BYTES("Size of the files that wait for their upload"),
   REPOSITORY_BYTES("Size of all copies and logs in the repository"),
   LAST_COPY_TIMESTAMP_SECONDS("Time of the latest copy"),
   PERIODS("Periods that can be restored; each gap or branch adds one"),
+  UNVERIFIED_SECONDS("Time since the latest copy and its logs were read back intact"),
+  LOSSES_TOTAL("Files found missing, damaged or unreadable, and emptied buckets"),
   SOURCE_ERRORS_TOTAL("Failed or lost connections to the source"),
   STORE_ERRORS_TOTAL("Failed uploads"),
-  UPKEEP_ERRORS_TOTAL("Failures of a periodic copy, a merge or the retention");
+  UPKEEP_ERRORS_TOTAL("Failures of a periodic copy, a merge, reading back or the retention");
 
   private final String help;
 

@@ -3,8 +3,10 @@ package conclave.backup.capture;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Branch;
 import conclave.backup.repository.BranchChoice;
+import conclave.backup.repository.DamagedFileException;
 import conclave.backup.repository.Index;
 import conclave.backup.repository.LocalFile;
+import conclave.backup.repository.NoRepositoryException;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
 import conclave.protocol.Zxid;
@@ -41,13 +43,18 @@ public final class ContinuousBackup {
   private final Clock clock;
   private final Outage sourceOutage = new Outage("Reading the source");
   private final Outage storeOutage = new Outage("Writing to the repository");
-  private final Outage upkeepOutage = new Outage("A new copy, a merge or the retention");
+  private final Outage upkeepOutage = new Outage("The upkeep of the repository");
+  private final Losses losses = new Losses();
+  private final ReadBack readBack;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile @Nullable Throwable failure;
   private volatile @Nullable Uploader uploader;
 
   /** The branch that is being received; 0 while the source is away. */
   private volatile int followed;
+
+  /** Whether the source was refused, and hasn't been followed since. */
+  private volatile boolean isRefused;
 
   public ContinuousBackup(Source source, Repository repository, FollowOptions options) {
     this(source, repository, options, Clock.SYSTEM);
@@ -56,7 +63,8 @@ public final class ContinuousBackup {
   public ContinuousBackup(
       Source source, Repository repository, FollowOptions options, Clock clock) {
     this.clock = clock;
-    this.startedMs = clock.wallMs();
+    this.startedMs = clock.monotonicMs();
+    this.readBack = new ReadBack(repository, clock, losses);
     this.source = source;
     this.repository = repository;
     this.options = options;
@@ -78,43 +86,42 @@ public final class ContinuousBackup {
   /**
    * Follows the source. Call once.
    *
-   * @throws RefusedBackupException if the repository has another ensemble or key, or a damaged
-   *     index
+   * @throws RefusedBackupException if the repository has another key, or if the source is refused
+   *     before it was ever followed. Every other failure is retried
    */
   public void run() throws IOException, InterruptedException {
-    Index index = awaitRepository();
-    if (index == null) {
-      return;
-    }
-    try (Spool spool = new Spool(options.spool(), repository, index.repositoryId())) {
-      Uploader uploads = new Uploader(repository, index, options.interval(), storeOutage);
-      Upkeep upkeep = new Upkeep(source, repository, spool, options.keep(), clock);
-      Reception reception =
-          new Reception(spool, uploads, upkeep, index.currentBranch().orElse(null));
-      for (LocalFile file : spool.recover()) {
-        reception.recovered(file);
+    try (Spool spool = Spool.open(options.spool(), repository)) {
+      List<LocalFile> waiting = spool.recover();
+      Index index = awaitRepository(spool, waiting);
+      if (index != null) {
+        follow(spool, waiting, index);
       }
-      uploader = uploads;
-      Thread uploading = start("conclave-backup-upload", uploads::run);
-      Thread keeping = start("conclave-backup-upkeep", () -> keepUp(upkeep, uploads));
-      try {
-        reception.run();
-      } finally {
-        stop();
-        uploads.end();
-        keeping.interrupt();
-        uploading.join(STOP_LIMIT.toMillis());
-        keeping.join(STOP_LIMIT.toMillis());
-      }
-      reportEnd(uploads.queuedBytes());
     }
   }
 
-  private void reportEnd(long queuedBytes) throws IOException {
-    Throwable cause = failure;
-    if (cause instanceof IOException e) {
-      throw e;
+  private void follow(Spool spool, List<LocalFile> waiting, Index index)
+      throws IOException, InterruptedException {
+    Uploader uploads = new Uploader(repository, index, options, clock, storeOutage, losses);
+    Upkeep upkeep = new Upkeep(source, repository, spool, options.keep(), clock, readBack);
+    Reception reception = new Reception(spool, uploads, index.currentBranch().orElse(null));
+    waiting.forEach(reception::recovered);
+    uploader = uploads;
+    Thread uploading = start("conclave-backup-upload", uploads::run);
+    Thread keeping = start("conclave-backup-upkeep", () -> keepUp(upkeep, uploads, reception));
+    try {
+      reception.run();
+    } finally {
+      stop();
+      uploads.end();
+      keeping.interrupt();
+      uploading.join(STOP_LIMIT.toMillis());
+      keeping.join(STOP_LIMIT.toMillis());
     }
+    reportEnd(uploads.queuedBytes(), spool);
+  }
+
+  private void reportEnd(long queuedBytes, Spool spool) throws IOException {
+    Throwable cause = failure;
     if (cause instanceof Error e) {
       throw e;
     }
@@ -124,26 +131,32 @@ public final class ContinuousBackup {
     if (queuedBytes > 0) {
       throw new IOException(
           queuedBytes
-              + " bytes were not uploaded"
-              + (options.spool() == null ? "" : "; they stay in the spool for the next start"));
+              + " bytes were not uploaded; they stay in the spool "
+              + spool
+              + " for the next start");
     }
   }
 
-  private @Nullable Index awaitRepository() throws RefusedBackupException, InterruptedException {
+  private @Nullable Index awaitRepository(Spool spool, List<LocalFile> waiting)
+      throws IOException, InterruptedException {
     while (isRunning()) {
       try {
-        return repository.openOrCreate();
-      } catch (RefusedBackupException e) {
-        throw e;
+        spool.attach(waiting);
+        AbandonedSpools.drain(repository, spool);
+        return spool.attach(waiting);
       } catch (IOException e) {
-        pause(storeOutage.failed(e, STORE_RETRY_STEP));
+        boolean mayPass = e instanceof DamagedFileException || e instanceof NoRepositoryException;
+        if (e instanceof RefusedBackupException && !mayPass) {
+          throw e;
+        }
+        pause(storeOutage.failed(e, options.paced(STORE_RETRY_STEP)));
       }
     }
     return null;
   }
 
   private interface Task {
-    void run() throws IOException, InterruptedException;
+    void run() throws InterruptedException;
   }
 
   private Thread start(String name, Task task) {
@@ -154,7 +167,7 @@ public final class ContinuousBackup {
                 task.run();
               } catch (InterruptedException stopping) {
                 // Only a stop interrupts these threads.
-              } catch (IOException | RuntimeException | Error e) {
+              } catch (RuntimeException | Error e) {
                 if (isRunning()) {
                   failure = e;
                 }
@@ -167,15 +180,16 @@ public final class ContinuousBackup {
     return thread;
   }
 
-  private void keepUp(Upkeep upkeep, Uploader uploads) throws InterruptedException {
+  private void keepUp(Upkeep upkeep, Uploader uploads, Upkeep.SourceState state)
+      throws InterruptedException {
     while (isRunning()) {
       try {
-        upkeep.step(uploads.stored(), followed, clock.wallMs());
+        upkeep.step(uploads.progress(), state);
         upkeepOutage.succeeded();
         pause(options.interval());
       } catch (IOException e) {
         if (isRunning()) {
-          pause(upkeepOutage.failed(e, COPY_RETRY_STEP));
+          pause(upkeepOutage.failed(e, options.paced(COPY_RETRY_STEP)));
         }
       }
     }
@@ -184,22 +198,21 @@ public final class ContinuousBackup {
   /** Returns the current value of a metric. Any thread. */
   public Number value(BackupMetric metric) {
     Uploader uploads = uploader;
-    List<BackupFile> files = uploads == null ? List.of() : uploads.stored().files();
-    long completeMs = uploads == null ? 0 : uploads.completeMs();
+    Progress progress = uploads == null ? Progress.NONE : uploads.progress();
     return switch (metric) {
       case LAG_SECONDS ->
-          Math.max(0, clock.wallMs() - (completeMs == 0 ? startedMs : completeMs)) / 1000.0;
+          (uploads == null ? clock.monotonicMs() - startedMs : uploads.lagMs()) / 1000.0;
       case CONNECTED -> followed == 0 ? 0 : 1;
-      case STORED_ZXID ->
-          uploads == null
-              ? 0
-              : uploads.stored().currentBranch().map(branch -> branch.head().zxid()).orElse(0L);
+      case SOURCE_REFUSED -> isRefused ? 1 : 0;
+      case STORED_ZXID -> progress.lastFile().map(BackupFile::lastZxid).orElse(0L);
       case SPOOL_BYTES -> uploads == null ? 0 : uploads.queuedBytes();
-      case REPOSITORY_BYTES -> files.stream().mapToLong(BackupFile::storedBytes).sum();
+      case REPOSITORY_BYTES ->
+          progress.index().files().stream().mapToLong(BackupFile::storedBytes).sum();
       case LAST_COPY_TIMESTAMP_SECONDS ->
-          files.stream().filter(BackupFile::isCopy).mapToLong(BackupFile::timeMs).max().orElse(0)
-              / 1000;
-      case PERIODS -> uploads == null ? 0 : uploads.stored().periods().size();
+          progress.lastCopy().map(BackupFile::timeMs).orElse(0L) / 1000;
+      case PERIODS -> progress.index().periods().size();
+      case UNVERIFIED_SECONDS -> readBack.unverifiedMs() / 1000;
+      case LOSSES_TOTAL -> losses.total();
       case SOURCE_ERRORS_TOTAL -> sourceOutage.total();
       case STORE_ERRORS_TOTAL -> storeOutage.total();
       case UPKEEP_ERRORS_TOTAL -> upkeepOutage.total();
@@ -207,11 +220,9 @@ public final class ContinuousBackup {
   }
 
   /** The state of the thread that reads the source. */
-  private final class Reception implements Recorder.Output {
+  private final class Reception implements Recorder.Output, Upkeep.SourceState {
     private final Spool spool;
     private final Uploader uploads;
-    private final Upkeep upkeep;
-    private boolean acceptsForeign = options.acceptsForeign();
 
     /** Has the end of the last complete file as its head. */
     private @Nullable Branch branch;
@@ -219,15 +230,16 @@ public final class ContinuousBackup {
     /** Whether a snapshot has begun, and isn't in the spool yet. */
     private boolean isCopying;
 
-    Reception(Spool spool, Uploader uploads, Upkeep upkeep, @Nullable Branch branch) {
+    private volatile boolean hasFollowed;
+
+    Reception(Spool spool, Uploader uploads, @Nullable Branch branch) {
       this.spool = spool;
       this.uploads = uploads;
-      this.upkeep = upkeep;
       this.branch = branch;
     }
 
     void recovered(LocalFile file) {
-      uploads.add(file);
+      uploads.addRecovered(file);
       Branch next = file.label().branch();
       if (branch == null
           || next.number() != branch.number()
@@ -241,11 +253,18 @@ public final class ContinuousBackup {
         try {
           awaitSpace();
           read();
-        } catch (RefusedBackupException e) {
-          throw e;
         } catch (IOException e) {
           followed = 0;
-          pause(sourceOutage.failed(e, isCopying ? COPY_RETRY_STEP : SOURCE_RETRY_STEP));
+          if (e instanceof RefusedBackupException) {
+            isRefused = true;
+            if (!hasFollowed) {
+              throw e;
+            }
+          }
+          boolean isCostly = isCopying || e instanceof RefusedBackupException;
+          pause(
+              sourceOutage.failed(
+                  e, isCostly ? options.paced(COPY_RETRY_STEP) : SOURCE_RETRY_STEP));
         }
         followed = 0;
         isCopying = false;
@@ -269,7 +288,9 @@ public final class ContinuousBackup {
       followed = 0;
       if (end != Source.End.DONE) {
         int diverged = branch != null && end == Source.End.DIVERGED ? branch.number() : 0;
-        BranchChoice choice = new BranchChoice(uploads.expected(), diverged, acceptsForeign);
+        BranchChoice choice =
+            new BranchChoice(
+                uploads.expected(), diverged, options.acceptsForeign() && !hasFollowed);
         Recorder.copy(
             source,
             (head, lineage) -> announce(choice.of(head, lineage), choice.index()),
@@ -280,14 +301,22 @@ public final class ContinuousBackup {
     }
 
     private Branch announce(Branch chosen, Index known) {
-      Branch old = known.branch(chosen.number()).orElse(null);
       LOG.info("Took a copy at {}", Zxid.hex(chosen.head().zxid()));
-      if (old == null && chosen.number() > 1) {
+      if (known.branch(chosen.number()).isEmpty() && chosen.number() > 1) {
         LOG.warn("The source doesn't continue the stored history. {} begins.", chosen.text());
-      } else if (old != null && old.head().zxid() < chosen.head().zxid()) {
-        upkeep.closeGapAfter(old);
       }
       return chosen;
+    }
+
+    @Override
+    public int followed() {
+      return followed;
+    }
+
+    /** A full spool keeps the source from being read, and only pruning may free the store. */
+    @Override
+    public boolean forbidsPruning() {
+      return isRefused || !(hasFollowed || uploads.exceeds(options.spoolBytes() / 2));
     }
 
     @Override
@@ -305,7 +334,8 @@ public final class ContinuousBackup {
     @Override
     public void following(Branch current) {
       followed = current.number();
-      acceptsForeign = false;
+      hasFollowed = true;
+      isRefused = false;
       sourceOutage.succeeded();
       LOG.info(
           "Following after {} into branch {} of {}",

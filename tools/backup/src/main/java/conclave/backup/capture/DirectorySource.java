@@ -2,9 +2,7 @@ package conclave.backup.capture;
 
 import conclave.backup.repository.RefusedBackupException;
 import conclave.history.DataDirectory;
-import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
-import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
 import conclave.state.StateMachine;
 import conclave.storage.DamagedException;
@@ -27,7 +25,6 @@ public record DirectorySource(DataDirectory files) implements Source {
     try {
       LogTail log =
           files.tail(afterZxid == SNAPSHOT ? send(files.newestSnapshot(), receiver) : afterZxid);
-      long beganMs = System.currentTimeMillis();
       boolean isUpToDate = false;
       while (receiver.tick()) {
         long nowMs = System.currentTimeMillis();
@@ -35,11 +32,7 @@ public record DirectorySource(DataDirectory files) implements Source {
         for (byte[] entry : entries) {
           receiver.transaction(entry);
         }
-        long reachedMs =
-            entries.isEmpty()
-                ? nowMs
-                : LoggedTxn.read(new JuteReader(entries.get(entries.size() - 1))).header().timeMs();
-        if (!isUpToDate && (entries.isEmpty() || reachedMs >= beganMs)) {
+        if (!isUpToDate && !log.isBehind()) {
           if (entries.isEmpty()) {
             files.checkLog();
           }
@@ -48,7 +41,7 @@ public record DirectorySource(DataDirectory files) implements Source {
         } else if (log.isAtEnd()) {
           receiver.completeAt(nowMs);
         }
-        if (nowMs - reachedMs < POLL.toMillis() && receiver.tick()) {
+        if (!log.isBehind() && receiver.tick()) {
           LockSupport.parkNanos(POLL.toNanos());
         }
       }

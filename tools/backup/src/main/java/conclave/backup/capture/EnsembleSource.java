@@ -3,6 +3,7 @@ package conclave.backup.capture;
 import conclave.backup.repository.Failures;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.protocol.HostPort;
+import conclave.protocol.LearnerInfo;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ServerConfig;
@@ -40,7 +41,8 @@ public final class EnsembleSource implements Source {
   private final QuorumDialer dialer;
 
   /** ZooKeeper keeps metrics for each id that it has seen, so all connections use one. */
-  private final long serverId = -ThreadLocalRandom.current().nextLong(1_000, 1_000_000);
+  private final long serverId =
+      LearnerInfo.HIGHEST_BACKUP_ID - ThreadLocalRandom.current().nextLong(999_000);
 
   /** The most likely leader comes first. Guarded by this, like the next two fields. */
   private final List<HostPort> addresses = new ArrayList<>();

@@ -18,4 +18,10 @@ public record FollowOptions(
     @Nullable Duration keep,
     @Nullable Path spool,
     long spoolBytes,
-    boolean acceptsForeign) {}
+    boolean acceptsForeign) {
+
+  /** Shortens a pause between attempts in proportion to an interval below one second. */
+  Duration paced(Duration pause) {
+    return pause.multipliedBy(Math.max(1, Math.min(interval.toMillis(), 1_000))).dividedBy(1_000);
+  }
+}

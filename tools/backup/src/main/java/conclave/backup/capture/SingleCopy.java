@@ -1,7 +1,6 @@
 package conclave.backup.capture;
 
 import conclave.backup.repository.BranchChoice;
-import conclave.backup.repository.Index;
 import conclave.backup.repository.Label;
 import conclave.backup.repository.LocalFile;
 import conclave.backup.repository.RefusedBackupException;
@@ -42,12 +41,45 @@ public final class SingleCopy {
       boolean acceptsForeign,
       Clock clock)
       throws IOException {
-    Index index = repository.openOrCreate();
-    try (Spool spool = new Spool(spoolDirectory, repository, index.repositoryId());
-        LocalFile copy =
-            record(source, new BranchChoice(index, 0, acceptsForeign)::of, spool, clock)) {
-      repository.add(copy);
-      return copy.label();
+    try (Spool spool = Spool.open(spoolDirectory, repository)) {
+      Thread cleaner = new Thread(() -> discard(spool), "conclave-backup-cleanup");
+      Runtime.getRuntime().addShutdownHook(cleaner);
+      try {
+        storeEarlierFiles(repository, spool);
+        BranchChoice choice = new BranchChoice(repository.index(), 0, acceptsForeign);
+        try (LocalFile copy = record(source, choice::of, spool, clock)) {
+          repository.add(copy);
+          return copy.label();
+        }
+      } finally {
+        cancel(cleaner);
+      }
+    }
+  }
+
+  private static void storeEarlierFiles(Repository repository, Spool spool) throws IOException {
+    List<LocalFile> waiting = spool.recover();
+    spool.attach(waiting);
+    AbandonedSpools.drain(repository, spool);
+    for (LocalFile file : waiting) {
+      repository.add(file);
+      file.close();
+    }
+  }
+
+  private static void discard(Spool spool) {
+    try {
+      spool.discard();
+    } catch (IOException e) {
+      // The next backup on this machine deletes the spool.
+    }
+  }
+
+  private static void cancel(Thread hook) {
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException shuttingDown) {
+      // The hook is running.
     }
   }
 

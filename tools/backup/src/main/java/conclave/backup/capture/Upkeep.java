@@ -10,20 +10,22 @@ import conclave.backup.repository.Merging;
 import conclave.backup.repository.Pruning;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
-import conclave.protocol.Zxid;
 import conclave.server.loop.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The slow work beside the log: closing a gap, new copies, merges and the retention. {@link #step}
- * belongs to one thread, and uses connections of its own, so that the log continues meanwhile.
+ * The slow work beside the log: the retention, closing gaps, reading back, merges and new copies.
+ * {@link #step} belongs to one thread, and uses connections of its own, so that the log continues
+ * meanwhile.
  */
 final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(ContinuousBackup.class);
@@ -35,100 +37,124 @@ final class Upkeep {
   private static final Duration LEAST_COPY_AGE = Duration.ofMinutes(5);
 
   private static final Duration MOST_COPY_AGE = Duration.ofDays(1);
-  private static final Duration PRUNE_INTERVAL = Duration.ofHours(1);
-  private static final Duration CHECK_INTERVAL = Duration.ofHours(1);
+  private static final Duration CLEANING_INTERVAL = Duration.ofHours(1);
+
+  /** What the thread that reads the source knows about it. */
+  interface SourceState {
+    /** Returns the branch that is being received; 0 while the source is away. */
+    int followed();
+
+    /** Whether the source is unknown or refused, so that the repository may be all that is left. */
+    boolean forbidsPruning();
+  }
+
+  private interface Task {
+    void run() throws IOException;
+  }
 
   private final Source source;
   private final Repository repository;
   private final Spool spool;
   private final @Nullable Duration keep;
   private final Clock clock;
+  private final CautiousTime time;
   private final Merging merging;
-  private final AtomicReference<@Nullable Branch> beforeGap = new AtomicReference<>();
-  private boolean isFileLost;
-  private long nextPruneMs;
-  private long nextCheckMs;
+  private final GapClosing gaps;
+  private final ReadBack readBack;
+  private final Schedule pruning;
+  private final Schedule draining;
 
-  Upkeep(Source source, Repository repository, Spool spool, @Nullable Duration keep, Clock clock) {
-    this.clock = clock;
+  /** When each copy was taken, in monotonic time, by its id. */
+  private final Map<Long, Long> copiedAtMs = new HashMap<>();
+
+  private boolean isFileLost;
+
+  Upkeep(
+      Source source,
+      Repository repository,
+      Spool spool,
+      @Nullable Duration keep,
+      Clock clock,
+      ReadBack readBack) {
     this.source = source;
     this.repository = repository;
     this.spool = spool;
     this.keep = keep;
-    this.merging = new Merging(repository);
-  }
-
-  /** Asks for the transactions between a branch's old head and its new copy. Any thread. */
-  void closeGapAfter(Branch old) {
-    beforeGap.set(old);
+    this.clock = clock;
+    this.readBack = readBack;
+    time = new CautiousTime(clock, keep == null ? Duration.ZERO : keep);
+    merging = new Merging(repository);
+    gaps = new GapClosing(source, repository, spool, clock);
+    pruning =
+        new Schedule(
+            clock,
+            keep != null && keep.compareTo(CLEANING_INTERVAL) < 0 ? keep : CLEANING_INTERVAL);
+    draining = new Schedule(clock, CLEANING_INTERVAL);
+    draining.postpone();
   }
 
   /**
-   * Does the work that is due.
+   * Does the work that is due. A task that fails doesn't hold up the others.
    *
-   * @param recent an index that may be outdated; it saves requests while there is no work
-   * @param followed the branch that is being received; 0 while the source is away
+   * @param progress its index may be outdated; it saves requests while there is no work
    */
-  void step(Index recent, int followed, long nowMs) throws IOException {
+  void step(Progress progress, SourceState state) throws IOException {
+    BooleanSupplier isFollowing = () -> state.followed() == progress.branch();
+    List<Task> tasks = new ArrayList<>();
     // Pruning comes first, because it may free the space that the rest needs.
-    if (keep != null && nowMs >= nextPruneMs) {
-      nextPruneMs = nowMs + Math.min(keep.toMillis(), PRUNE_INTERVAL.toMillis());
-      prune(nowMs - keep.toMillis(), nowMs);
+    tasks.add(() -> prune(progress, state));
+    tasks.add(this::drainSpools);
+    tasks.add(() -> readBack.step(progress, () -> isFileLost = true));
+    if (progress.branch() != 0 && isFollowing.getAsBoolean()) {
+      // The leader's log of the gap may soon be too long to be sent.
+      tasks.add(1, () -> gaps.step(progress, isFollowing));
+      tasks.add(() -> merge(progress));
+      tasks.add(() -> copy(progress));
     }
-    if (recent.branch(followed).isEmpty()) {
-      return;
+    IOException failure = null;
+    for (Task task : tasks) {
+      try {
+        task.run();
+      } catch (IOException e) {
+        failure = failure == null ? e : failure;
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        break;
+      }
     }
-    Branch old = beforeGap.getAndSet(null);
-    if (old != null && old.number() == followed) {
-      closeGap(old);
-    }
-    if (nowMs >= nextCheckMs) {
-      checkFiles(followed);
-      nextCheckMs = nowMs + CHECK_INTERVAL.toMillis();
-    }
-    if (!isFileLost && !merging.due(recent, followed).isEmpty()) {
-      merge(followed);
-    }
-    if (isFileLost || isCopyDue(recent, followed, keep, nowMs)) {
-      copy(followed, nowMs);
+    if (failure != null) {
+      throw failure;
     }
   }
 
-  private void checkFiles(int branch) throws IOException {
-    List<String> missing = repository.missingForHead(branch);
-    if (!missing.isEmpty()) {
-      LOG.error(
-          "The repository has lost {}. Taking a new copy; run conclave backup verify", missing);
-      isFileLost = true;
+  private void drainSpools() {
+    if (draining.isDue()) {
+      draining.postpone();
+      AbandonedSpools.drain(repository, spool);
     }
   }
 
-  private void closeGap(Branch old) throws IOException {
-    List<LocalFile> logs = new ArrayList<>();
-    try {
-      if (Recorder.resume(source, old, false, spool, clock, logs::add) != Source.End.DONE) {
-        LOG.warn(
-            "The backup has a gap from {} to the new copy: the source no longer sends those transactions",
-            Zxid.hex(old.head().zxid()));
-      }
-      for (LocalFile log : logs) {
-        repository.add(log);
-      }
-    } catch (IOException e) {
-      beforeGap.compareAndSet(null, old);
-      throw e;
-    } finally {
-      for (LocalFile log : logs) {
-        log.close();
-      }
-    }
+  private boolean needsCopy(Index index, int branch) {
+    List<BackupFile> copies = index.copies(branch);
+    return isFileLost
+        || copies.isEmpty()
+        || isCopyDue(index, branch, keep, ageMs(copies.get(copies.size() - 1)));
+  }
+
+  /** Only the first copy can be older than this process. A time in the future counts as an age. */
+  private long ageMs(BackupFile copy) {
+    long nowMs = clock.monotonicMs();
+    long earlierMs = copiedAtMs.isEmpty() ? Math.abs(clock.wallMs() - copy.timeMs()) : 0;
+    return nowMs - copiedAtMs.computeIfAbsent(copy.id(), id -> nowMs - earlierMs);
   }
 
   /**
    * Whether the log has outgrown the last copy, has lost its link to it, or keeps old files from
    * expiring.
+   *
+   * @param ageMs of the last copy
    */
-  static boolean isCopyDue(Index index, int branch, @Nullable Duration keep, long nowMs) {
+  static boolean isCopyDue(Index index, int branch, @Nullable Duration keep, long ageMs) {
     List<BackupFile> copies = index.copies(branch);
     if (!index.isRestorableToItsEnd(branch)) {
       return true;
@@ -141,7 +167,6 @@ final class Upkeep {
             .filter(log -> log.afterZxid() >= copy.lastZxid())
             .mapToLong(BackupFile::contentBytes)
             .sum();
-    long ageMs = nowMs - copy.timeMs();
     long mostAgeMs =
         Math.min(MOST_COPY_AGE.toMillis(), keep == null ? Long.MAX_VALUE : keep.toMillis());
     return (!logs.isEmpty() && ageMs > mostAgeMs)
@@ -149,29 +174,40 @@ final class Upkeep {
             && logBytes > Math.max(LEAST_LOG_BYTES, copy.contentBytes()));
   }
 
-  private void copy(int number, long nowMs) throws IOException {
-    Index index = repository.index();
+  private void copy(Progress progress) throws IOException {
+    int number = progress.branch();
+    if (!needsCopy(progress.index(), number)) {
+      return;
+    }
+    Index index = progress.confirm(repository.index());
     Branch branch = index.branch(number).orElse(null);
-    if (branch == null || !(isFileLost || isCopyDue(index, number, keep, nowMs))) {
+    if (branch == null || !needsCopy(index, number)) {
       return;
     }
     Recorder.Placement sameBranch =
         (head, lineage) -> {
-          if (!BranchChoice.continues(branch.head(), head, lineage)) {
+          if (!branch.head().isRelatedTo(head)
+              || !BranchChoice.continues(branch.head(), head, lineage)) {
             throw new RefusedBackupException(
                 "The new copy doesn't continue branch " + number + ".");
           }
           return branch.at(head);
         };
     try (LocalFile copy = SingleCopy.record(source, sameBranch, spool, clock)) {
+      copiedAtMs.keySet().retainAll(index.copies(number).stream().map(BackupFile::id).toList());
+      copiedAtMs.put(copy.label().file().id(), clock.monotonicMs());
       repository.add(copy);
       LOG.info("Stored {}", copy.label().file().name());
     }
     isFileLost = false;
   }
 
-  private void merge(int branch) throws IOException {
-    Index index = repository.index();
+  private void merge(Progress progress) throws IOException {
+    int branch = progress.branch();
+    if (isFileLost || merging.due(progress.index(), branch).isEmpty()) {
+      return;
+    }
+    Index index = progress.confirm(repository.index());
     try {
       for (List<BackupFile> logs = merging.due(index, branch);
           !logs.isEmpty();
@@ -184,8 +220,14 @@ final class Upkeep {
     }
   }
 
-  private void prune(long cutoffMs, long nowMs) throws IOException {
-    Pruning.Plan plan = Pruning.plan(repository, cutoffMs, nowMs);
+  private void prune(Progress progress, SourceState state) throws IOException {
+    long nowMs = time.nowMs();
+    if (keep == null || !pruning.isDue() || state.forbidsPruning()) {
+      return;
+    }
+    progress.confirm(repository.index());
+    pruning.postpone();
+    Pruning.Plan plan = Pruning.plan(repository, nowMs - keep.toMillis(), nowMs);
     Pruning.execute(repository, plan);
     if (!plan.expired().isEmpty()) {
       LOG.info("Deleted {} expired files", plan.expired().size());

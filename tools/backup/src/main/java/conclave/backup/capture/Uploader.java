@@ -4,8 +4,10 @@ import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Branch;
 import conclave.backup.repository.Index;
 import conclave.backup.repository.LocalFile;
+import conclave.backup.repository.Refounding;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
+import conclave.server.loop.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -24,38 +26,70 @@ final class Uploader {
   /** While the source is idle, the index is rewritten once in this many intervals. */
   private static final int IDLE_INTERVALS = 5;
 
+  /** A bucket counts as emptied after this many refusals in a row, because a store can be wrong. */
+  private static final int REFUSALS_BEFORE_REFOUNDING = 10;
+
+  /**
+   * @param monotonicMs when the file had the source's last transaction
+   */
+  private record Waiting(LocalFile file, long monotonicMs) {}
+
+  private record Idle(Branch branch, long timeMs) {}
+
   private final Repository repository;
+  private final Clock clock;
   private final Outage outage;
-  private final long idleMs;
-  private final Deque<LocalFile> queue = new ArrayDeque<>();
-  private volatile Index stored;
+  private final Losses losses;
+  private final Duration retryStep;
+  private final Schedule idleWrites;
+  private final Deque<Waiting> queue = new ArrayDeque<>();
+  private volatile Progress progress;
   private long queuedBytes;
   private long queuedLogBytes;
   private @Nullable Idle idle;
-  private long storedUntilMs;
 
-  /**
-   * The result of {@link #completeMs} before the last file was queued; the index may lag behind it.
-   */
-  private long provenUntilMs;
+  /** The last monotonic time at which the repository is known to have had every transaction. */
+  private long completeMs;
 
+  private boolean isRestorable;
   private boolean isFailing;
   private boolean isEnding;
+  private int refusals;
 
-  private record Idle(int branch, long zxid, long timeMs) {}
-
-  Uploader(Repository repository, Index index, Duration interval, Outage outage) {
+  Uploader(
+      Repository repository,
+      Index index,
+      FollowOptions options,
+      Clock clock,
+      Outage outage,
+      Losses losses) {
     this.repository = repository;
-    this.stored = index;
+    this.clock = clock;
     this.outage = outage;
-    this.idleMs = IDLE_INTERVALS * interval.toMillis();
-    this.storedUntilMs = index.files().stream().mapToLong(BackupFile::completeMs).max().orElse(0);
+    this.losses = losses;
+    this.retryStep = options.paced(RETRY_STEP);
+    this.idleWrites = new Schedule(clock, options.interval().multipliedBy(IDLE_INTERVALS));
+    this.progress = Progress.atStart(index);
+    this.isRestorable = index.isRestorableToItsEnd(progress.branch());
+    // Only the wall clock can estimate how long no backup has run.
+    long absenceMs = progress.lastFile().map(file -> clock.wallMs() - file.completeMs()).orElse(0L);
+    this.completeMs = clock.monotonicMs() - Math.max(0, absenceMs);
   }
 
+  /** Queues a file that ends with the source's last transaction. */
   synchronized void add(LocalFile file) {
-    provenUntilMs = completeMs();
-    queue.add(file);
-    count(file, 1);
+    queue(new Waiting(file, clock.monotonicMs()));
+  }
+
+  /** Queues a file of an earlier run. */
+  synchronized void addRecovered(LocalFile file) {
+    queue(new Waiting(file, completeMs));
+  }
+
+  private void queue(Waiting waiting) {
+    idle = null;
+    queue.add(waiting);
+    count(waiting.file(), 1);
     notifyAll();
   }
 
@@ -65,22 +99,24 @@ final class Uploader {
     queuedLogBytes += file.isCopy() ? 0 : sign * file.storedBytes();
   }
 
-  /** The files so far have every transaction up to a time. */
+  /** The files so far have every transaction, at this time of the wall clock. */
   synchronized void completeAt(Branch branch, long timeMs) {
-    idle = new Idle(branch.number(), branch.head().zxid(), timeMs);
+    idle = new Idle(branch, timeMs);
+    if (queue.isEmpty() && !isFailing && isRestorable) {
+      completeMs = clock.monotonicMs();
+    }
     notifyAll();
   }
 
-  /** Returns the index as of the last upload. */
-  Index stored() {
-    return stored;
+  Progress progress() {
+    return progress;
   }
 
-  /** Returns that index with the heads of the waiting files. */
+  /** Returns the index of the last upload, with the heads of the waiting files. */
   synchronized Index expected() throws RefusedBackupException {
-    Index index = stored.withoutFiles();
-    for (LocalFile file : queue) {
-      index = index.with(file.label().branch());
+    Index index = progress.index().withoutFiles();
+    for (Waiting waiting : queue) {
+      index = index.with(waiting.file().label().branch());
     }
     return index;
   }
@@ -97,10 +133,9 @@ final class Uploader {
     return (isFailing ? queuedBytes : queuedLogBytes) > limitBytes;
   }
 
-  /** Returns the time up to which the repository has every transaction; 0 if it is empty. */
-  synchronized long completeMs() {
-    long idleAtMs = idle != null && queue.isEmpty() && !isFailing ? idle.timeMs() : 0;
-    return Math.max(idleAtMs, Math.max(storedUntilMs, provenUntilMs));
+  /** Returns the time since the repository last had every transaction. */
+  synchronized long lagMs() {
+    return clock.monotonicMs() - completeMs;
   }
 
   /** Lets {@link #run} return when the queue is empty or an upload fails. */
@@ -109,10 +144,10 @@ final class Uploader {
     notifyAll();
   }
 
-  void run() throws InterruptedException, IOException {
+  void run() throws InterruptedException {
     while (awaitWork()) {
       try {
-        uploadNext();
+        uploadOrRefound();
         outage.succeeded();
       } catch (IOException e) {
         if (pauseAfter(e)) {
@@ -123,8 +158,7 @@ final class Uploader {
   }
 
   private synchronized boolean awaitWork() throws InterruptedException {
-    while (queue.isEmpty()
-        && (idle == null || idle.timeMs() - storedUntilMs <= (isEnding ? 0 : idleMs))) {
+    while (queue.isEmpty() && (idle == null || !(isEnding || idleWrites.isDue()))) {
       if (isEnding) {
         return false;
       }
@@ -134,45 +168,82 @@ final class Uploader {
   }
 
   /** Returns whether to give up. */
-  private synchronized boolean pauseAfter(IOException e) throws InterruptedException, IOException {
-    LocalFile next = queue.peek();
-    if (next != null && Files.notExists(next.path())) {
-      // The later files don't continue the repository. The next start takes a new copy.
-      throw new IOException(next.path() + " was deleted before its upload", e);
-    }
+  private synchronized boolean pauseAfter(IOException e) throws InterruptedException {
     isFailing = true;
     boolean wasEnding = isEnding;
-    long deadline = System.nanoTime() + outage.failed(e, RETRY_STEP).toNanos();
+    long deadline = System.nanoTime() + outage.failed(e, retryStep).toNanos();
     while (!isEnding && deadline - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
     }
     return wasEnding;
   }
 
-  private void uploadNext() throws IOException {
-    LocalFile file;
-    Idle quiet;
-    synchronized (this) {
-      file = queue.peek();
-      quiet = idle;
-    }
-    if (file != null) {
-      stored = repository.add(file);
-      uploaded(file, file.label().file().completeMs());
-      file.close();
-    } else if (quiet != null) {
-      stored =
-          repository.update(
-              index -> index.completeAt(quiet.branch(), quiet.zxid(), quiet.timeMs()));
-      uploaded(null, quiet.timeMs());
+  private void uploadOrRefound() throws IOException {
+    try {
+      uploadNext();
+      refusals = 0;
+    } catch (RefusedBackupException e) {
+      if (++refusals >= REFUSALS_BEFORE_REFOUNDING
+          && Refounding.attempt(repository, progress.index())) {
+        losses.report(repository + " was emptied. Its history is lost; a new copy follows");
+      }
+      throw e;
     }
   }
 
-  private synchronized void uploaded(@Nullable LocalFile file, long untilMs) {
-    if (file != null) {
-      count(queue.remove(), -1);
+  private void uploadNext() throws IOException {
+    Waiting waiting;
+    Idle quiet;
+    synchronized (this) {
+      waiting = queue.peek();
+      quiet = idle;
     }
-    storedUntilMs = untilMs;
+    if (waiting != null) {
+      uploaded(waiting, upload(waiting.file()));
+      waiting.file().close();
+    } else if (quiet != null) {
+      Index index =
+          repository.update(
+              // An older index may have been put back. With the head, it shows what it lacks.
+              before ->
+                  progress
+                      .confirm(before)
+                      .with(quiet.branch())
+                      .idleUntil(quiet.branch(), quiet.timeMs()));
+      recorded(quiet, index);
+    }
+  }
+
+  private Index upload(LocalFile file) throws IOException {
+    if (Files.notExists(file.path())) {
+      // The new head shows the upkeep a gap, which it closes or ends with a copy.
+      Index index =
+          repository.update(before -> progress.confirm(before).with(file.label().branch()));
+      losses.report(file.path() + " was deleted before its upload; asking the source again");
+      return index;
+    }
+    return repository.add(file);
+  }
+
+  private synchronized void uploaded(Waiting waiting, Index index) {
+    count(queue.remove().file(), -1);
+    advance(index, waiting.file().label().branch());
+    if (isRestorable) {
+      completeMs = Math.max(completeMs, waiting.monotonicMs());
+    }
+  }
+
+  private synchronized void recorded(Idle quiet, Index index) {
+    if (quiet.equals(idle)) {
+      idle = null;
+    }
+    advance(index, quiet.branch());
+  }
+
+  private void advance(Index index, Branch branch) {
+    progress = Progress.at(index, branch);
+    isRestorable = index.isRestorableToItsEnd(branch.number());
     isFailing = false;
+    idleWrites.postpone();
   }
 }

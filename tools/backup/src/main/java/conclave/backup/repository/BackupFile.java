@@ -89,16 +89,12 @@ public record BackupFile(
   }
 
   BackupFile completeAt(long laterMs) {
+    return withCompleteMs(Math.max(completeMs, laterMs));
+  }
+
+  BackupFile withCompleteMs(long untilMs) {
     return new BackupFile(
-        branch,
-        id,
-        level,
-        afterZxid,
-        lastZxid,
-        timeMs,
-        Math.max(completeMs, laterMs),
-        contentBytes,
-        storedBytes);
+        branch, id, level, afterZxid, lastZxid, timeMs, untilMs, contentBytes, storedBytes);
   }
 
   BackupFile withStoredBytes(long bytes) {

@@ -56,7 +56,7 @@ public record Head(
   }
 
   /** Whether the other history has a common past with this one, or this one has no data yet. */
-  boolean isRelatedTo(Head other) {
+  public boolean isRelatedTo(Head other) {
     return !Collections.disjoint(birthmarks, other.birthmarks)
         || (ensembleId() == 0 ? birthmarks.isEmpty() : ensembleId() == other.ensembleId());
   }

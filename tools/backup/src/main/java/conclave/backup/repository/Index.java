@@ -38,11 +38,25 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
     return branches.stream().filter(branch -> branch.number() == number).findFirst();
   }
 
-  /** Returns the branch that reaches to the latest time. */
+  /**
+   * Returns the branch that was probably written last: the newest one, unless the last file of an
+   * older one has a later time. Only a branch with an ensemble id can continue beside a newer one.
+   */
   public Optional<Branch> currentBranch() {
-    return files.stream()
-        .max(Comparator.comparingLong(BackupFile::completeMs).thenComparingInt(BackupFile::branch))
-        .flatMap(file -> branch(file.branch()));
+    return branches.stream()
+        .filter(branch -> !files(branch.number()).isEmpty())
+        .reduce(
+            (older, newer) ->
+                older.head().ensembleId() != 0 && endMs(older) > endMs(newer) ? older : newer);
+  }
+
+  private long endMs(Branch branch) {
+    List<BackupFile> own = files(branch.number());
+    return own.get(own.size() - 1).completeMs();
+  }
+
+  public List<BackupFile> files(int branch) {
+    return files.stream().filter(file -> file.branch() == branch).toList();
   }
 
   public List<BackupFile> copies(int branch) {
@@ -159,6 +173,23 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
                 file ->
                     file.branch() == branch && file.lastZxid() == zxid
                         ? file.completeAt(timeMs)
+                        : file)
+            .toList());
+  }
+
+  /**
+   * Records that the ensemble has no transaction after a branch's head at the present time. Unlike
+   * {@link #completeAt}, it replaces a later time, which a wrong clock has left.
+   */
+  public Index idleUntil(Branch branch, long nowMs) {
+    return new Index(
+        repositoryId,
+        branches,
+        files.stream()
+            .map(
+                file ->
+                    file.branch() == branch.number() && file.lastZxid() == branch.head().zxid()
+                        ? file.withCompleteMs(Math.max(file.timeMs(), nowMs))
                         : file)
             .toList());
   }

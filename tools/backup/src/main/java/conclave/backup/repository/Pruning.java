@@ -2,18 +2,10 @@ package conclave.backup.repository;
 
 import conclave.backup.store.ObjectStore;
 import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Deletes the files that no kept moment needs. */
 public final class Pruning {
-  /** A younger file that the index lacks may belong to a running upload. */
-  private static final Duration UPLOAD_GRACE = Duration.ofDays(1);
-
   /**
    * What a pruning deletes, and why old files stay.
    *
@@ -24,46 +16,20 @@ public final class Pruning {
 
   private Pruning() {}
 
-  /** Plans to keep every moment since {@code cutoffMs}, and the latest backup whatever its age. */
+  /**
+   * Plans to keep every moment since {@code cutoffMs}, and the latest backup whatever its age. See
+   * {@link Retention} for wrong clocks.
+   */
   public static Plan plan(Repository repository, long cutoffMs, long nowMs) throws IOException {
     List<ObjectStore.Listed> stored = repository.storedFiles();
     Index index = repository.index();
-    Plan plan = expire(index, cutoffMs);
-    Set<String> listed = index.files().stream().map(BackupFile::name).collect(Collectors.toSet());
-    // Until the cutoff, reindex can bring back files that an older index has lost.
-    long beforeMs = Math.min(cutoffMs, nowMs - UPLOAD_GRACE.toMillis());
+    Retention retention = new Retention(cutoffMs, nowMs);
+    Plan plan = retention.plan(index);
     List<String> leftovers =
-        stored.stream()
-            .filter(file -> file.modifiedMs() < beforeMs)
-            .map(ObjectStore.Listed::name)
-            .filter(name -> !listed.contains(name) && isSuperseded(name, index, plan))
+        retention.leftovers(index, stored).stream()
+            .filter(name -> isSuperseded(name, index, plan))
             .toList();
     return new Plan(plan.expired(), plan.bases(), leftovers);
-  }
-
-  static Plan expire(Index index, long cutoffMs) {
-    List<BackupFile> expired = new ArrayList<>();
-    List<BackupFile> bases = new ArrayList<>();
-    for (Branch branch : index.branches()) {
-      List<BackupFile> files =
-          index.files().stream().filter(file -> file.branch() == branch.number()).toList();
-      List<BackupFile> old =
-          index.copies(branch.number()).stream()
-              .takeWhile(copy -> copy.timeMs() <= cutoffMs)
-              .toList();
-      if (!index.currentBranch().equals(Optional.of(branch))
-          && files.stream().allMatch(file -> file.completeMs() < cutoffMs)) {
-        expired.addAll(files);
-      } else if (!old.isEmpty()) {
-        BackupFile base = old.get(old.size() - 1);
-        bases.add(base);
-        expired.addAll(old.subList(0, old.size() - 1));
-        index.logs(branch.number()).stream()
-            .filter(log -> log.lastZxid() <= base.lastZxid() && log.completeMs() < cutoffMs)
-            .forEach(expired::add);
-      }
-    }
-    return new Plan(expired, bases, List.of());
   }
 
   /** Whether no kept moment could need a file that the index lacks, whatever the file's age. */

@@ -79,7 +79,7 @@ public final class Repository implements AutoCloseable {
       return Confirmation.of(INDEX, retries, () -> decode(store.read(INDEX)));
     } catch (DamagedFileException e) {
       if (store.read(INDEX) == null && storedFiles().isEmpty()) {
-        throw new RefusedBackupException("There is no repository at " + store + ".");
+        throw new NoRepositoryException(store);
       }
       throw e;
     }
@@ -188,6 +188,11 @@ public final class Repository implements AutoCloseable {
       discard(List.of(file));
     }
     return index;
+  }
+
+  /** Verifies the checksums of a stored file, and reads its label. */
+  public Label verify(BackupFile file) throws IOException {
+    return read(file.name(), ContentVisitor.NONE);
   }
 
   /** Verifies a local file, and reads its label. */

@@ -52,6 +52,11 @@ public interface ObjectStore extends AutoCloseable {
   /** Lists the files in the folders whose names begin with a prefix. */
   List<Listed> list(String folderPrefix) throws IOException;
 
+  /** Whether an empty listing means that the files are gone, and not that a disk isn't mounted. */
+  default boolean provesAbsence() {
+    return false;
+  }
+
   @Override
   void close();
 }

@@ -118,6 +118,11 @@ public final class RetryingStore implements ObjectStore {
   }
 
   @Override
+  public boolean provesAbsence() {
+    return store.provesAbsence();
+  }
+
+  @Override
   public void close() {
     store.close();
   }

@@ -199,6 +199,11 @@ public final class S3Store implements ObjectStore {
   }
 
   @Override
+  public boolean provesAbsence() {
+    return true;
+  }
+
+  @Override
   public void close() {
     client.close();
   }

@@ -7,116 +7,24 @@ import conclave.admin.text.Moment;
 import conclave.backup.FakeSource;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Branch;
-import conclave.backup.repository.Encryption;
 import conclave.backup.repository.Head;
 import conclave.backup.repository.Index;
 import conclave.backup.repository.Label;
 import conclave.backup.repository.LocalFile;
-import conclave.backup.repository.Repository;
 import conclave.backup.repository.RepositoryArchive;
 import conclave.backup.repository.Verification;
-import conclave.backup.store.DirectoryStore;
-import conclave.backup.store.ObjectStore;
 import conclave.harness.Await;
 import conclave.state.Lineage;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import java.util.function.LongPredicate;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(300)
-class ContinuousBackupTest {
-  @TempDir Path root;
-  @TempDir Path spool;
-  private final FakeSource source = new FakeSource().write(4);
-  private volatile boolean isStoreAway;
-  private long spoolBytes = 1 << 20;
-  private Duration keep;
-  private Repository repository;
-  private ContinuousBackup backup;
-  private FutureTask<Void> running;
-
-  @BeforeEach
-  void open() {
-    ObjectStore real = new DirectoryStore(root);
-    Object store =
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {ObjectStore.class},
-            (proxy, method, arguments) -> {
-              if (isStoreAway && method.getExceptionTypes().length > 0) {
-                throw new IOException("the store is away");
-              }
-              try {
-                return method.invoke(real, arguments);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            });
-    repository = new Repository((ObjectStore) store, Encryption.NONE);
-  }
-
-  private void follow(FakeSource from) throws Exception {
-    backup =
-        new ContinuousBackup(
-            from,
-            repository,
-            new FollowOptions(Duration.ofMillis(5), keep, spool, spoolBytes, false));
-    running =
-        new FutureTask<>(
-            () -> {
-              backup.run();
-              return null;
-            });
-    new Thread(running).start();
-    await(BackupMetric.CONNECTED, value -> value == 1);
-    awaitStored(from);
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    FutureTask<Void> task = running;
-    running = null;
-    if (task != null) {
-      backup.stop();
-      task.get();
-    }
-  }
-
-  private void await(BackupMetric metric, LongPredicate condition) throws Exception {
-    Await.until(metric.key(), 120_000, () -> condition.test(backup.value(metric).longValue()));
-  }
-
-  private void awaitStored(FakeSource from) throws Exception {
-    await(BackupMetric.STORED_ZXID, zxid -> zxid == from.lastZxid());
-  }
-
-  private List<String> periods() throws IOException {
-    return repository.index().periods().stream()
-        .map(
-            period ->
-                period.branch().number() + ": " + period.firstZxid() + "-" + period.lastZxid())
-        .toList();
-  }
-
-  private void assertStored(String... expected) throws Exception {
-    stop();
-    assertThat(periods()).containsExactly(expected);
-    assertThat(Verification.of(repository).problems()).isEmpty();
-  }
-
+class ContinuousBackupTest extends FollowFixture {
   @Test
   void aRestartContinuesWithoutANewCopy() throws Exception {
     follow(source);
@@ -228,22 +136,29 @@ class ContinuousBackupTest {
   @Test
   void theLagDoesNotJumpWhenAnIdleSourceWritesAgain() throws IOException {
     Label copy = SingleCopy.take(source, repository, null, false);
+    FollowOptions options = new FollowOptions(Duration.ofSeconds(5), null, spool, 1, false);
     Uploader uploader =
-        new Uploader(repository, repository.index(), Duration.ofSeconds(5), new Outage(""));
-    long idleMs = copy.file().completeMs() + 20_000;
-    uploader.completeAt(copy.branch(), idleMs);
+        new Uploader(repository, repository.index(), options, clock, new Outage(""), new Losses());
+    skipped = Duration.ofHours(5);
+    uploader.completeAt(copy.branch(), clock.wallMs());
     uploader.add(new LocalFile(spool.resolve("waiting"), copy));
-    uploader.completeAt(copy.branch(), idleMs + 1_000);
-    assertThat(uploader.completeMs()).isEqualTo(idleMs);
+    skipped = Duration.ofHours(6);
+    uploader.completeAt(copy.branch(), clock.wallMs());
+    assertThat(Duration.ofMillis(uploader.lagMs()).toHours()).isOne();
   }
 
   @Test
   void theRetentionLeadsToNewCopiesAndDeletesOldFiles() throws Exception {
     keep = Duration.ofMillis(100);
     follow(source);
-    source.write(3);
-    Await.until("the first copy expires", 120_000, () -> periods().equals(List.of("1: 7-7")));
-    assertStored("1: 7-7");
+    await(
+        "the first copy expires",
+        () -> {
+          source.write(1);
+          return repository.index().periods().get(0).firstZxid() > 4;
+        });
+    stop();
+    assertThat(Verification.of(repository).problems()).isEmpty();
   }
 
   @Test

@@ -71,12 +71,16 @@ class ObserverProtocolTest {
           throw new EOFException();
         };
     Repository repository = new Repository(new DirectoryStore(root), Encryption.NONE);
-    Index index = repository.openOrCreate();
-    try (Spool spool = new Spool(null, repository, index.repositoryId())) {
+    try (Spool spool = Spool.open(null, repository)) {
+      Index index = spool.attach(List.of());
       assertThatThrownBy(
               () ->
                   Recorder.copy(
-                      leader, new BranchChoice(index, 0, false)::of, spool, Clock.SYSTEM, repository::add))
+                      leader,
+                      new BranchChoice(index, 0, false)::of,
+                      spool,
+                      Clock.SYSTEM,
+                      repository::add))
           .isInstanceOf(IOException.class);
     }
     return repository;

@@ -150,12 +150,14 @@ class RepositoryTest extends RepositoryFixture {
   @Test
   void pruningSparesRunningUploadsAndOtherFiles() throws Exception {
     String upload = copy(2).name() + ".tmp";
-    Files.createFile(root.resolve(upload));
-    Files.createFile(root.resolve("branch-1/notes.txt"));
-    long soonMs = System.currentTimeMillis() + Duration.ofHours(1).toMillis();
-    long laterMs = soonMs + Duration.ofDays(1).toMillis();
-    assertThat(Pruning.plan(repository, soonMs, soonMs).leftovers()).isEmpty();
-    assertThat(Pruning.plan(repository, laterMs, laterMs).leftovers()).containsExactly(upload);
+    for (String name : List.of(upload, "branch-1/notes.txt")) {
+      assertThat(Files.createFile(root.resolve(name)).toFile().setLastModified(1_000)).isTrue();
+    }
+    long dayMs = Duration.ofDays(1).toMillis();
+    long nowMs = System.currentTimeMillis() + dayMs;
+    assertThat(Pruning.plan(repository, nowMs, nowMs).leftovers()).isEmpty();
+    assertThat(root.resolve(log(2, 3).name()).toFile().setLastModified(2 * dayMs)).isTrue();
+    assertThat(Pruning.plan(repository, nowMs, nowMs).leftovers()).containsExactly(upload);
   }
 
   @Test

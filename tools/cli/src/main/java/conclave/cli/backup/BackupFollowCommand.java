@@ -68,7 +68,7 @@ final class BackupFollowCommand implements Callable<Integer> {
   private int follow() throws CommandFailure, IOException {
     FollowOptions options = options();
     try (Repository repository = capture.repository();
-        Source source = capture.source()) {
+        Source source = capture.awaitedSource()) {
       ContinuousBackup backup = new ContinuousBackup(source, repository, options);
       try (MetricsPort unused =
           metrics == null ? null : new MetricsPort(address(metrics), backup)) {

@@ -101,8 +101,33 @@ final class CaptureOptions {
     return Files.isDirectory(Path.of(text, "version-2"));
   }
 
+  private boolean namesDirectory() {
+    return second != null && (first.startsWith("/") || first.startsWith(".") || isDataDir(first));
+  }
+
+  /** Like {@link #source}, but the files of a standalone server may appear or change later. */
+  Source awaitedSource() throws CommandFailure {
+    if (!namesDirectory()) {
+      return source();
+    }
+    try {
+      directory(Path.of(first));
+    } catch (CommandFailure e) {
+      if (e.exitCode() == ExitCode.USAGE) {
+        throw e;
+      }
+    }
+    return (afterZxid, receiver) -> {
+      try {
+        return directory(Path.of(first)).read(afterZxid, receiver);
+      } catch (CommandFailure e) {
+        throw new IOException(e.text(), e);
+      }
+    };
+  }
+
   Source source() throws CommandFailure {
-    if (second != null && (first.startsWith("/") || first.startsWith(".") || isDataDir(first))) {
+    if (namesDirectory()) {
       return directory(Path.of(first));
     }
     Target target =
