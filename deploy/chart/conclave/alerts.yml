@@ -22,6 +22,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "If one more voter of {{ $labels.job }} fails, writes stop."
+      - alert: VotersMissing
+        expr: quorum_size < wanted_voters
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The ensemble of {{ $labels.job }} has only {{ $value }} voters; its release wants more."
       - alert: MemberLagging
         # Compares with the leader of a minute ago, because members are scraped at different times.
         expr: min by (namespace, job, ensemble) (applied_counter offset 1m and leader_uptime > 120000) - on (namespace, job, ensemble) group_right () applied_counter > 10000

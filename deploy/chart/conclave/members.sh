@@ -5,24 +5,51 @@ set -euo pipefail
 action=$1 replicas=$2 name=$3 timeout=$4
 most_replicas=9
 
-member() {
+as_super() {
   local password
   read -r password <<<"$CONCLAVE_SUPER_PASSWORD"
-  conclave member "$1" --timeout "$timeout" --connect-within "$timeout" \
-    --auth-file <(printf 'digest:super:%s\n' "$password") "${@:2}"
+  conclave "$@" --auth-file <(printf 'digest:super:%s\n' "$password")
 }
 
-# Without a member to remove it asks no server: an upgrade that repairs a broken ensemble must not need its quorum.
+member() {
+  as_super member "$@" --timeout "$timeout" --connect-within "$timeout"
+}
+
+# Records the wanted number of voters, so that removed pods don't add themselves again.
+# Usage: record VOTERS SUPERSEDED-REVISION
+record() {
+  local problem end=$((SECONDS + timeout))
+  until problem=$(write_record "$@" 2>&1); do
+    if [ "$SECONDS" -ge "$end" ]; then
+      echo "$problem" >&2
+      return 1
+    fi
+    sleep 2
+  done
+}
+
+write_record() {
+  local path=/zookeeper/conclave-voters lineage data
+  lineage=$(as_super get /zookeeper) || return
+  data=$(printf 'voters=%s\njob=%s\nsupersedes=%s\n%s' "$1" "$SRANDOM" "$2" "${lineage%%$'\n'*}")
+  as_super create "$path" "$data" world:anyone:r &>/dev/null || as_super set "$path" "$data"
+}
+
+explain_failure() {
+  cat >&2 <<TEXT
+The members may not match replicaCount=$replicas. If the ensemble has no leader because replicaCount
+was lowered without the job that removes members, set the previous replicaCount again. Then lower it
+with "helm upgrade", or apply templates/membership.yaml alone before the other templates.
+TEXT
+  exit 1
+}
+
 remove_up_to() {
   local id ids=()
   for ((id = replicas + 1; id <= $1; id++)); do
     ids+=("$id")
   done
-  if [ ${#ids[@]} -eq 0 ]; then
-    echo "No member leaves."
-  else
-    member remove "${ids[@]}"
-  fi
+  [ ${#ids[@]} -eq 0 ] || member remove "${ids[@]}"
 }
 
 if [ "$action" = add ]; then
@@ -30,10 +57,18 @@ if [ "$action" = add ]; then
   for ((pod = 0; pod < replicas; pod++)); do
     lines+=("$((pod + 1))=$name-$pod.$CONCLAVE_DOMAIN:2888:3888")
   done
+  record "$replicas" -1 || explain_failure
   member add "${lines[@]}"
   # The volumes of an earlier installation may name more members.
   remove_up_to "$most_replicas"
+elif [ "${CONCLAVE_REPLICAS:-0}" -gt "$replicas" ]; then
+  # The variables still have the previous release's values.
+  record "$replicas" "${CONCLAVE_REVISION:-0}"
+  if ! remove_up_to "$CONCLAVE_REPLICAS"; then
+    record "$CONCLAVE_REPLICAS" -1
+    exit 1
+  fi
 else
-  # CONCLAVE_REPLICAS still has the previous release's value.
-  remove_up_to "${CONCLAVE_REPLICAS:-0}"
+  # This asks no server: an upgrade that repairs a broken ensemble must not need its quorum.
+  echo "replicaCount isn't below that of the config map $name-members, so this job removes no member."
 fi

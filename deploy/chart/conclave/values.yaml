@@ -151,6 +151,31 @@ backup:
     limits:
       memory: 512Mi
 
+# If no pod has data, pod 0 restores this backup instead of founding an empty ensemble.
+restore:
+  # s3://BUCKET/PREFIX, or a repository or snapshot below /backup, where existingClaim is mounted.
+  from: ""
+  # A moment, as for "conclave restore --to". Default: latest.
+  to: ""
+  # All servers mount it, so it needs ReadOnlyMany or ReadWriteMany.
+  existingClaim: ""
+  # As for the backup.
+  credentialsSecret: ""
+  keySecret: ""
+  extraArgs: []
+
+# After the loss of a majority: POD:ENSEMBLE-ID, as the pods' logs print it. That pod's data
+# becomes a new ensemble. The value does nothing for another id.
+recover: ""
+
+# Runs "conclave console", for "kubectl port-forward".
+console:
+  enabled: false
+  readOnly: false
+  extraArgs: []
+  # Default: backup.resources.
+  resources: {}
+
 # For all pods. On OpenShift, set the three ids to null.
 podSecurityContext:
   runAsNonRoot: true

@@ -30,6 +30,15 @@ backup:
   credentialsSecret: s3
   keySecret: backup-key
   extraArgs: [--s3-region=eu-west-1]
+restore:
+  from: s3://backups/conclave
+  to: 10m ago
+  existingClaim: backups
+  credentialsSecret: s3
+  keySecret: backup-key
+  extraArgs: [--s3-region=eu-west-1]
+recover: conclave-1:5d1c0f7a93b2e847
+console: {enabled: true, readOnly: true, extraArgs: [--admin=8080]}
 serviceAccountName: default
 priorityClassName: system-cluster-critical
 nodeSelector: {kubernetes.io/os: linux}

@@ -21,6 +21,13 @@ data:
   {{- end }}
   CONCLAVE_SERVER: {{ join "," $servers | quote }}
   CONCLAVE_REPLICAS: {{ quote .Values.replicaCount }}
+  CONCLAVE_REVISION: {{ quote .Release.Revision }}
+  {{- with .Values.recover }}
+  {{- if not (regexMatch (printf "^%s-[0-8]:" (include "conclave.name" $)) .) }}
+  {{- fail (printf "recover=%s names no pod of this release; correct or remove it" .) }}
+  {{- end }}
+  CONCLAVE_RECOVER: {{ quote . }}
+  {{- end }}
   CONCLAVE_DOMAIN: {{ include "conclave.domain" . }}
   {{- if include "conclave.usesTls" . }}
   {{- $files := include "conclave.tlsFiles" . | fromYaml }}

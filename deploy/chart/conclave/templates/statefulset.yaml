@@ -1,4 +1,9 @@
 {{- /* With --reuse-values, an earlier release has no such value. */}}
+{{- $restore := .Values.restore | default dict }}
+{{- if and (hasPrefix "/" ($restore.from | default "")) (not $restore.existingClaim) }}
+{{- fail "a path as restore.from needs restore.existingClaim" }}
+{{- end }}
+{{- $restore = empty $restore.from | ternary dict $restore }}
 {{- $hasClaims := ne (toString .Values.persistence.enabled) "false" -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -24,6 +29,14 @@ spec:
         {{- if not $hasClaims }}
         - name: data
           emptyDir: {}
+        {{- end }}
+        {{- with $restore.existingClaim }}
+        - name: restore
+          persistentVolumeClaim: {claimName: {{ quote . }}, readOnly: true}
+        {{- end }}
+        {{- with $restore.keySecret }}
+        - name: restore-key
+          secret: {secretName: {{ quote . }}, optional: true}
         {{- end }}
       {{- with .Values.initContainers }}
       initContainers: {{- toYaml . | nindent 8 }}
@@ -53,12 +66,32 @@ spec:
         - name: conclave
           {{- include "conclave.container" . | nindent 10 }}
             - {name: data, mountPath: /data}
+            {{- if $restore.existingClaim }}
+            - {name: restore, mountPath: /backup, readOnly: true}
+            {{- end }}
+            {{- if $restore.keySecret }}
+            - {name: restore-key, mountPath: /key, readOnly: true}
+            {{- end }}
           envFrom:
             - configMapRef:
                 name: {{ include "conclave.name" $ }}-settings
             - configMapRef:
                 name: {{ include "conclave.name" $ }}-members
+            {{- with $restore.credentialsSecret }}
+            - secretRef: {name: {{ quote . }}, optional: true}
+            {{- end }}
           env:
+            {{- with $restore.from }}
+            {{- $arguments := concat (list .) ($restore.extraArgs | default list) }}
+            {{- with $restore.to }}
+            {{- $arguments = print "--to=" . | append $arguments }}
+            {{- end }}
+            {{- if $restore.keySecret }}
+            {{- $arguments = append $arguments "--key-file=/key/key" }}
+            {{- end }}
+            - name: CONCLAVE_RESTORE
+              value: {{ join "\n" $arguments | quote }}
+            {{- end }}
             - name: CONCLAVE_LOG_LEVEL
               value: {{ .Values.log.level }}
             - name: CONCLAVE_LOG_FORMAT

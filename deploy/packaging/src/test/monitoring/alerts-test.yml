@@ -10,6 +10,8 @@ tests:
       - {series: 'synced_non_voting_followers{job="good", instance="1"}', values: 0+0x30}
       - {series: 'applied_counter{job="good", instance="1"}', values: 50000+100000x30}
       - {series: 'applied_counter{job="good", instance="2"}', values: 0+100000x30}
+      - {series: 'wanted_voters{job="good", instance="1"}', values: 3+0x30}
+      - {series: 'wanted_voters{job="weak", instance="1"}', values: 5+0x30}
       - {series: 'quorum_size{job="leaderless", instance="1"}', values: 3+0x30}
       - {series: 'quorum_size{job="vanished", instance="1"}', values: 3+0x2}
       - {series: 'quorum_size{job="weak", instance="1"}', values: 3+0x30}
@@ -37,6 +39,7 @@ tests:
           - {labels: '{alertname="NoLeader", job="leaderless"}', value: 1}
           - {labels: '{alertname="NoLeader", job="vanished"}', value: 1}
           - {labels: '{alertname="FollowerMissing", job="weak"}', value: 1}
+          - {labels: '{alertname="VotersMissing", job="weak"}', value: 1}
           - {labels: '{alertname="QuorumAtRisk", job="weak"}', value: 1}
           - {labels: '{alertname="MemberLagging", job="weak"}', value: 1}
           - {labels: '{alertname="DiskNearlyFull", job="weak"}', value: 1}

@@ -8,13 +8,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +34,6 @@ class ChartEnsembleTest {
   @RegisterExtension final Engine engine = new Engine();
   private final Map<Integer, Container> pods = new TreeMap<>();
   private RenderedChart live;
-  private boolean hasFounded;
 
   @BeforeEach
   void createTheSecret() throws IOException {
@@ -62,28 +65,156 @@ class ChartEnsembleTest {
 
   private void release(int replicas, String flags) throws Exception {
     RenderedChart next = RenderedChart.with("--set replicaCount=" + replicas + " " + flags);
-    boolean isFounding = !hasFounded;
-    hasFounded = true;
     if (live != null) {
       job(next, "remove").orFail();
     }
-    live = next;
+    apply(replicas, flags);
+    job(next, "add").orFail();
+    assertVoters(replicas);
+  }
+
+  /** A release without its jobs. */
+  private void apply(int replicas, String flags) throws Exception {
+    live = RenderedChart.with("--set replicaCount=" + replicas + " " + flags);
     List.copyOf(pods.keySet()).stream().filter(pod -> pod >= replicas).forEach(this::stop);
     for (int pod = 0; pod < replicas; pod++) {
       if (!pods.containsKey(pod)) {
         start(pod);
       }
     }
-    if (isFounding) {
-      // Helm's --wait needs this before the job. Followers without a vote aren't voters.
-      for (Container pod : pods.values()) {
-        pod.await("/ready");
-      }
-      assertThat(pods.get(0).exec("conclave status --timeout 20000").orFail())
-          .contains("1 of 1 voters");
+  }
+
+  private void stopAll() {
+    List.copyOf(pods.keySet()).forEach(this::stop);
+  }
+
+  private Path claim(int pod) throws IOException {
+    return engine.volume("data-" + host(pod));
+  }
+
+  private void deleteClaims(int... ordinals) throws Exception {
+    for (int pod : ordinals) {
+      Programs.run("rm", "-r", claim(pod)).orFail();
     }
-    job(next, "add").orFail();
-    assertVoters(replicas);
+  }
+
+  private String status(int pod) throws Exception {
+    return pods.get(pod).exec("conclave status --timeout 20000").out();
+  }
+
+  private void awaitStatus(int pod, String text) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(3))
+        .pollInterval(Duration.ofSeconds(3))
+        .pollInSameThread()
+        .untilAsserted(() -> assertThat(status(pod)).contains(text));
+  }
+
+  private static void awaitLog(Container container, String text) throws Exception {
+    Await.until("the log says " + text, 120_000, () -> container.log().contains(text));
+  }
+
+  private void awaitThreeVotersWithTheData() throws Exception {
+    for (Container pod : pods.values()) {
+      pod.await("/ready");
+    }
+    awaitStatus(0, "3 of 3 voters are up");
+    assertThat(pods.get(0).exec("conclave get --server localhost /kept").orFail()).contains("yes");
+  }
+
+  /** Follows the advice in a pod's log, and returns its flag. */
+  private String recoverAsAdvisedBy(int pod) throws Exception {
+    awaitLog(pods.get(pod), "--set recover=");
+    Matcher advice = Pattern.compile("--set recover=[\\w:-]+").matcher(pods.get(pod).log());
+    assertThat(advice.find()).isTrue();
+    stopAll();
+    apply(3, advice.group());
+    awaitThreeVotersWithTheData();
+    return advice.group();
+  }
+
+  @Test
+  void withoutJobsPodsConvergeOrNameTheWayOut() throws Exception {
+    apply(3, "");
+    pods.get(0).await("/ready");
+    awaitStatus(0, "3 of 3 voters are up");
+    pods.get(0).exec("conclave create /kept yes").orFail();
+
+    // A copy of a claim in another place doesn't take the seat of its pod.
+    stop(2);
+    String elsewhere = host(2).replace("cluster.local", "staging.local");
+    Programs.run("cp", "-aT", claim(2), engine.volume("data-" + elsewhere)).orFail();
+    RenderedChart staging = RenderedChart.with("--set clusterDomain=staging.local");
+    Container copy = staging.run(staging.object("StatefulSet", "conclave"), elsewhere, engine);
+    awaitLog(copy, "another name or namespace");
+    assertThat(status(0)).contains("2 of 3 voters are up");
+    copy.stop();
+    start(2).await("/ready");
+
+    // Two of three claims are lost.
+    stop(0, 1);
+    deleteClaims(0, 1);
+    apply(3, "");
+    awaitStatus(2, "--set recover=conclave-2:");
+    String flag = recoverAsAdvisedBy(2);
+
+    // A scale-down without its job, while the value stays set.
+    apply(1, flag + " --set membership.timeoutSeconds=5");
+    job(live, "remove").orFail();
+    Programs.Result failed = job(live, "add");
+    assertThat(failed.exitCode()).isOne();
+    assertThat(failed.out()).contains("set the previous replicaCount again");
+    awaitStatus(0, "set it to 3 again");
+    apply(3, flag);
+    awaitThreeVotersWithTheData();
+    assertThat(pods.get(2).log()).doesNotContain("Recovered as");
+
+    // A smaller installation founds a second ensemble.
+    stopAll();
+    deleteClaims(0);
+    apply(1, "");
+    pods.get(0).await("/ready");
+    apply(3, "");
+    awaitLog(pods.get(1), "serve another ensemble");
+    assertThat(pods.values()).map(pod -> pod.answers("/ready")).containsExactly(true, false, false);
+  }
+
+  @Test
+  void theDataReturnsFromCopiesWithoutAVoteAndFromABackup() throws Exception {
+    // As after "kubectl scale", two pods follow the only voter.
+    apply(1, "");
+    pods.get(0).await("/ready");
+    pods.get(0).exec("conclave create /kept yes").orFail();
+    start(1);
+    start(2).await("/ready");
+    pods.get(1).await("/ready");
+    stopAll();
+    deleteClaims(0);
+    apply(3, "");
+    recoverAsAdvisedBy(0);
+
+    pods.get(0).exec("conclave backup create $CONCLAVE_SERVER /tmp/a").orFail();
+    Path repository = engine.volume("tmp-" + host(0)).resolve("a");
+    Programs.run("cp", "-a", repository, engine.volume("backups")).orFail();
+    stopAll();
+    deleteClaims(0, 1, 2);
+    String flags =
+        "--set restore.from=/backup/a,restore.existingClaim=backups,console.enabled=true";
+    apply(3, flags);
+    awaitThreeVotersWithTheData();
+    Container console = live.run(live.object("Deployment", "conclave-console"), "console", engine);
+    awaitLog(console, "http://127.0.0.1:2180");
+    console.stop();
+
+    // Data without members on every claim, as after "conclave restore" or from ZooKeeper.
+    pods.get(0).exec("conclave create /later yes").orFail();
+    stopAll();
+    for (int pod = 0; pod < 3; pod++) {
+      Programs.run("rm", "-r", claim(pod).resolve("conclave-conf")).orFail();
+    }
+    apply(3, flags);
+    awaitThreeVotersWithTheData();
+    assertThat(pods.get(0).exec("conclave get /later").orFail()).contains("yes");
   }
 
   private void assertVoters(int count) throws Exception {
@@ -181,6 +312,9 @@ class ChartEnsembleTest {
         "--set secure.enabled=true,backup.enabled=true,backup.repository=/backup/a,backup.existingClaim=backups";
     RenderedChart secrets = RenderedChart.with(flags);
     write(secrets.secret("conclave-certificates"), engine.volume("conclave-certificates"));
+    apply(3, flags);
+    pods.get(0).await("/ready");
+    awaitStatus(0, "3 of 3 voters are up");
     release(3, flags);
     Container backup = live.run(live.object("Deployment", "conclave-backup"), "backup", engine);
 

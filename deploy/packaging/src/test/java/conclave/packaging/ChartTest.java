@@ -61,6 +61,9 @@ class ChartTest {
     "secure.existingSecret=a, secure.enabled",
     "'secure.enabled=true,tls.enabled=true', its own certificates",
     "'secure.enabled=true,config.protect\\.keys=false', the chart depends on it",
+    "restore.from=/backup/a, restore.existingClaim",
+    "recover=conclave-1, recover",
+    "recover=other-1:5d1c0f7a93b2e847, names no pod of this release",
     "backup.enabled=true, backup.repository",
     "config.standaloneEnabled=true, the chart depends on it"
   })

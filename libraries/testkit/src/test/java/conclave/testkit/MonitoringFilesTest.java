@@ -38,8 +38,8 @@ class MonitoringFilesTest {
     names.removeIf(name -> name.startsWith("conclave_failover_"));
     // MetricsPageTest and ContinuousBackupTest check those of the backup against its page.
     names.removeIf(name -> name.startsWith("conclave_backup_"));
-    // These need TLS or a dataLogDir. MetricsPageTest checks that they are declared.
-    names.removeIf(name -> name.matches("(certificate|log_dir)_.*"));
+    // These need TLS, a dataLogDir or the chart. MetricsPageTest checks that they are declared.
+    names.removeIf(name -> name.matches("(certificate|log_dir)_.*|wanted_voters"));
     return names;
   }
 

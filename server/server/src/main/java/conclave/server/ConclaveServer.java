@@ -9,6 +9,7 @@ import conclave.server.admin.AuditLog;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.HungDisk;
+import conclave.server.admin.ServerView;
 import conclave.server.admin.SlowedTenants;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.Identities;
@@ -94,6 +95,12 @@ public final class ConclaveServer implements AutoCloseable {
   /** Starts a server on a given disk, for tests of failures. */
   public static ConclaveServer start(ServerConfig config, FatalErrorHandler fatalErrors, Disk disk)
       throws IOException {
+    return start(config, fatalErrors, disk, Supervisor.NONE);
+  }
+
+  static ConclaveServer start(
+      ServerConfig config, FatalErrorHandler fatalErrors, Disk disk, Supervisor supervisor)
+      throws IOException {
     // First everything that can fail without changing the disk.
     ClientTls tls = usesTls(config) ? new ClientTls(config.clientTls()) : null;
     SaslLogin sasl = SaslLogin.open(config.security());
@@ -104,7 +111,7 @@ public final class ConclaveServer implements AutoCloseable {
             ServerFiles.retainedSnapshots(config));
     try {
 
-      return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk);
+      return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk, supervisor);
     } catch (IOException | RuntimeException e) {
       storage.close();
       throw e;
@@ -137,7 +144,8 @@ public final class ConclaveServer implements AutoCloseable {
       @Nullable ClientTls tls,
       @Nullable SaslLogin sasl,
       Storage storage,
-      Disk disk)
+      Disk disk,
+      Supervisor supervisor)
       throws IOException {
     this.tls = tls;
     this.storage = storage;
@@ -157,7 +165,8 @@ public final class ConclaveServer implements AutoCloseable {
         factory.replicaParts(replicaLoop, member, changing, tree, snapshots, peers, loops, audit);
     this.replica = new ReplicaLoop(parts);
     Admission admission = factory.admission(tree, loops);
-    this.status = new ServerStatus(config, changing, parts, replica, peers, loops, admission);
+    this.status =
+        new ServerStatus(config, changing, parts, replica, peers, loops, admission, supervisor);
     status.certificates(this::certificateExpiry);
     FourLetterWords words = new FourLetterWords(config.enabledWords());
     this.identities = new Identities(config.security(), parts.metrics());
@@ -333,6 +342,16 @@ public final class ConclaveServer implements AutoCloseable {
   /** The configuration, with the current members. */
   public ServerConfig config() {
     return status.config();
+  }
+
+  /** The server's state, as its operators see it. */
+  public ServerView view() {
+    return status;
+  }
+
+  /** Returns a znode's data as this server has it, regardless of ACLs; null if there is none. */
+  public byte @Nullable [] data(String path) {
+    return tree.look(state -> state.data(path));
   }
 
   /** The client port without TLS; -1 if there is none. */

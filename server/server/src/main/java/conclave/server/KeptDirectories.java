@@ -10,12 +10,13 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Finds the directories into which files were moved aside. Only an operator deletes them. */
-final class KeptDirectories {
+public final class KeptDirectories {
   private static final String NAMES = "{replaced,damaged}-[0-9]*";
 
   private KeptDirectories() {}
 
-  static List<Path> in(Path... directories) {
+  /** Returns the directories in these, in the order of their names. */
+  public static List<Path> in(Path... directories) {
     SortedSet<Path> found = new TreeSet<>();
     for (Path directory : directories) {
       try (DirectoryStream<Path> kept = Files.newDirectoryStream(directory, NAMES)) {

@@ -111,7 +111,7 @@ final class ServerHealth implements Health {
       return "this server is cut off from the quorum";
     }
     if (view.isServing() && !view.isReadOnly()) {
-      return null;
+      return view.assessment().unready();
     }
     return switch (replica.role().role()) {
       case LOOKING -> "this server has no leader";

@@ -4,6 +4,7 @@ import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.FatalErrorHandler;
+import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,13 @@ public final class ServerProcess implements FatalErrorHandler {
    */
   public static int run(ServerConfig config, Consumer<ConclaveServer> started)
       throws IOException, InterruptedException {
+    return run(config, Supervisor.NONE, started);
+  }
+
+  /** As {@link #run(ServerConfig, Consumer)}, with a supervisor. */
+  public static int run(
+      ServerConfig config, Supervisor supervisor, Consumer<ConclaveServer> started)
+      throws IOException, InterruptedException {
     ServerProcess process = new ServerProcess(LONGEST_STOP_MS, ServerProcess::halt);
     Signals.handle("TERM", process::signalled);
     Signals.handle("INT", process::signalled);
@@ -70,8 +78,9 @@ public final class ServerProcess implements FatalErrorHandler {
     config.extraProperties().forEach(System::setProperty);
     MemoryReport.log(config);
     openEnsemblePorts(config).ifPresent(LOG::warn);
-    ConclaveServer server = ConclaveServer.start(config, process);
+    ConclaveServer server = ConclaveServer.start(config, process, new RealDisk(), supervisor);
     process.isStarted = true;
+    supervisor.started(server, process.stop::countDown);
     started.accept(server);
     process.stop.await();
     if (process.exitCode == ExitCode.OK) {

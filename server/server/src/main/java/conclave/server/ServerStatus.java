@@ -14,6 +14,7 @@ import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
 import conclave.replica.role.HostedObservers;
 import conclave.replica.role.LeaderFigures;
+import conclave.server.admin.Assessment;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.JvmEnvironment;
@@ -73,6 +74,7 @@ final class ServerStatus implements ServerView {
 
   private final IoLoops loops;
   private final Admission admission;
+  private final Supervisor supervisor;
   private final JvmEnvironment environment = new JvmEnvironment();
   private final DiskForecast forecast = new DiskForecast();
   private final FileFigures files = new FileFigures();
@@ -91,7 +93,9 @@ final class ServerStatus implements ServerView {
       ReplicaLoop replica,
       @Nullable QuorumNetwork peers,
       IoLoops loops,
-      Admission admission) {
+      Admission admission,
+      Supervisor supervisor) {
+    this.supervisor = supervisor;
     this.config = config;
     this.changing = changing;
     this.parts = parts;
@@ -233,8 +237,13 @@ final class ServerStatus implements ServerView {
   }
 
   @Override
+  public Assessment assessment() {
+    return supervisor.assessment();
+  }
+
+  @Override
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
+    List<String> warnings = new ArrayList<>(assessment().warnings());
     List<Path> kept = files.kept(config.directories().dataDir(), config.directories().dataLogDir());
     if (!kept.isEmpty()) {
       warnings.add(

@@ -26,10 +26,10 @@ final class ContainerCommand implements Callable<Integer> {
       ContainerSetup setup =
           new ContainerSetup(
               Path.of("/"), Environment.ofThisProcess(), ServerCommand.systemProperties());
-      ServerConfig config = setup.prepare();
+      ServerConfig config = setup.prepare(new PodCommands(System.getenv()));
       setup.addedProperties().forEach(System::setProperty);
       setup.finishWhenServing(config, () -> ClientSasl.addTo(ClientOptions.defaults()));
-      return ServerCommand.runConfigured(config);
+      return ServerCommand.runConfigured(config, setup.supervisor());
     } catch (LaunchException e) {
       throw new CommandFailure(e.exitCode(), e.text(), e);
     } catch (InterruptedException e) {

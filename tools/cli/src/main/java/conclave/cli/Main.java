@@ -185,7 +185,7 @@ public final class Main {
     return args[0].startsWith("-") ? line.execute(args) : unknownCommand(args);
   }
 
-  private static CommandLine configure(CommandLine line) {
+  static CommandLine configure(CommandLine line) {
     line.setParameterExceptionHandler((e, arguments) -> wrongUsage(e));
     line.setExecutionExceptionHandler((e, failed, parsed) -> failure(e));
     HelpLayout.apply(line);

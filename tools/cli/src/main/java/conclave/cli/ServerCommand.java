@@ -6,6 +6,7 @@ import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
 import conclave.server.FullDisk;
 import conclave.server.ServerProcess;
+import conclave.server.Supervisor;
 import conclave.server.Version;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
@@ -99,7 +100,7 @@ final class ServerCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     if (file == null) {
-      return run(withoutFile(), etcdPort == null, consolePort == null);
+      return run(withoutFile(), Supervisor.NONE, etcdPort == null, consolePort == null);
     }
     if (consolePort != null) {
       throw new CommandFailure(
@@ -120,19 +121,26 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   static int run(@Nullable Path file) throws CommandFailure {
-    return file == null ? new ServerCommand().call() : runConfigured(configuration(file));
+    return file == null
+        ? new ServerCommand().call()
+        : runConfigured(configuration(file), Supervisor.NONE);
   }
 
-  static int runConfigured(ServerConfig config) throws CommandFailure {
-    return run(config, false, false);
+  static int runConfigured(ServerConfig config, Supervisor supervisor) throws CommandFailure {
+    return run(config, supervisor, false, false);
   }
 
-  private static int run(ServerConfig config, boolean hasDefaultEtcdPort, boolean hasDefaultConsole)
+  private static int run(
+      ServerConfig config,
+      Supervisor supervisor,
+      boolean hasDefaultEtcdPort,
+      boolean hasDefaultConsole)
       throws CommandFailure {
     BackgroundLog log = new BackgroundLog();
     try {
       return ServerProcess.run(
           config,
+          supervisor,
           server -> {
             printBanner(config, server, System.out);
             if (hasDefaultEtcdPort && server.etcdClientPort() < 0) {

@@ -58,6 +58,7 @@ public enum Gauge implements Metric {
   SUBTREE_ZNODES("znodes in each of the 20 largest children of the root"),
   SUBTREE_BYTES("bytes in each of the 20 largest children of the root"),
   QUORUM_SIZE("voters"),
+  WANTED_VOTERS("voters that the Helm chart's release wants; only in its pods"),
   ENSEMBLE_CONFLICTS("servers with another ensemble id, history or digest; must stay 0"),
   CUT_OFF("1 while no quorum confirms this member's heartbeats"),
   LEADER_TIMEOUT_MS("how long a leader may be silent; 0 while syncLimit applies"),

@@ -43,6 +43,10 @@ public final class Monitor {
     }
     sink.word(TextMetric.PEER_STATE, member.state());
     sink.gauge(Gauge.QUORUM_SIZE, member.voters());
+    int wantedVoters = view.assessment().wantedVoters();
+    if (wantedVoters > 0) {
+      sink.gauge(Gauge.WANTED_VOTERS, wantedVoters);
+    }
     sink.gauge(Gauge.ENSEMBLE_CONFLICTS, view.conflicts().size());
     if (member.self().observer()) {
       sink.word(TextMetric.OBSERVER_MASTER_ID, member.leaderId());

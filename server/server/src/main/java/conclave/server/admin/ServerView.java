@@ -83,6 +83,11 @@ public interface ServerView {
     return List.of();
   }
 
+  /** What the server's supervisor reports. */
+  default Assessment assessment() {
+    return Assessment.NONE;
+  }
+
   /** What is open to clients without credentials. Reads files. */
   default List<Finding> exposure() {
     return List.of();

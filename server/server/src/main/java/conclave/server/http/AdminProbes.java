@@ -41,7 +41,9 @@ public final class AdminProbes {
     Map<String, Object> details = new LinkedHashMap<>();
     details.put("role", view.mode());
     details.put("hasLeader", view.isServing() && !view.isReadOnly());
-    details.put("hasData", view.lastProcessedZxid() > 0);
+    details.putAll(view.assessment().details());
+    details.put(
+        "hasData", view.lastProcessedZxid() > 0 || Boolean.TRUE.equals(details.get("hasData")));
     return answer(details, reasons);
   }
 

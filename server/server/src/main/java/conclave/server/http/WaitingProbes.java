@@ -14,16 +14,25 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Answers the probes of a server that can't start yet: it is live, but not ready. */
 public final class WaitingProbes implements AutoCloseable {
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final HttpPort port;
+  private volatile String reason;
 
-  /** Listens on the AdminServer's port, without TLS. */
-  public WaitingProbes(ServerConfig.AdminServer settings, String reason) throws BindException {
-    Map<String, Object> details = Map.of("role", "starting", "hasLeader", false);
+  /**
+   * Listens on the AdminServer's port, without TLS.
+   *
+   * @param state further fields of the answers' details
+   */
+  public WaitingProbes(ServerConfig.AdminServer settings, Map<String, Object> state, String why)
+      throws BindException {
+    this.reason = why;
+    Map<String, Object> details = new TreeMap<>(state);
+    details.putAll(Map.of("role", "starting", "hasLeader", false));
     Routes routes =
         new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
             .add(
@@ -45,6 +54,11 @@ public final class WaitingProbes implements AutoCloseable {
       loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
       throw e;
     }
+  }
+
+  /** Changes the reason why the server isn't ready. */
+  public void report(String why) {
+    reason = why;
   }
 
   /** Returns when the port is free for the AdminServer. */

@@ -100,6 +100,11 @@ public final class TargetOptions {
     return target().at(argument);
   }
 
+  /** Returns the target with these properties in place of the JVM's flags. */
+  public Target targetWithFlags(Properties flags) throws CommandFailure {
+    return target(settings(flags));
+  }
+
   /** Returns the target with the TLS settings of zkCli's file in place of the JVM's flags. */
   public Target targetWithClientConfiguration(Path file) throws CommandFailure {
     Properties properties = new Properties();

@@ -6,6 +6,7 @@ import conclave.protocol.HostPort;
 import conclave.server.ExitCode;
 import conclave.server.FullDisk;
 import conclave.server.ServerFiles;
+import conclave.server.Supervisor;
 import conclave.server.auth.Identities;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
@@ -44,6 +45,8 @@ public final class ContainerSetup {
   private final Map<String, String> properties;
   private final Map<String, String> addedProperties = new HashMap<>();
   private @Nullable RootOwners owners;
+  private @Nullable PodTools tools;
+  private Supervisor supervisor = Supervisor.NONE;
 
   /**
    * @param root the directory that contains {@code conf}, {@code data} and the other folders
@@ -76,6 +79,17 @@ public final class ContainerSetup {
               + ". Its data folders must be volumes that its user can write to.",
           e);
     }
+  }
+
+  /** As {@link #prepare()}. A pod of the chart can then restore, and has a {@link #supervisor}. */
+  public ServerConfig prepare(PodTools podTools) throws LaunchException, InterruptedException {
+    tools = podTools;
+    return prepare();
+  }
+
+  /** Returns the supervisor with which the prepared server must run. */
+  public Supervisor supervisor() {
+    return supervisor;
   }
 
   /** The system properties that must be set before the server starts. */
@@ -164,10 +178,12 @@ public final class ContainerSetup {
       throws LaunchException, ConfigException, IOException, InterruptedException {
     ConfigFolder folder = new ConfigFolder(dataDir);
     addUsers(folder, jaas, !DataFolders.hasData(dataDir) && (id.isEmpty() || id.equals("1")));
-    StatefulMember pod = StatefulMember.of(variables);
+    Pod pod = Pod.of(variables);
     if (pod != null) {
-      Environment withId = environment.with(Environment.MY_ID, String.valueOf(pod.id()));
-      return ZooCfg.load(pod.configure(folder, settings, withId), properties, withId);
+      PodStart start = new PodStart(pod, folder, settings, properties, environment, tools);
+      ServerConfig config = start.run(variables.list("CONCLAVE_RESTORE", "\n"));
+      supervisor = start.supervisor();
+      return config;
     }
     return load(
         folder.writeSettings(

@@ -1,64 +1,65 @@
 package conclave.launch.container;
 
+import conclave.admin.connection.FourLetterWord;
 import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.server.config.ServerConfig;
-import conclave.server.http.WaitingProbes;
+import conclave.launch.LaunchException;
+import conclave.protocol.HostPort;
 import java.io.IOException;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Asks the other pods of a StatefulSet whether an ensemble exists. */
-final class OtherPods {
-  private static final Logger LOG = LoggerFactory.getLogger(OtherPods.class);
+/** Asks the other pods of a StatefulSet for their states. */
+record OtherPods(Pod pod, int adminPort, @Nullable PodTools tools) {
   private static final int TIMEOUT_MS = 4_000;
-  private static final long PAUSE_MS = 250;
-  private static final int ATTEMPTS_PER_LINE = 120;
-  private static final String REASON =
-      "this server has no members yet, and waits for all other pods to report whether they have data";
 
-  private OtherPods() {}
+  /** Returns the states of those that answer, by server id. Blocks. */
+  Map<Integer, PodState> ask(List<Integer> ids) {
+    List<Optional<PodState>> answers = Queries.askAll(ids, id -> ask(pod.host(id)));
+    Map<Integer, PodState> states = new TreeMap<>();
+    for (int i = 0; i < ids.size(); i++) {
+      int id = ids.get(i);
+      answers.get(i).ifPresent(state -> states.put(id, state));
+    }
+    return states;
+  }
 
-  /** Blocks until one pod has data, or all have none. A silent pod may have data. */
-  static boolean awaitWhetherAllAreEmpty(List<String> hosts, ServerConfig.AdminServer admin)
-      throws IOException, InterruptedException {
-    WaitingProbes probes = new WaitingProbes(admin, REASON);
-    try (probes) {
-      for (long attempt = 0; ; attempt++) {
-        List<String> silent = new ArrayList<>();
-        for (String host : hosts) {
-          Optional<Boolean> hasData = hasData(host, admin.port());
-          if (hasData.isEmpty()) {
-            silent.add(host);
-          } else if (hasData.get()) {
-            return false;
-          }
-        }
-        if (silent.isEmpty()) {
-          return true;
-        }
-        if (attempt % ATTEMPTS_PER_LINE == 0) {
-          LOG.info("Not started: {}. No answer from {}, port {}.", REASON, silent, admin.port());
-        }
-        Thread.sleep(PAUSE_MS);
+  private Optional<PodState> ask(String host) {
+    HttpEndpoint admin = Target.of(host).endpoint(URI.create("http://" + host + ":" + adminPort));
+    try (HttpEndpoint.Response live = admin.get("/live", TIMEOUT_MS)) {
+      if (!(live.json().get("details") instanceof Map<?, ?> details)) {
+        return Optional.empty();
       }
+      return Optional.ofNullable(PodState.parse(details))
+          .map(
+              state ->
+                  state.hasLeader() && !details.containsKey("ensembleId")
+                      ? state.withData(idAtClientPort(host), 0, 0)
+                      : state);
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 
-  private static Optional<Boolean> hasData(String host, int port) {
-    HttpEndpoint pod = Target.of(host).endpoint(URI.create("http://" + host + ":" + port));
-    try (HttpEndpoint.Response live = pod.get("/live", TIMEOUT_MS)) {
-      return live.json().get("details") instanceof Map<?, ?> details
-              && details.get("hasData") instanceof Boolean hasData
-          ? Optional.of(hasData)
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty();
+  /** Version 0.3.0 reports its ensemble id only there. */
+  private String idAtClientPort(String host) {
+    if (tools == null) {
+      return "";
+    }
+    try {
+      Target servers = tools.servers();
+      HostPort port = new HostPort(host, servers.listed().get(0).port());
+      String id =
+          FourLetterWord.lines(servers.ask(port, "ensm", TIMEOUT_MS))
+              .getOrDefault("Ensemble id", "");
+      return id.equals("none") ? "" : id;
+    } catch (IOException | LaunchException e) {
+      return "";
     }
   }
 }

@@ -149,7 +149,8 @@ class ContainerSetupTest {
     "ZOO_ENABLE_AUTH=yes ZOO_SERVER_USERS=a;b ZOO_SERVER_PASSWORDS=c, as many",
     "ZOO_SERVERS=\"server.1=a:1:2\", without quotes",
     "ZOO_MY_ID=zk-1, use this server's number",
-    "CONCLAVE_REPLICAS=3 HOSTNAME=zk, such as zk-0"
+    "CONCLAVE_REPLICAS=3 HOSTNAME=zk, such as zk-0",
+    "CONCLAVE_REPLICAS=3 HOSTNAME=zk-1 CONCLAVE_DOMAIN=a CONCLAVE_RECOVER=1, POD:ENSEMBLE-ID"
   })
   void unusableVariablesStopTheStart(String variables, String message) {
     assertThatThrownBy(() -> prepare(variables.split(" ")))
@@ -197,24 +198,5 @@ class ContainerSetupTest {
     ServerConfig config = prepare(SERVERS, "ZOO_CFG_EXTRA=reconfigEnabled=true tickTime=7");
     assertThat(config.ensemble().servers()).containsOnlyKeys(1L, 4L);
     assertThat(config.timing().tickTimeMs()).isEqualTo(7);
-  }
-
-  @Test
-  void theVolumeOfARemovedPodIsSetAsideUnlessItIsBeingAdded() throws Exception {
-    String[] pod = {
-      "HOSTNAME=zk-3", "CONCLAVE_REPLICAS=5", "CONCLAVE_DOMAIN=svc", "CONCLAVE_CLIENT_PORT=2181"
-    };
-    Path snapshot = write("data/version-2/snapshot.5", "");
-    storeMembers("server.1=a:1:2");
-    Path proposed =
-        write("data/conclave-conf/zoo.cfg.dynamic.next", "server.1=a:1:2\nserver.4=d:1:2");
-    prepare(pod);
-    assertThat(snapshot).exists();
-
-    Files.delete(proposed);
-    ServerConfig config = prepare(pod);
-    assertThat(snapshot).doesNotExist();
-    assertThat(config.ensemble().observer()).isTrue();
-    assertThat(config.directories().dbAutocreate()).isFalse();
   }
 }

@@ -1,0 +1,118 @@
+package conclave.launch.container;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a pod reports to the other pods, in the details of {@code /live}.
+ *
+ * @param ensembleId empty if the data has none, or hasn't been read
+ * @param electorates the voters of the stored configuration, followed by those of a pending one
+ */
+record PodState(
+    Standing standing,
+    String ensembleId,
+    long epoch,
+    long lastZxid,
+    List<Set<Integer>> electorates,
+    boolean hasLeader) {
+  /** Ascending, as in an election. */
+  static final Comparator<PodState> BY_RECENCY =
+      Comparator.comparingLong(PodState::epoch).thenComparingLong(PodState::lastZxid);
+
+  /** What the pod's volume holds. */
+  enum Standing {
+    EMPTY,
+    /** Only files in {@code replaced-N} or {@code damaged-N}. */
+    SET_ASIDE,
+    /** Data without members: it was restored, or comes from ZooKeeper. */
+    UNCONFIGURED,
+    MEMBER,
+    /** A member that has no vote until a leader has resynchronised it. */
+    INCOMPLETE,
+    /** Data of a server that was removed, or not added yet. */
+    NON_MEMBER,
+    /** Data whose members have other host names than this release's pods. */
+    MOVED
+  }
+
+  boolean hasData() {
+    return standing != Standing.EMPTY;
+  }
+
+  /** The voters of the stored configuration; none without one. */
+  Set<Integer> voters() {
+    return electorates.isEmpty() ? Set.of() : electorates.get(0);
+  }
+
+  Map<String, Object> details() {
+    return Map.of(
+        "hasData", hasData(),
+        "volume", standing.name(),
+        "ensembleId", ensembleId,
+        "epoch", Long.toHexString(epoch),
+        "lastZxid", Long.toHexString(lastZxid),
+        "voters",
+            electorates.stream()
+                .map(ids -> new TreeSet<>(ids).stream().map(String::valueOf).toList())
+                .map(ids -> String.join(",", ids))
+                .collect(Collectors.joining(";")));
+  }
+
+  /** Returns null unless the details say whether the pod has data. */
+  static @Nullable PodState parse(Map<?, ?> details) {
+    if (!(details.get("hasData") instanceof Boolean hasData)) {
+      return null;
+    }
+    try {
+      // Version 0.3.0 reports only hasData and hasLeader. And hasData is the more recent field.
+      Standing named = Standing.valueOf(text(details, "volume", hasData ? "MEMBER" : "EMPTY"));
+      return new PodState(
+          hasData && named == Standing.EMPTY ? Standing.NON_MEMBER : named,
+          text(details, "ensembleId", ""),
+          Long.parseUnsignedLong(text(details, "epoch", "0"), 16),
+          Long.parseUnsignedLong(text(details, "lastZxid", "0"), 16),
+          Stream.of(text(details, "voters", "").split(";"))
+              .filter(ids -> !ids.isEmpty())
+              .map(ids -> Stream.of(ids.split(",")).map(Integer::valueOf).toList())
+              .map(Set::copyOf)
+              .toList(),
+          Boolean.TRUE.equals(details.get("hasLeader")));
+    } catch (IllegalArgumentException unknownForm) {
+      return null;
+    }
+  }
+
+  private static String text(Map<?, ?> details, String key, String byDefault) {
+    return details.get(key) instanceof String text ? text : byDefault;
+  }
+
+  PodState withData(String id, long dataEpoch, long zxid) {
+    return new PodState(standing, id, dataEpoch, zxid, electorates, hasLeader);
+  }
+
+  /** Returns the state of a running server, which can't adopt its data any more. */
+  PodState running(boolean isServing) {
+    return new PodState(
+        standing == Standing.UNCONFIGURED ? Standing.NON_MEMBER : standing,
+        ensembleId,
+        epoch,
+        lastZxid,
+        electorates,
+        isServing);
+  }
+
+  /**
+   * Returns the state of a pod without a server. An empty one starts without its stored members.
+   */
+  PodState waiting() {
+    return new PodState(
+        standing, ensembleId, epoch, lastZxid, hasData() ? electorates : List.of(), false);
+  }
+}

@@ -1,0 +1,152 @@
+package conclave.launch.container;
+
+import conclave.consensus.Membership;
+import conclave.launch.container.PodState.Standing;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.MalformedRecordException;
+import conclave.server.KeptDirectories;
+import conclave.state.Lineage;
+import conclave.state.StateConfig;
+import conclave.storage.FileNames;
+import conclave.storage.RealDisk;
+import conclave.storage.StorageOptions;
+import conclave.storage.recovery.SurvivingData;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads what a pod's volume holds. */
+record PodVolume(Pod pod, StorageOptions options) {
+  static final String PENDING_MEMBERS = "zoo.cfg.dynamic.next";
+
+  /** These are the same in every place. */
+  private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "::1");
+
+  /** Returns the state by the files' names and the stored members. The data isn't read. */
+  PodState state() throws IOException {
+    List<Membership> stored = storedMembers();
+    List<Set<Integer>> electorates =
+        stored.stream()
+            .map(each -> each.voters().stream().map(Long::intValue).collect(Collectors.toSet()))
+            .toList();
+    return new PodState(standing(stored), "", 0, 0, electorates, false);
+  }
+
+  /** Returns the state with the data's id and position, which takes as long as a start. */
+  PodState stateWithData() throws IOException {
+    if (!hasTransactions()) {
+      return state();
+    }
+    SurvivingData data = load();
+    return state()
+        .withData(
+            text(data.state().lineage().ensembleId()),
+            data.currentEpoch(),
+            data.state().lastAppliedZxid());
+  }
+
+  /** Returns an ensemble id as {@link PodState} has it. */
+  static String text(long ensembleId) {
+    return ensembleId == 0 ? "" : Lineage.format(ensembleId);
+  }
+
+  SurvivingData load() throws IOException {
+    return SurvivingData.read(new RealDisk(), options, StateConfig.DEFAULT.withExtendedTypes(true));
+  }
+
+  private Standing standing(List<Membership> stored) throws IOException {
+    boolean isMoved = !stored.isEmpty() && stored.stream().noneMatch(this::isOfThisPlace);
+    boolean isMember = !isMoved && stored.stream().anyMatch(each -> each.member(pod.id()) != null);
+    if (!hasTransactions()) {
+      if (KeptDirectories.in(options.dataDir(), options.dataLogDir()).isEmpty()) {
+        return Standing.EMPTY;
+      }
+      return isMember ? Standing.INCOMPLETE : Standing.SET_ASIDE;
+    }
+    if (isMember) {
+      boolean isMarked = Files.exists(options.snapshotDirectory().resolve(FileNames.INCOMPLETE));
+      return isMarked ? Standing.INCOMPLETE : Standing.MEMBER;
+    }
+    if (stored.isEmpty()) {
+      return Standing.UNCONFIGURED;
+    }
+    return isMoved ? Standing.MOVED : Standing.NON_MEMBER;
+  }
+
+  private boolean isOfThisPlace(Membership members) {
+    EnsembleMember self = members.member(pod.id());
+    return self == null
+        ? members.config().members().values().stream().anyMatch(this::isOfThisPlace)
+        : isOfThisPlace(self);
+  }
+
+  /** An operator may have written a pod's name without the last labels. */
+  private boolean isOfThisPlace(EnsembleMember member) {
+    String here = pod.host((int) member.serverId()).toLowerCase(Locale.ROOT) + ".";
+    return member.addresses().stream()
+        .map(at -> at.host().toLowerCase(Locale.ROOT))
+        .anyMatch(host -> LOOPBACK.contains(host) || here.startsWith(host + "."));
+  }
+
+  private List<Membership> storedMembers() throws IOException {
+    ConfigFolder folder = new ConfigFolder(options.dataDir());
+    Path current = folder.dynamicFile();
+    if (current == null) {
+      return List.of();
+    }
+    List<Membership> stored = new ArrayList<>(List.of(members(current)));
+    try {
+      stored.add(members(folder.file(PENDING_MEMBERS)));
+    } catch (NoSuchFileException e) {
+      // No change is pending. A running server may delete the file at any time.
+    }
+    return stored;
+  }
+
+  private static Membership members(Path file) throws IOException {
+    try {
+      return Membership.parse(Files.readString(file));
+    } catch (MalformedRecordException e) {
+      throw new IOException(file + " is not a valid configuration: " + e.getMessage(), e);
+    }
+  }
+
+  /** Every server writes {@code snapshot.0} at its first start. */
+  private boolean hasTransactions() throws IOException {
+    return files().stream()
+        .map(file -> String.valueOf(file.getFileName()))
+        .anyMatch(
+            name ->
+                name.equals(FileNames.INSTALLING)
+                    || name.matches("(log\\.|snapshot\\.(?!0(\\.|$))).*"));
+  }
+
+  /** Deletes what a server has left that never had data, such as the mark that it has no vote. */
+  void clearIfEmpty() throws IOException {
+    if (!hasTransactions()) {
+      for (Path file : files()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private List<Path> files() throws IOException {
+    List<Path> all = new ArrayList<>();
+    for (Path directory :
+        Stream.of(options.snapshotDirectory(), options.logDirectory()).distinct().toList()) {
+      if (Files.exists(directory)) {
+        try (Stream<Path> files = Files.list(directory)) {
+          files.filter(Files::isRegularFile).forEach(all::add);
+        }
+      }
+    }
+    return all;
+  }
+}
