@@ -7,7 +7,6 @@ import conclave.backup.repository.DamagedFileException;
 import conclave.backup.repository.Index;
 import conclave.backup.repository.LocalFile;
 import conclave.backup.repository.Merging;
-import conclave.backup.repository.Pruning;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
 import conclave.server.loop.Clock;
@@ -37,7 +36,7 @@ final class Upkeep {
   private static final Duration LEAST_COPY_AGE = Duration.ofMinutes(5);
 
   private static final Duration MOST_COPY_AGE = Duration.ofDays(1);
-  private static final Duration CLEANING_INTERVAL = Duration.ofHours(1);
+  private static final Duration DRAIN_INTERVAL = Duration.ofHours(1);
 
   /** What the thread that reads the source knows about it. */
   interface SourceState {
@@ -57,11 +56,10 @@ final class Upkeep {
   private final Spool spool;
   private final @Nullable Duration keep;
   private final Clock clock;
-  private final CautiousTime time;
+  private final @Nullable Expiry expiry;
   private final Merging merging;
   private final GapClosing gaps;
   private final ReadBack readBack;
-  private final Schedule pruning;
   private final Schedule draining;
 
   /** When each copy was taken, in monotonic time, by its id. */
@@ -82,14 +80,10 @@ final class Upkeep {
     this.keep = keep;
     this.clock = clock;
     this.readBack = readBack;
-    time = new CautiousTime(clock, keep == null ? Duration.ZERO : keep);
+    expiry = keep == null ? null : new Expiry(repository, keep, clock);
     merging = new Merging(repository);
     gaps = new GapClosing(source, repository, spool, clock);
-    pruning =
-        new Schedule(
-            clock,
-            keep != null && keep.compareTo(CLEANING_INTERVAL) < 0 ? keep : CLEANING_INTERVAL);
-    draining = new Schedule(clock, CLEANING_INTERVAL);
+    draining = new Schedule(clock, DRAIN_INTERVAL);
     draining.postpone();
   }
 
@@ -124,6 +118,12 @@ final class Upkeep {
     }
     if (failure != null) {
       throw failure;
+    }
+  }
+
+  private void prune(Progress progress, SourceState state) throws IOException {
+    if (expiry != null) {
+      expiry.step(progress, !state.forbidsPruning());
     }
   }
 
@@ -217,20 +217,6 @@ final class Upkeep {
     } catch (DamagedFileException e) {
       isFileLost = true;
       throw e;
-    }
-  }
-
-  private void prune(Progress progress, SourceState state) throws IOException {
-    long nowMs = time.nowMs();
-    if (keep == null || !pruning.isDue() || state.forbidsPruning()) {
-      return;
-    }
-    progress.confirm(repository.index());
-    pruning.postpone();
-    Pruning.Plan plan = Pruning.plan(repository, nowMs - keep.toMillis(), nowMs);
-    Pruning.execute(repository, plan);
-    if (!plan.expired().isEmpty()) {
-      LOG.info("Deleted {} expired files", plan.expired().size());
     }
   }
 }

@@ -3,6 +3,7 @@ package conclave.backup.repository;
 import conclave.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /** Deletes the files that no kept moment needs. */
 public final class Pruning {
@@ -21,9 +22,20 @@ public final class Pruning {
    * {@link Retention} for wrong clocks.
    */
   public static Plan plan(Repository repository, long cutoffMs, long nowMs) throws IOException {
+    return plan(repository, cutoffMs, nowMs, file -> 0);
+  }
+
+  /**
+   * Plans for a process that watches the repository.
+   *
+   * @param observedMs for how long its monotonic clock has seen a file
+   */
+  public static Plan plan(
+      Repository repository, long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedMs)
+      throws IOException {
     List<ObjectStore.Listed> stored = repository.storedFiles();
     Index index = repository.index();
-    Retention retention = new Retention(cutoffMs, nowMs);
+    Retention retention = new Retention(cutoffMs, nowMs, observedMs);
     Plan plan = retention.plan(index);
     List<String> leftovers =
         retention.leftovers(index, stored).stream()

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -13,8 +14,11 @@ import java.util.stream.LongStream;
  * Decides which files are old. A file is old if this machine's clock says so, and the times of the
  * files after it span the retention. The longest step between those times doesn't count, because it
  * may be the jump of a clock.
+ *
+ * @param observedMs for how long a monotonic clock has seen a file. It confirms an age also while
+ *     no files are added, as in a full store
  */
-record Retention(long cutoffMs, long nowMs) {
+record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedMs) {
   /** A younger file that the index lacks may belong to a running upload. */
   private static final Duration UPLOAD_GRACE = Duration.ofDays(1);
 
@@ -64,7 +68,12 @@ record Retention(long cutoffMs, long nowMs) {
         // A copy is no older than the files before it, except those with a time in the future.
         long timeMs =
             times(files.subList(0, i)).filter(ms -> ms <= nowMs).reduce(file.timeMs(), Math::max);
-        if (confirmedAgeMs(timeMs, times(files.subList(i + 1, files.size()))) >= nowMs - cutoffMs) {
+        long ageMs =
+            Math.max(
+                observedMs.applyAsLong(file),
+                confirmedAgeMs(timeMs, times(files.subList(i + 1, files.size())))
+                    + observedMs.applyAsLong(files.get(files.size() - 1)));
+        if (timeMs <= cutoffMs && ageMs >= nowMs - cutoffMs) {
           return Optional.of(file);
         }
       }

@@ -57,6 +57,23 @@ class FollowClocksTest extends FollowFixture {
     assertThat(repository.index().periods().get(0).firstZxid()).isBetween(6L, 10L);
   }
 
+  /** A full store takes no file that could confirm the age of the others. */
+  @Test
+  void theMonotonicClockConfirmsTheAgeWhileNoFileIsAdded() throws Exception {
+    keep = Duration.ofDays(7);
+    follow(source);
+    nextDay();
+    Duration before = skipped;
+    await(
+        "the first copy expires",
+        () -> {
+          skipped = skipped.plusHours(12);
+          return !hasCopyAt(4);
+        });
+    assertThat(skipped.minus(before)).isGreaterThanOrEqualTo(keep);
+    assertStored("1: 5-5");
+  }
+
   @Test
   void copiesStayDailyAfterTheClockWasSetBack() throws Exception {
     follow(source);

@@ -39,7 +39,7 @@ class RetentionTest {
     Head head = new Head(Lineage.NONE.at(0), 0, 0, 0, List.of());
     Index index =
         new Index(1, List.of(new Branch(1, 0, 0, 0, head), new Branch(2, 0, 1, 0, head)), files);
-    return index.without(new Retention(ms(today - 7), ms(today)).plan(index).expired());
+    return index.without(new Retention(ms(today - 7), ms(today), file -> 0).plan(index).expired());
   }
 
   private long firstDay(int today) {
@@ -98,7 +98,7 @@ class RetentionTest {
         IntStream.rangeClosed(1, 10)
             .mapToObj(day -> new ObjectStore.Listed("day " + day, ms(day)))
             .toList();
-    assertThat(new Retention(ms(33), ms(40)).leftovers(Index.empty(1), stored))
+    assertThat(new Retention(ms(33), ms(40), file -> 0).leftovers(Index.empty(1), stored))
         .containsExactly("day 1", "day 2");
   }
 
