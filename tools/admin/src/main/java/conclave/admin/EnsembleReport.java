@@ -211,13 +211,12 @@ public record EnsembleReport(
   }
 
   /** Returns the number of backups that follow the leader; null if it doesn't report that. */
-  private @Nullable Long attachedBackups() {
-    long count = leader == null ? -1 : leader.monitored("attached_backups");
-    return count < 0 ? null : count;
+  private @Nullable Integer attachedBackups() {
+    return leader == null ? null : leader.identity().attachedBackups();
   }
 
   private String backups() {
-    Long count = attachedBackups();
+    Integer count = attachedBackups();
     return count == null
         ? ""
         : "Continuous backups: " + (count == 0 ? "none" : count) + " attached.\n";
@@ -375,7 +374,7 @@ public record EnsembleReport(
                 verdict().fields(),
                 "etcd",
                 keysAsJson()));
-    Long backups = attachedBackups();
+    Integer backups = attachedBackups();
     if (backups != null) {
       fields.put("attached_backups", backups);
     }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param cutOff why it answers no clients despite its role; null if it does
  * @param awaitsSyncLimit whether a silent leader is replaced only after syncLimit
  * @param openPorts a clause for each port that is open although others need a login
+ * @param attachedBackups null unless the server is a leader that reports them
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
@@ -25,7 +26,8 @@ public record MemberIdentity(
     @Nullable String hungDisk,
     @Nullable String cutOff,
     boolean awaitsSyncLimit,
-    List<String> openPorts) {
+    List<String> openPorts,
+    @Nullable Integer attachedBackups) {
   static final MemberIdentity UNKNOWN = parse("");
 
   static MemberIdentity parse(String answer) {
@@ -41,7 +43,12 @@ public record MemberIdentity(
         value(answer, "Disk hangs: "),
         value(answer, "Cut off: "),
         "syncLimit".equals(value(answer, "Leader timeout: ")),
-        values(answer, "Open port: "));
+        values(answer, "Open port: "),
+        values(answer, "Attached backups: ").stream()
+            .filter(count -> count.matches("\\d{1,9}"))
+            .map(Integer::valueOf)
+            .findFirst()
+            .orElse(null));
   }
 
   private static @Nullable String value(String answer, String key) {

@@ -92,7 +92,7 @@ class BackupProcessesTest {
 
   @Test
   void statusShowsWhetherABackupIsAttached() throws Exception {
-    try (TestEnsemble ensemble = TestEnsemble.start(2)) {
+    try (TestEnsemble ensemble = TestEnsemble.start(2, "4lw.commands.whitelist=srvr")) {
       String hosts = ensemble.connectString();
       assertThat(run("status", "--timeout", "20s", hosts))
           .contains("Continuous backups: none attached.");

@@ -249,6 +249,10 @@ public final class FourLetterWords {
     if (hasPeers && view.isServing() && !view.isReadOnly() && view.leaderTimeoutMs() == 0) {
       out.append("Leader timeout: syncLimit\n");
     }
+    ServerView.LeaderView leader = member == null ? null : member.leader();
+    if (leader != null) {
+      out.append("Attached backups: ").append(leader.attachedBackups()).append('\n');
+    }
     view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
     view.openPorts().forEach(each -> out.append("Open port: ").append(each).append('\n'));
     return out + "Protects: " + protections(view.config()) + "\n" + otherPorts(view);
