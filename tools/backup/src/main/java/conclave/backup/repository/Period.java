@@ -25,8 +25,13 @@ public record Period(Branch branch, List<BackupFile> copies, List<BackupFile> lo
     return copies.get(0).timeMs();
   }
 
+  /** An earlier file's idle time doesn't count: a later transaction has ended it. */
   public long untilMs() {
-    return files().mapToLong(BackupFile::completeMs).max().orElseThrow();
+    return files()
+        .filter(file -> !file.isCopy() || file.lastZxid() == lastZxid())
+        .mapToLong(file -> file.lastZxid() == lastZxid() ? file.completeMs() : file.timeMs())
+        .max()
+        .orElseThrow();
   }
 
   public long storedBytes() {

@@ -138,6 +138,16 @@ class RepositoryTest extends RepositoryFixture {
   }
 
   @Test
+  void aWrongIdleTimeOfAnEarlierLogDoesNotHideAGap() throws Exception {
+    copy(2);
+    log(2, 4);
+    repository.update(index -> index.completeAt(1, 4, 8));
+    log(4, 5);
+    copy(9);
+    assertThatThrownBy(() -> stateAt(time(7))).hasMessageContaining("before it is 0x5");
+  }
+
+  @Test
   void pruningKeepsEveryMomentSinceTheCutoffAndTheLatestBackup() throws Exception {
     twoCopiesAndThreeLogs();
     for (long cutoffMs = 2; cutoffMs < 12; cutoffMs++) {
