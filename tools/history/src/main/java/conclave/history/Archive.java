@@ -7,11 +7,19 @@ import conclave.state.StateConfig;
 import conclave.state.StateMachine;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAccumulator;
 
 /** A source of past states and transactions. */
 public interface Archive {
   /** The settings with which the data of any server can be read. */
   StateConfig STATE_CONFIG = StateConfig.DEFAULT.withExtendedTypes(true);
+
+  /** Returns the latest time at which a znode's data was written, by the leader's clock. */
+  static long lastChangeMs(StateMachine state) {
+    LongAccumulator latestMs = new LongAccumulator(Math::max, 0);
+    PastSubtree.forEach(state, node -> latestMs.accumulate(node.stat().mtimeMs()));
+    return latestMs.get();
+  }
 
   /** Receives a replay. */
   interface Listener {

@@ -9,7 +9,6 @@ import conclave.protocol.Stat;
 import conclave.state.Lineage;
 import conclave.state.StateMachine;
 import java.util.Optional;
-import java.util.concurrent.atomic.LongAccumulator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +103,8 @@ final class Provenance {
   private void checkZnodes() throws HistoryException {
     if (!hasCommonZnode
         && oldest != null
-        && (oldest.czxid() <= files.lastAppliedZxid() || oldest.ctimeMs() < lastChangeMs())) {
+        && (oldest.czxid() <= files.lastAppliedZxid()
+            || oldest.ctimeMs() < Archive.lastChangeMs(files))) {
       throw new HistoryException(
           Kind.REFUSED,
           "The files belong to another ensemble: they have no znode in common with the servers,"
@@ -112,11 +112,5 @@ final class Provenance {
               + oldestPath
               + ". Nothing was changed.");
     }
-  }
-
-  private long lastChangeMs() {
-    LongAccumulator latestMs = new LongAccumulator(Math::max, 0);
-    PastSubtree.forEach(files, node -> latestMs.accumulate(node.stat().mtimeMs()));
-    return latestMs.get();
   }
 }

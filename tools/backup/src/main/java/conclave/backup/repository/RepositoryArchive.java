@@ -5,6 +5,7 @@ import conclave.backup.store.UnreadableFileException;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.Zxid;
 import conclave.state.Lineage;
 import conclave.state.StateMachine;
 import java.io.IOException;
@@ -106,9 +107,27 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
         }
       }
       BackupFile first = period.copies().get(0);
-      return advance(Playback.from(repository, first, checksDigests), index, first, upToZxid);
+      Playback playback = Playback.from(repository, first, checksDigests);
+      if (moment instanceof Moment.AtTime at && upToZxid == first.lastZxid()) {
+        requireNotLater(playback.state(), at);
+      }
+      return advance(playback, index, first, upToZxid);
     } catch (IOException e) {
       throw Failures.of(e);
+    }
+  }
+
+  /** No log confirms the time of a period's first copy, which is from the backup's own clock. */
+  private static void requireNotLater(StateMachine copy, Moment.AtTime moment)
+      throws RefusedBackupException {
+    long changedMs = Archive.lastChangeMs(copy);
+    if (changedMs > moment.time().toInstant().toEpochMilli()) {
+      throw new RefusedBackupException(
+          "The state at %s is unknown: the copy at %s has a later write, of %s. Give a zxid instead."
+              .formatted(
+                  Moment.text(moment.time()),
+                  Zxid.hex(copy.lastAppliedZxid()),
+                  Moment.text(changedMs)));
     }
   }
 

@@ -44,6 +44,14 @@ class RepositoryTest extends RepositoryFixture {
   }
 
   @Test
+  void aCopyIsNotTheStateAtATimeBeforeItsLastWrite() throws Exception {
+    source.write(1, 86_400_000);
+    copy(1);
+
+    assertThatThrownBy(() -> stateAt(time(1))).hasMessageContaining("0x1 has a later write");
+  }
+
+  @Test
   void aTimeThatALeadersClockHasPassedTwiceIsRefusedWithBothZxids() throws Exception {
     copy(2);
     source.write(1, 86_400_000);
