@@ -73,6 +73,7 @@ public final class HttpPort implements AutoCloseable {
   private final Routes routes;
   private final Options options;
   private final Channel listener;
+  private boolean isClosed;
 
   /**
    * Starts listening.
@@ -189,9 +190,16 @@ public final class HttpPort implements AutoCloseable {
     connections.forEach(channel -> channel.pipeline().fireUserEventTriggered(Stop.DEADLINE));
   }
 
-  /** Closes the port and all its connections. */
+  /**
+   * Closes the port and all its connections. Several threads may call this, and each may shut down
+   * the event loops afterwards.
+   */
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     listener.close().awaitUninterruptibly();
     connections.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
   }

@@ -18,12 +18,14 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,21 @@ class HttpPortTest {
 
   private String answerTo(String requests) throws IOException {
     return readToEnd(connect(requests));
+  }
+
+  /** The thread that closed the port first may already be ending the event loop. */
+  @Test
+  void closingAgainNeedsNoEventLoop() throws Exception {
+    open(HttpLimits.DEFAULT);
+    port.close();
+    Semaphore resumed = new Semaphore(0);
+    loop.execute(resumed::acquireUninterruptibly);
+
+    try {
+      assertThat(CompletableFuture.runAsync(port::close)).succeedsWithin(Duration.ofSeconds(20));
+    } finally {
+      resumed.release();
+    }
   }
 
   @Test
