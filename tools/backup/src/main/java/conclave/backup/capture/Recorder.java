@@ -69,6 +69,10 @@ final class Recorder implements Source.Receiver {
 
   private long lastTimeMs;
   private long completeMs;
+
+  /** The leader's time minus the monotonic time; null until a transaction is received live. */
+  private @Nullable Long leaderOffsetMs;
+
   private boolean isUpToDate;
   private Source.@Nullable End end;
 
@@ -166,6 +170,9 @@ final class Recorder implements Source.Receiver {
       append(body);
       history.advance(txn, body);
       lastTimeMs = Math.max(lastTimeMs, txn.header().timeMs());
+      if (isUpToDate) {
+        leaderOffsetMs = txn.header().timeMs() - clock.monotonicMs();
+      }
     } else if (txn.zxid() > history.zxid()) {
       end = Source.End.MISSED;
     }
@@ -209,11 +216,18 @@ final class Recorder implements Source.Receiver {
   @Override
   public void completeAt(long timeMs) {
     if (isUpToDate && end == null) {
-      completeMs = timeMs;
+      completeMs = timeMs - aheadOfLeaderMs();
       if (file == null) {
-        output.completeAt(current(), timeMs);
+        output.completeAt(current(), completeMs);
       }
     }
+  }
+
+  /** The next transaction gets the leader's time, which the idle end must not have passed. */
+  private long aheadOfLeaderMs() {
+    return leaderOffsetMs == null
+        ? 0
+        : Math.max(0, clock.wallMs() - clock.monotonicMs() - leaderOffsetMs);
   }
 
   @Override

@@ -3,7 +3,9 @@ package conclave.backup.capture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.backup.FakeSource;
+import conclave.backup.repository.BackupFile;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -105,6 +107,26 @@ class FollowClocksTest extends FollowFixture {
     await("the wrong end", () -> repository.index().periods().get(0).untilMs() > tomorrowMs);
     wallError = Duration.ZERO;
     await("the right end", () -> repository.index().periods().get(0).untilMs() < tomorrowMs);
+  }
+
+  /** Else a time in a later gap would give the state before that gap. */
+  @Test
+  void anIdleEndIsNoLaterThanTheLeadersClock() throws Exception {
+    wallError = Duration.ofHours(5);
+    follow(source);
+    long writtenMs = System.currentTimeMillis();
+    awaitStored(source.write(1, writtenMs));
+    skipped = Duration.ofHours(1);
+    await("an idle end", () -> lastFile().completeMs() >= writtenMs + skipped.toMillis());
+    stop();
+
+    assertThat(Duration.ofMillis(repository.index().periods().get(0).untilMs() - writtenMs))
+        .isLessThan(Duration.ofHours(2));
+  }
+
+  private BackupFile lastFile() throws Exception {
+    List<BackupFile> files = repository.index().files();
+    return files.get(files.size() - 1);
   }
 
   @Test
