@@ -8,221 +8,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the chart's pods and jobs in the order in which Helm and Kubernetes would. */
-@Tag("slow")
-@Timeout(1200)
-class ChartEnsembleTest {
-  private static final String DOMAIN = "conclave-headless.test.svc.cluster.local";
-
-  @RegisterExtension final Engine engine = new Engine();
-  private final Map<Integer, Container> pods = new TreeMap<>();
-  private RenderedChart live;
-
-  @BeforeEach
-  void createTheSecret() throws IOException {
-    Files.writeString(engine.volume("conclave-super").resolve("password"), "a secret\n");
-  }
-
-  private static String host(int pod) {
-    return "conclave-" + pod + "." + DOMAIN;
-  }
-
-  private Container start(int pod) throws Exception {
-    pods.put(pod, live.run(live.object("StatefulSet", "conclave"), host(pod), engine));
-    return pods.get(pod);
-  }
-
-  private void stop(int... ordinals) {
-    for (int pod : ordinals) {
-      try (Container container = pods.remove(pod)) {
-        container.stop();
-      }
-    }
-  }
-
-  private Programs.Result job(RenderedChart of, String action) throws Exception {
-    Container job = live.run(of.object("Job", "conclave-" + action + "-members"), "job", engine);
-    Await.until("the job ends", 150_000, () -> !job.alive());
-    return new Programs.Result(job.awaitEnd(), job.log(), "");
-  }
-
-  private void release(int replicas, String flags) throws Exception {
-    RenderedChart next = RenderedChart.with("--set replicaCount=" + replicas + " " + flags);
-    if (live != null) {
-      job(next, "remove").orFail();
-    }
-    apply(replicas, flags);
-    job(next, "add").orFail();
-    assertVoters(replicas);
-  }
-
-  /** A release without its jobs. */
-  private void apply(int replicas, String flags) throws Exception {
-    live = RenderedChart.with("--set replicaCount=" + replicas + " " + flags);
-    List.copyOf(pods.keySet()).stream().filter(pod -> pod >= replicas).forEach(this::stop);
-    for (int pod = 0; pod < replicas; pod++) {
-      if (!pods.containsKey(pod)) {
-        start(pod);
-      }
-    }
-  }
-
-  private void stopAll() {
-    List.copyOf(pods.keySet()).forEach(this::stop);
-  }
-
-  private Path claim(int pod) throws IOException {
-    return engine.volume("data-" + host(pod));
-  }
-
-  private void deleteClaims(int... ordinals) throws Exception {
-    for (int pod : ordinals) {
-      Programs.run("rm", "-r", claim(pod)).orFail();
-    }
-  }
-
-  private String status(int pod) throws Exception {
-    return pods.get(pod).exec("conclave status --timeout 20000").out();
-  }
-
-  private void awaitStatus(int pod, String text) {
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(3))
-        .pollInterval(Duration.ofSeconds(3))
-        .pollInSameThread()
-        .untilAsserted(() -> assertThat(status(pod)).contains(text));
-  }
-
-  private static void awaitLog(Container container, String text) throws Exception {
-    Await.until("the log says " + text, 120_000, () -> container.log().contains(text));
-  }
-
-  private void awaitThreeVotersWithTheData() throws Exception {
-    for (Container pod : pods.values()) {
-      pod.await("/ready");
-    }
-    awaitStatus(0, "3 of 3 voters are up");
-    assertThat(pods.get(0).exec("conclave get --server localhost /kept").orFail()).contains("yes");
-  }
-
-  /** Follows the advice in a pod's log, and returns its flag. */
-  private String recoverAsAdvisedBy(int pod) throws Exception {
-    awaitLog(pods.get(pod), "--set recover=");
-    Matcher advice = Pattern.compile("--set recover=[\\w:-]+").matcher(pods.get(pod).log());
-    assertThat(advice.find()).isTrue();
-    stopAll();
-    apply(3, advice.group());
-    awaitThreeVotersWithTheData();
-    return advice.group();
-  }
-
-  @Test
-  void withoutJobsPodsConvergeOrNameTheWayOut() throws Exception {
-    apply(3, "");
-    pods.get(0).await("/ready");
-    awaitStatus(0, "3 of 3 voters are up");
-    pods.get(0).exec("conclave create /kept yes").orFail();
-
-    // A copy of a claim in another place doesn't take the seat of its pod.
-    stop(2);
-    String elsewhere = host(2).replace("cluster.local", "staging.local");
-    Programs.run("cp", "-aT", claim(2), engine.volume("data-" + elsewhere)).orFail();
-    RenderedChart staging = RenderedChart.with("--set clusterDomain=staging.local");
-    Container copy = staging.run(staging.object("StatefulSet", "conclave"), elsewhere, engine);
-    awaitLog(copy, "another name or namespace");
-    assertThat(status(0)).contains("2 of 3 voters are up");
-    copy.stop();
-    start(2).await("/ready");
-
-    // Two of three claims are lost.
-    stop(0, 1);
-    deleteClaims(0, 1);
-    apply(3, "");
-    awaitStatus(2, "--set recover=conclave-2:");
-    String flag = recoverAsAdvisedBy(2);
-
-    // A scale-down without its job, while the value stays set.
-    apply(1, flag + " --set membership.timeoutSeconds=5");
-    job(live, "remove").orFail();
-    Programs.Result failed = job(live, "add");
-    assertThat(failed.exitCode()).isOne();
-    assertThat(failed.out()).contains("set the previous replicaCount again");
-    awaitStatus(0, "set it to 3 again");
-    apply(3, flag);
-    awaitThreeVotersWithTheData();
-    assertThat(pods.get(2).log()).doesNotContain("Recovered as");
-
-    // A smaller installation founds a second ensemble.
-    stopAll();
-    deleteClaims(0);
-    apply(1, "");
-    pods.get(0).await("/ready");
-    apply(3, "");
-    awaitLog(pods.get(1), "serve another ensemble");
-    assertThat(pods.values()).map(pod -> pod.answers("/ready")).containsExactly(true, false, false);
-  }
-
-  @Test
-  void theDataReturnsFromCopiesWithoutAVoteAndFromABackup() throws Exception {
-    // As after "kubectl scale", two pods follow the only voter.
-    apply(1, "");
-    pods.get(0).await("/ready");
-    pods.get(0).exec("conclave create /kept yes").orFail();
-    start(1);
-    start(2).await("/ready");
-    pods.get(1).await("/ready");
-    stopAll();
-    deleteClaims(0);
-    apply(3, "");
-    recoverAsAdvisedBy(0);
-
-    pods.get(0).exec("conclave backup create $CONCLAVE_SERVER /tmp/a").orFail();
-    Path repository = engine.volume("tmp-" + host(0)).resolve("a");
-    Programs.run("cp", "-a", repository, engine.volume("backups")).orFail();
-    stopAll();
-    deleteClaims(0, 1, 2);
-    String flags =
-        "--set restore.from=/backup/a,restore.existingClaim=backups,console.enabled=true";
-    apply(3, flags);
-    awaitThreeVotersWithTheData();
-    Container console = live.run(live.object("Deployment", "conclave-console"), "console", engine);
-    awaitLog(console, "http://127.0.0.1:2180");
-    console.stop();
-
-    // Data without members on every claim, as after "conclave restore" or from ZooKeeper.
-    pods.get(0).exec("conclave create /later yes").orFail();
-    stopAll();
-    for (int pod = 0; pod < 3; pod++) {
-      Programs.run("rm", "-r", claim(pod).resolve("conclave-conf")).orFail();
-    }
-    apply(3, flags);
-    awaitThreeVotersWithTheData();
-    assertThat(pods.get(0).exec("conclave get /later").orFail()).contains("yes");
-  }
-
-  private void assertVoters(int count) throws Exception {
-    pods.values().forEach(pod -> pod.await("/ready"));
-    assertThat(pods.get(0).exec("conclave status --timeout 20000").orFail())
-        .contains(count + " of " + count + " voters are up");
-  }
-
+/** The chart's routine operations: scaling, restarts, TLS, logins and backups. */
+class ChartEnsembleTest extends ChartFixture {
   private void roll() throws Exception {
     for (int pod = pods.size() - 1; pod >= 0; pod--) {
       stop(pod);
@@ -298,6 +93,38 @@ class ChartEnsembleTest {
     live = null;
     release(3, "");
     assertThat(pods.get(2).exec("conclave get /kept").orFail()).contains("yes");
+  }
+
+  @Test
+  void podsAndJobsLogInBySasl() throws Exception {
+    Files.writeString(
+        engine.volume("jaas").resolve("jaas.conf"),
+        """
+        Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_pod="secret"; };
+        Client {
+          org.apache.zookeeper.server.auth.DigestLoginModule required
+          username="pod" password="secret";
+        };
+        """);
+    Files.writeString(engine.volume("jaas").resolve("profile"), "jaas=jaas.conf\n");
+    Path values =
+        Files.writeString(
+            engine.volume("values").resolve("sasl.yaml"),
+            """
+            config: {sessionRequireClientSASLAuth: true}
+            jvmFlags: >-
+              -Djava.security.auth.login.config=/jaas/jaas.conf
+              -Dzookeeper.authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+            extraEnv: [{name: CONCLAVE_PROFILE, value: /jaas/profile}]
+            extraVolumes: [{name: jaas, secret: {secretName: jaas}}]
+            extraVolumeMounts: [{name: jaas, mountPath: /jaas}]
+            """);
+
+    apply(3, "-f " + values);
+    pods.get(0).await("/ready");
+    awaitStatus(0, "3 of 3 voters are up");
+    assertThat(pods.get(0).exec("CONCLAVE_PROFILE= conclave ls /").exitCode()).isNotZero();
+    release(1, "-f " + values);
   }
 
   private static void write(Map<String, String> files, Path folder) throws IOException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import conclave.harness.ChildProcess;
 import conclave.harness.Jvm;
+import conclave.harness.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs a test's containers on a private bridge. Each start gets a new address. Needs root. */
 final class Engine implements BeforeEachCallback, AfterEachCallback {
+  /** The address of the programs that run on the bridge. */
+  static final String BRIDGE = "10.52.0.1";
+
   private final List<ChildProcess> started = new ArrayList<>();
   private final Map<String, String> addresses = new TreeMap<>();
   private Path home;
@@ -31,7 +35,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     hub = new NetworkNamespace();
     hub.ip(
         "link add hub address 02:00:00:00:00:01 type bridge",
-        "address add 10.52.0.1/24 dev hub",
+        "address add " + BRIDGE + "/24 dev hub",
         "link set hub up");
     publish("localhost", "127.0.0.1");
   }
@@ -83,6 +87,13 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     started.add(client);
     client.start(hub.command(command));
     return client;
+  }
+
+  /** Starts an S3 server on the bridge, and returns its URL. */
+  String startS3() throws IOException {
+    String address = BRIDGE + ":9000";
+    started.add(new S3Server(volume("minio"), address, hub.command(List.of()).command()));
+    return "http://" + address;
   }
 
   @Override

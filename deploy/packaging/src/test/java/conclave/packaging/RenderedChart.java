@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The objects of the release {@code conclave} in the namespace {@code test}. */
 record RenderedChart(String yaml) {
@@ -47,7 +48,11 @@ record RenderedChart(String yaml) {
     Object container = at(workload, "spec.template.spec.containers.0");
     Map<String, String> variables = new HashMap<>();
     for (Object source : list(container, "envFrom")) {
-      variables.putAll(configMap(text(source, "configMapRef.name")));
+      String secret = text(source, "secretRef.name");
+      variables.putAll(
+          secret.isEmpty()
+              ? configMap(text(source, "configMapRef.name"))
+              : entries(engine.volume(secret)));
     }
     for (Object variable : list(container, "env")) {
       Object secret = at(variable, "valueFrom.secretKeyRef");
@@ -77,6 +82,16 @@ record RenderedChart(String yaml) {
     Map<String, String> files = new HashMap<>(texts(object("Secret", name), "data"));
     files.replaceAll((file, data) -> new String(Base64.getDecoder().decode(data), UTF_8));
     return files;
+  }
+
+  private static Map<String, String> entries(Path secret) throws IOException {
+    Map<String, String> entries = new HashMap<>();
+    try (Stream<Path> files = Files.list(secret)) {
+      for (Path file : files.toList()) {
+        entries.put(file.getFileName().toString(), Files.readString(file));
+      }
+    }
+    return entries;
   }
 
   private Map<String, String> configMap(String name) {

@@ -11,6 +11,7 @@ import conclave.client.ConclaveClient;
 import conclave.harness.ChildProcess;
 import conclave.harness.Directories;
 import conclave.harness.FreePorts;
+import conclave.harness.S3Server;
 import conclave.history.HistoryException;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.harness.ChildServer;
 import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
+import conclave.harness.S3Server;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,24 +1,37 @@
-package conclave.compat;
+package conclave.harness;
 
-import conclave.harness.ChildProcess;
-import conclave.harness.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** MinIO on loopback, with the bucket "backups". .ci/install-minio installs it. */
-final class S3Server extends ChildProcess {
-  private final String address = "127.0.0.1:" + FreePorts.next();
+/** MinIO, with the bucket "backups". .ci/install-minio installs it. */
+public final class S3Server extends ChildProcess {
+  public static final String ACCESS_KEY = "testuser";
+  public static final String SECRET_KEY = "testsecret";
+
+  private final String address;
   private final Path credentials;
 
-  S3Server(Path home) throws IOException {
+  /** Starts the server on loopback. */
+  public S3Server(Path home) throws IOException {
+    this(home, "127.0.0.1:" + FreePorts.next(), List.of());
+  }
+
+  /**
+   * Starts the server at an address.
+   *
+   * @param prefix precedes the command, as {@code nsenter} does
+   */
+  public S3Server(Path home, String address, List<String> prefix) throws IOException {
     super(home.resolve("minio.log"));
+    this.address = address;
     credentials =
         Files.writeString(
             home.resolve("credentials"),
-            "[default]\naws_access_key_id=testuser\naws_secret_access_key=testsecret\n");
+            "[default]\naws_access_key_id=%s\naws_secret_access_key=%s\n"
+                .formatted(ACCESS_KEY, SECRET_KEY));
     Files.createDirectories(home.resolve("objects/backups"));
     Path installed = Path.of(System.getProperty("user.home"), ".cache/conclave/minio/bin/minio");
     ProcessBuilder command =
@@ -36,20 +49,21 @@ final class S3Server extends ChildProcess {
         .putAll(
             Map.of(
                 "MINIO_ROOT_USER",
-                "testuser",
+                ACCESS_KEY,
                 "MINIO_ROOT_PASSWORD",
-                "testsecret",
+                SECRET_KEY,
                 "MINIO_UPDATE",
                 "off",
                 "MINIO_CALLHOME_ENABLE",
                 "off",
                 "MINIO_BROWSER",
                 "off"));
+    command.command().addAll(0, prefix);
     start(command);
   }
 
   /** Returns the arguments for a repository. The client needs no other source of settings. */
-  List<String> repository() {
+  public List<String> repository() {
     return List.of(
         "s3://backups/zk",
         "--s3-endpoint",
