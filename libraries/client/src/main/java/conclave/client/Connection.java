@@ -157,8 +157,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
       asking
           .future()
           .whenComplete(
-              (answer, failure) ->
-                  extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body()));
+              (answer, failure) -> {
+                extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body());
+                // The server closes the connection after this refusal, which applies to any
+                // request.
+                if (answer != null
+                    && answer.header().err() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code()) {
+                  pending.answered(answer.header(), answer.body());
+                }
+              });
       send(asking);
     }
   }

@@ -1,11 +1,13 @@
 package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.admin.EnsembleProbe;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberStatus;
 import conclave.client.ClientOptions;
+import conclave.client.ConclaveClient;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +29,11 @@ class RequiredLoginProbeTest {
       MemberStatus leader = MemberStatus.ask("127.0.0.1", members.ports(1).client(), null, 20_000);
       assertThat(EnsembleReport.probe(List.of(leader), ClientOptions.defaults(), 20_000))
           .isEqualTo(new EnsembleProbe(true, 1, null, true));
+      // A page needs an extension, for which the client asks first.
+      try (ConclaveClient client = ConclaveClient.connect(members.address(1)).join()) {
+        assertThatThrownBy(() -> client.getChildrenPage("/", "", 10, false).join().orThrow())
+            .hasMessageContaining("SESSION_CLOSED_REQUIRE_SASL_AUTH");
+      }
     }
   }
 }
