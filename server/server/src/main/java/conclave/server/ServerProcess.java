@@ -6,6 +6,7 @@ import conclave.server.config.ServerConfig;
 import conclave.server.loop.FatalErrorHandler;
 import conclave.storage.RealDisk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -78,6 +79,7 @@ public final class ServerProcess implements FatalErrorHandler {
     config.extraProperties().forEach(System::setProperty);
     MemoryReport.log(config);
     openEnsemblePorts(config).ifPresent(LOG::warn);
+    missingLog(config.directories()).ifPresent(LOG::warn);
     ConclaveServer server = ConclaveServer.start(config, process, new RealDisk(), supervisor);
     process.isStarted = true;
     supervisor.started(server, process.stop::countDown);
@@ -96,6 +98,18 @@ public final class ServerProcess implements FatalErrorHandler {
   private static void halt(int code) {
     LogQueue.flush(LAST_FLUSH_MS);
     Runtime.getRuntime().halt(code);
+  }
+
+  /**
+   * A warning that the disk of the log may not be mounted. Its files are all that could prove it.
+   */
+  static Optional<String> missingLog(ServerConfig.Directories directories) {
+    return Files.exists(directories.dataDir().resolve("version-2"))
+            && Files.notExists(directories.dataLogDir().resolve("version-2"))
+        ? Optional.of(
+            "dataDir has been used, but dataLogDir %s is new. If it had logs, mount its disk and restart: writes after the last snapshot are missing."
+                .formatted(directories.dataLogDir()))
+        : Optional.empty();
   }
 
   /** A warning that any host can join the ensemble, unless servers must authenticate. */

@@ -48,6 +48,19 @@ final class ServerProcessTest {
     assertThat(openPorts(alone)).isEmpty();
   }
 
+  @Test
+  void aNewLogDirectoryBesideUsedSnapshotsGetsAWarning(@TempDir Path home) throws Exception {
+    String text = "clientPort=2181\ndataDir=%s/data\ndataLogDir=%<s/log".formatted(home);
+    var directories = ZooCfg.parse(text, Map.of()).directories();
+    assertThat(ServerProcess.missingLog(directories)).isEmpty();
+
+    Files.createDirectories(home.resolve("data/version-2"));
+    assertThat(ServerProcess.missingLog(directories)).get().asString().contains("mount its disk");
+
+    Files.createDirectories(home.resolve("log/version-2"));
+    assertThat(ServerProcess.missingLog(directories)).isEmpty();
+  }
+
   private static Optional<String> openPorts(String text) throws Exception {
     return ServerProcess.openEnsemblePorts(ZooCfg.parse(text, Map.of()));
   }
