@@ -271,6 +271,20 @@ class BackupCommandTest {
   }
 
   @Test
+  void aBackupFromTheFutureGetsAWarning() throws Exception {
+    Path file = Files.copy(server.dataDir().resolve("version-2/snapshot.0"), home.resolve("new"));
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(86_400)));
+
+    assertThat(run(0, "restore", file, "--dry-run")).contains("The backup ends in the future");
+  }
+
+  @Test
+  void aMissingSourceIsNamed() {
+    assertThat(run(3, "history", "/", "--from", home.resolve("typo")))
+        .contains("typo does not exist");
+  }
+
+  @Test
   void backupsCanBeKeptForWeeks() throws Exception {
     put("k", "v");
     backUp();

@@ -80,6 +80,7 @@ public final class DataDirectory implements Archive {
     Path parent = absolute.getParent();
     Path top = parent != null && absolute.endsWith(VERSION) ? parent : directory;
     // Unlike Files.exists, this distinguishes a missing directory from a forbidden one.
+    Files.readAttributes(top, BasicFileAttributes.class);
     Files.readAttributes(top.resolve(VERSION), BasicFileAttributes.class);
     return top;
   }

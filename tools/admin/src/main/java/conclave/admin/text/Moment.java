@@ -47,7 +47,7 @@ public sealed interface Moment {
     Moment moment = new MomentReader(typed, now, now.getZone()).read();
     if (moment instanceof AtTime at && at.time().isAfter(now)) {
       throw new InvalidTextException(
-          text(at.time()) + " is in the future. Add a date or a time zone.");
+          text(at.time()) + " is in the future. Check the date and the time zone.");
     }
     return moment;
   }

@@ -83,7 +83,7 @@ public final class EnsembleSource implements Source {
     throw new IOException(
         "No leader accepts the backup ("
             + String.join("; ", failures)
-            + "). If the members use TLS or SASL between them, check --config");
+            + "). The ensemble needs a quorum. If its members use TLS or SASL between them, check --config");
   }
 
   /** Asks for the members again if the known ones have had no leader for a while. */

@@ -49,10 +49,11 @@ final class Expiry {
             nowMs - keep.toMillis(),
             nowMs,
             file -> Math.max(0, clock.monotonicMs() - seenAtMs(file)));
-    Pruning.execute(repository, plan);
-    if (!plan.expired().isEmpty()) {
-      LOG.info("Deleted {} expired files", plan.expired().size());
+    Pruning.Result result = Pruning.execute(repository, plan);
+    if (!result.done().expired().isEmpty()) {
+      LOG.info("Deleted {} expired files", result.done().expired().size());
     }
+    result.check();
   }
 
   private long seenAtMs(BackupFile file) {

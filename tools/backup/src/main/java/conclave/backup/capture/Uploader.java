@@ -186,6 +186,7 @@ final class Uploader {
       if (++refusals >= REFUSALS_BEFORE_REFOUNDING
           && Refounding.attempt(repository, progress.index())) {
         losses.report(repository + " was emptied. Its history is lost; a new copy follows");
+        return;
       }
       throw e;
     }

@@ -24,24 +24,26 @@ final class Deletion {
     this.expired = new ArrayList<>(plan.expired());
   }
 
-  void run() throws IOException {
+  Pruning.Result run(boolean isDryRun) throws IOException {
     if (expired.isEmpty() && plan.leftovers().isEmpty()) {
-      return;
+      return new Pruning.Result(plan, null);
     }
     for (BackupFile base : plan.bases()) {
       keepFromIntactCopy(base);
     }
-    for (String name : plan.leftovers()) {
-      if (failureOfBase == null || BackupFile.isUnfinished(name)) {
+    List<String> leftovers =
+        plan.leftovers().stream()
+            .filter(name -> failureOfBase == null || BackupFile.isUnfinished(name))
+            .toList();
+    if (!isDryRun) {
+      for (String name : leftovers) {
         repository.store().delete(name);
       }
+      if (!expired.isEmpty()) {
+        deleteExpired();
+      }
     }
-    if (!expired.isEmpty()) {
-      deleteExpired();
-    }
-    if (failureOfBase != null) {
-      throw failureOfBase;
-    }
+    return new Pruning.Result(new Pruning.Plan(expired, intactBases, leftovers), failureOfBase);
   }
 
   /** Spares the files back to the latest copy of the base's branch that can be read. */

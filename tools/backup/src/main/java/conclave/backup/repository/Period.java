@@ -25,8 +25,19 @@ public record Period(Branch branch, List<BackupFile> copies, List<BackupFile> lo
     return copies.get(0).timeMs();
   }
 
-  /** An earlier file's idle time doesn't count: a later transaction has ended it. */
+  /** Returns the time until which the last state is known to have lasted. */
   public long untilMs() {
+    return files()
+        .filter(file -> file.lastZxid() == lastZxid())
+        .mapToLong(BackupFile::completeMs)
+        .max()
+        .orElseThrow();
+  }
+
+  /**
+   * Returns the highest time in the period. It exceeds {@link #untilMs} only after a clock's jump.
+   */
+  long highestMs() {
     return files()
         .filter(file -> !file.isCopy() || file.lastZxid() == lastZxid())
         .mapToLong(file -> file.lastZxid() == lastZxid() ? file.completeMs() : file.timeMs())

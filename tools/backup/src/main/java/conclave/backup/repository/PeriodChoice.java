@@ -43,7 +43,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
   /** The times of copies only select the branch. Its logs decide, and they may contradict them. */
   private Place atTime(long timeMs, String text) throws IOException {
     Period chosen =
-        last(containing(timeMs, text, periods, PeriodChoice::earliestMs, Period::untilMs));
+        last(containing(timeMs, text, periods, PeriodChoice::earliestMs, Period::highestMs));
     List<Period> ofBranch =
         periods.stream().filter(period -> period.branch().equals(chosen.branch())).toList();
     long nowMs = System.currentTimeMillis();
@@ -89,7 +89,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
             .filter(other -> other.firstZxid() > period.lastZxid())
             .mapToLong(Period::fromMs)
             .reduce(nowMs, Math::min);
-    return period.untilMs() - TimeSearch.MOST_SKEW_MS > limitMs;
+    return period.highestMs() - TimeSearch.MOST_SKEW_MS > limitMs;
   }
 
   /** A log that is damaged or can't be read is skipped if the time has been passed before it. */
@@ -118,7 +118,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
       }
       if (!(search.result() instanceof TimeSearch.Found found)
           || found.nextZxid() > log.lastZxid()) {
-        throw e instanceof DamagedFileException ? RepositoryArchive.refusalOfLog(e) : e;
+        throw e instanceof DamagedFileException damage ? RepositoryArchive.refusalOfLog(damage) : e;
       }
       LOG.warn("{} It isn't checked for jumps of the clock.", e.getMessage());
     }

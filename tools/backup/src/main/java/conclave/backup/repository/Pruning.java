@@ -4,6 +4,7 @@ import conclave.backup.store.ObjectStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Deletes the files that no kept moment needs. */
 public final class Pruning {
@@ -14,6 +15,20 @@ public final class Pruning {
    * @param leftovers the files of interrupted uploads and deletions
    */
   public record Plan(List<BackupFile> expired, List<BackupFile> bases, List<String> leftovers) {}
+
+  /**
+   * The part of a plan that intact copies permit.
+   *
+   * @param failure why a planned base wasn't used; null if all are intact
+   */
+  public record Result(Plan done, @Nullable IOException failure) {
+    /** Throws the failure, if there is one. */
+    public void check() throws IOException {
+      if (failure != null) {
+        throw failure;
+      }
+    }
+  }
 
   private Pruning() {}
 
@@ -60,9 +75,14 @@ public final class Pruning {
 
   /**
    * Executes a plan, also in a full store. If a base is damaged or unreadable, its branch is kept
-   * from the last intact copy before it, and the failure is thrown at the end.
+   * from the last intact copy before it.
    */
-  public static void execute(Repository repository, Plan plan) throws IOException {
-    new Deletion(repository, plan).run();
+  public static Result execute(Repository repository, Plan plan) throws IOException {
+    return new Deletion(repository, plan).run(false);
+  }
+
+  /** Returns the result of {@link #execute}, but deletes nothing. */
+  public static Result rehearse(Repository repository, Plan plan) throws IOException {
+    return new Deletion(repository, plan).run(true);
   }
 }

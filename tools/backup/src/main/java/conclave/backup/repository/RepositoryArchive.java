@@ -151,9 +151,14 @@ public record RepositoryArchive(Repository repository, int branch, boolean check
         playback.state(), index, index.branch(copy.branch()).orElseThrow(), copy, playback.last());
   }
 
-  static RefusedBackupException refusalOfLog(IOException e) {
-    return new RefusedBackupException(
-        e.getMessage() + " The first number in its name is the last zxid before it.");
+  static RefusedBackupException refusalOfLog(DamagedFileException e) {
+    return e.name().equals(Repository.INDEX)
+        ? e
+        : new RefusedBackupException(
+            e.getMessage()
+                + " The last moment before it is "
+                + Zxid.hex(BackupFile.named(e.name()).afterZxid())
+                + ".");
   }
 
   private List<Period> periods(Index index) throws RefusedBackupException {

@@ -10,10 +10,12 @@ import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
+import conclave.storage.replay.TimeSearch;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** A repository, in which every moment of a period can be restored. */
@@ -46,10 +48,13 @@ public record RepositorySource(RepositoryArchive archive) implements RestoreSour
 
   @Override
   public long endMs() throws IOException {
-    return archive.repository().index().periods().stream()
-        .mapToLong(Period::untilMs)
+    long[] ends =
+        archive.repository().index().periods().stream().mapToLong(Period::untilMs).toArray();
+    long latestMs = System.currentTimeMillis() + TimeSearch.MOST_SKEW_MS;
+    return LongStream.of(ends)
+        .filter(endMs -> endMs <= latestMs)
         .max()
-        .orElse(0);
+        .orElse(LongStream.of(ends).min().orElse(0));
   }
 
   private static String details(@Nullable LoggedTxn last) {

@@ -1,12 +1,17 @@
 package conclave.backup.store;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Repeats calls while a store is unreachable, and resumes downloads. A file that keeps failing
@@ -19,7 +24,12 @@ public final class RetryingStore implements ObjectStore {
   private static final int FAILURES_OF_UNREADABLE_FILE = 3;
 
   /** Limits the attempts of a call that ends by a timeout each time. */
-  private static final Duration LONGEST_OUTAGE = Duration.ofMinutes(2);
+  private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(55);
+
+  /** An upload gets a second more for each MiB. */
+  private static final Duration SILENCE = Duration.ofSeconds(10);
+
+  private static final Logger LOG = LoggerFactory.getLogger(RetryingStore.class);
 
   private final ObjectStore store;
   private final Retries retries;
@@ -38,6 +48,29 @@ public final class RetryingStore implements ObjectStore {
    * @param readName the file that the call reads; null for other calls
    */
   private <T> T repeat(@Nullable String readName, Call<T> call) throws IOException {
+    return repeat(readName, SILENCE, call);
+  }
+
+  /** Warns if the call takes longer than usual, because a frozen store or mount causes no error. */
+  private <T> T repeat(@Nullable String readName, Duration usual, Call<T> call) throws IOException {
+    CompletableFuture<Boolean> isLate =
+        new CompletableFuture<Boolean>().completeOnTimeout(true, usual.toSeconds(), SECONDS);
+    var unused =
+        isLate.thenAccept(
+            late -> {
+              if (late) {
+                LOG.warn(
+                    "{} hasn't completed a request in {} s. Waiting.", store, usual.toSeconds());
+              }
+            });
+    try {
+      return retry(readName, call);
+    } finally {
+      isLate.complete(false);
+    }
+  }
+
+  private <T> T retry(@Nullable String readName, Call<T> call) throws IOException {
     long beganNanos = 0;
     int failuresOfFile = 0;
     for (int attempt = 1; ; attempt++) {
@@ -80,6 +113,7 @@ public final class RetryingStore implements ObjectStore {
   public void put(String name, Path file) throws IOException {
     repeat(
         null,
+        SILENCE.plusSeconds(file.toFile().length() >> 20),
         () -> {
           store.put(name, file);
           return true;

@@ -55,6 +55,8 @@ public record S3Settings(
                 UrlConnectionHttpClient.builder()
                     .connectionTimeout(CONNECT_TIMEOUT)
                     .socketTimeout(READ_TIMEOUT))
+            // The SDK's own retries must not multiply a timeout. An upload sets a longer limit.
+            .overrideConfiguration(options -> options.apiCallTimeout(READ_TIMEOUT))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));

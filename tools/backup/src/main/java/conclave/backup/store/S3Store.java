@@ -94,7 +94,7 @@ public final class S3Store implements ObjectStore {
         .contentMD5(md5)
         .serverSideEncryption(settings.serverSideEncryption())
         .ssekmsKeyId(settings.kmsKeyId())
-        .overrideConfiguration(options -> options.apiCallAttemptTimeout(limit));
+        .overrideConfiguration(options -> options.apiCallTimeout(limit));
   }
 
   @Override

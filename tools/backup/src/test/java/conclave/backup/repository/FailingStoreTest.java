@@ -44,7 +44,7 @@ class FailingStoreTest extends RepositoryFixture {
   }
 
   private void prune(long cutoffMs) throws IOException {
-    Pruning.execute(repository, Pruning.plan(repository, cutoffMs, cutoffMs));
+    Pruning.execute(repository, Pruning.plan(repository, cutoffMs, cutoffMs)).check();
   }
 
   private List<String> storedNames() throws IOException {
@@ -208,7 +208,7 @@ class FailingStoreTest extends RepositoryFixture {
   void pruningKeepsANeededFileThatTheIndexLacks() throws Exception {
     repository.replaceIndex(index -> index.without(index.copies(1).subList(0, 1)));
     Files.setLastModifiedTime(root.resolve(names.get(0)), FileTime.fromMillis(2));
-    Pruning.execute(repository, Pruning.plan(repository, 3, System.currentTimeMillis()));
+    Pruning.execute(repository, Pruning.plan(repository, 3, System.currentTimeMillis())).check();
     Reindexing.run(repository, problem -> {});
     assertRestores(3, 9);
   }

@@ -112,10 +112,37 @@ class RepositoryTest extends RepositoryFixture {
   }
 
   @Test
+  void aWrongTimeInAnEarlierLogDoesNotMoveTheEndOfTheBackup() throws Exception {
+    copy(2);
+    source.write(1, System.currentTimeMillis() + Duration.ofDays(30).toMillis());
+    log(2, 3);
+    log(3, 5);
+
+    assertThat(new RepositorySource(new RepositoryArchive(repository, 0, true)).endMs())
+        .isEqualTo(5);
+    assertThat(repository.index().periods().get(0).text()).contains(Moment.text(5));
+  }
+
+  @Test
+  void aLostLogIsRefusedWithTheZxidBeforeIt() throws Exception {
+    Files.delete(root.resolve(twoCopiesAndThreeLogs().get(4).name()));
+
+    assertThatThrownBy(() -> stateAt(new Moment.Latest()))
+        .hasMessageContaining("before it is 0x7.");
+  }
+
+  @Test
   void aLostCopyIsReplacedByAnEarlierOneWhichPruningKeeps() throws Exception {
-    Files.delete(root.resolve(twoCopiesAndThreeLogs().get(2).name()));
-    assertThatThrownBy(() -> Pruning.execute(repository, Pruning.plan(repository, 8, 9)))
-        .hasMessageContaining("is missing");
+    List<BackupFile> files = twoCopiesAndThreeLogs();
+    Files.delete(root.resolve(files.get(2).name()));
+    Pruning.Plan plan = Pruning.plan(repository, 8, 9);
+
+    for (Pruning.Result result :
+        List.of(Pruning.rehearse(repository, plan), Pruning.execute(repository, plan))) {
+      assertThat(result.done().bases()).containsExactly(files.get(0));
+      assertThat(result.done().expired()).isEmpty();
+      assertThatThrownBy(result::check).hasMessageContaining("is missing");
+    }
     assertRestores(2, 9);
   }
 
@@ -159,7 +186,7 @@ class RepositoryTest extends RepositoryFixture {
   void pruningKeepsEveryMomentSinceTheCutoffAndTheLatestBackup() throws Exception {
     twoCopiesAndThreeLogs();
     for (long cutoffMs = 2; cutoffMs < 12; cutoffMs++) {
-      Pruning.execute(repository, Pruning.plan(repository, cutoffMs, 12));
+      Pruning.execute(repository, Pruning.plan(repository, cutoffMs, 12)).check();
       assertRestores(Math.min(cutoffMs, 9), 9);
     }
     assertThat(repository.storedFiles()).hasSize(3);

@@ -8,15 +8,21 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import conclave.harness.Await;
+import conclave.harness.LogLines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -263,5 +269,25 @@ class S3StoreTest {
         "[default]\naws_access_key_id=next\naws_secret_access_key=other\n");
     store.delete("file");
     assertThat(received.getFirst("Authorization")).contains("Credential=next/");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFrozenStoreIsReportedSoonAndGivenUpWithinMinutes() throws Exception {
+    Semaphore thawed = new Semaphore(0);
+    answer = exchange -> thawed.acquireUninterruptibly();
+    ObjectStore patient = new RetryingStore(store, Retries.PATIENT);
+    try (LogLines log = new LogLines(RetryingStore.class)) {
+      FutureTask<?> listing = new FutureTask<>(() -> patient.list(""));
+      new Thread(listing).start();
+
+      Await.until("a warning", 40_000, () -> !log.warnings().isEmpty());
+      assertThat(listing)
+          .failsWithin(Duration.ofSeconds(170))
+          .withThrowableOfType(ExecutionException.class)
+          .withCauseInstanceOf(UnreachableStoreException.class);
+    } finally {
+      thawed.release(100);
+    }
   }
 }

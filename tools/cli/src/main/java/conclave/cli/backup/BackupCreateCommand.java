@@ -7,6 +7,7 @@ import conclave.backup.capture.Source;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Label;
 import conclave.backup.repository.Repository;
+import conclave.backup.store.Retries;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.protocol.Zxid;
@@ -28,7 +29,7 @@ final class BackupCreateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure {
-    try (Repository repository = capture.repository();
+    try (Repository repository = capture.repository(Retries.PATIENT);
         Source source = capture.source()) {
       Label copy =
           BackupCommand.explained(

@@ -5,6 +5,7 @@ import conclave.backup.capture.FollowOptions;
 import conclave.backup.capture.MetricsPort;
 import conclave.backup.capture.Source;
 import conclave.backup.repository.Repository;
+import conclave.backup.store.Retries;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
@@ -67,7 +68,7 @@ final class BackupFollowCommand implements Callable<Integer> {
 
   private int follow() throws CommandFailure, IOException {
     FollowOptions options = options();
-    try (Repository repository = capture.repository();
+    try (Repository repository = capture.repository(Retries.BRIEF);
         Source source = capture.awaitedSource()) {
       ContinuousBackup backup = new ContinuousBackup(source, repository, options);
       try (MetricsPort unused =

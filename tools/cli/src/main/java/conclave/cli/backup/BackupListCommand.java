@@ -44,7 +44,10 @@ final class BackupListCommand extends RepositoryCommand {
   static void show(Index index) {
     List<Period> periods = index.periods();
     if (periods.isEmpty()) {
-      print("The repository has no backup yet.");
+      print(
+          index.branches().isEmpty() && index.files().isEmpty()
+              ? "The repository has no backup yet."
+              : "No moment can be restored: the repository has no intact copy.");
     }
     Period previous = null;
     for (Period period : periods) {

@@ -38,9 +38,14 @@ final class BackupPruneCommand extends RepositoryCommand {
     long nowMs = System.currentTimeMillis();
     long cutoffMs = nowMs - BackupCommand.retention(keep).toMillis();
     Pruning.Plan plan = Pruning.plan(repository, cutoffMs, nowMs);
-    if (!dryRun) {
-      Pruning.execute(repository, plan);
-    }
+    Pruning.Result result =
+        dryRun ? Pruning.rehearse(repository, plan) : Pruning.execute(repository, plan);
+    report(result.done(), cutoffMs);
+    result.check();
+    return ExitCode.DONE;
+  }
+
+  private void report(Pruning.Plan plan, long cutoffMs) {
     long bytes = plan.expired().stream().mapToLong(BackupFile::storedBytes).sum();
     if (json) {
       print(
@@ -51,7 +56,7 @@ final class BackupPruneCommand extends RepositoryCommand {
                   "expired", plan.expired().stream().map(BackupFile::name).toList(),
                   "unlisted", List.copyOf(plan.leftovers()),
                   "bytes", bytes)));
-      return ExitCode.DONE;
+      return;
     }
     plan.bases()
         .forEach(
@@ -68,6 +73,5 @@ final class BackupPruneCommand extends RepositoryCommand {
                 plan.expired().size(),
                 Sizes.text(bytes),
                 plan.leftovers().size()));
-    return ExitCode.DONE;
   }
 }

@@ -82,8 +82,8 @@ final class CaptureOptions {
   @Mixin RepositoryOptions access = new RepositoryOptions();
   @Mixin TargetOptions connection = new TargetOptions();
 
-  Repository repository() throws CommandFailure {
-    return access.open(location(), Retries.BRIEF);
+  Repository repository(Retries retries) throws CommandFailure {
+    return access.open(location(), retries);
   }
 
   String location() throws CommandFailure {

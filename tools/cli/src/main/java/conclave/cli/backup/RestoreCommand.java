@@ -33,6 +33,7 @@ import conclave.state.StateMachine;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
 import conclave.storage.recovery.EmptyDirectories;
+import conclave.storage.replay.TimeSearch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,6 +146,15 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin ArchiveOptions repository = new ArchiveOptions();
   @Spec @Nullable CommandSpec spec;
 
+  private boolean printsNextSteps = true;
+
+  /** Returns the command for a caller that starts the server itself. */
+  public static RestoreCommand withoutNextSteps() {
+    RestoreCommand command = new RestoreCommand();
+    command.printsNextSteps = false;
+    return command;
+  }
+
   @Override
   public Integer call() throws CommandFailure {
     return HistoryFailure.explained(this::restore);
@@ -189,7 +199,9 @@ public final class RestoreCommand implements Callable<Integer> {
         print("Nothing was written.");
       } else {
         target.fill(state);
-        printNextSteps(config, token);
+        if (printsNextSteps) {
+          printNextSteps(config, token);
+        }
       }
       return ExitCode.DONE;
     } catch (DataDirectoryException e) {
@@ -206,7 +218,13 @@ public final class RestoreCommand implements Callable<Integer> {
       throws HistoryException {
     try {
       long nowMs = System.currentTimeMillis();
-      Margins usual = Margins.of(data, leftovers, nowMs - source.endMs());
+      long endMs = source.endMs();
+      if (endMs - TimeSearch.MOST_SKEW_MS > nowMs) {
+        System.err.println(
+            "The backup ends in the future, at %s, so its age can't raise the epoch and the revision. Check the clocks."
+                .formatted(Moment.text(endMs)));
+      }
+      Margins usual = Margins.of(data, leftovers, nowMs - endMs);
       return RestoreToken.choose(
           data,
           requireNonNullElse(epochMargin, usual.epochs()),
