@@ -125,6 +125,12 @@ class ChartEnsembleTest extends ChartFixture {
     awaitStatus(0, "3 of 3 voters are up");
     assertThat(pods.get(0).exec("CONCLAVE_PROFILE= conclave ls /").exitCode()).isNotZero();
     release(1, "-f " + values);
+    apply(
+        1,
+        "-f "
+            + values
+            + " --set backup.enabled=true,backup.repository=/backup/a,backup.existingClaim=backups");
+    awaitLog(live.run(live.object("Deployment", "conclave-backup"), "backup", engine), "Following");
   }
 
   private static void write(Map<String, String> files, Path folder) throws IOException {

@@ -76,6 +76,8 @@ class ChartRecoveryTest extends ChartFixture {
 
     awaitLog(copy, "another name or namespace");
     assertThat(status(0)).contains("2 of 3 voters are up");
+    assertThat(copy.exec("conclave status --timeout 20000").out())
+        .contains("conclave-2 waits: This volume was a member under another name");
     start(2);
     awaitThreeVotersWithTheData();
   }
@@ -122,6 +124,8 @@ class ChartRecoveryTest extends ChartFixture {
     apply(3, "");
 
     awaitStatus(2, "--set recover=conclave-2:");
+    assertThat(status(2)).contains("CHART -n test").doesNotContain("conclave recover");
+    assertThat(pods.get(2).exec("conclave recover zoo.cfg").err()).contains("the value recover");
     String flag = recoverAsAdvisedBy(2);
     stopAll();
     apply(3, flag);
@@ -256,5 +260,7 @@ class ChartRecoveryTest extends ChartFixture {
     awaitThreeVotersWithTheData();
     Container console = live.run(live.object("Deployment", "conclave-console"), "console", engine);
     awaitLog(console, "http://127.0.0.1:2180");
+    assertThat(console.exec("cat /proc/1/comm").orFail()).startsWith("tini");
+    assertThat(pods.get(0).log()).doesNotContain("Start the server");
   }
 }

@@ -2,6 +2,7 @@ package conclave.packaging;
 
 import static conclave.packaging.Documents.texts;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import conclave.harness.Await;
 import conclave.harness.ChildProcess;
@@ -77,18 +78,28 @@ class ImageTest {
         .contains("ready", "Mode: ", "imok");
     assertThat(one.exec("cat /proc/$(pidof java)/maps").orFail())
         .contains("native_epoll", "snappyjava", "/opt/conclave/archive/");
-    assertThat(
-            one.exec("nc -z -v localhost 2181 && curl -sf localhost:8080/commands/ruok").orFail())
-        .contains("\"ruok\"");
-    assertThat(one.exec("nc -z localhost 1").exitCode()).isOne();
-    assertThat(one.exec("echo ruok | timeout 2 nc -q 1 localhost 2181").orFail()).contains("imok");
-    Await.until(
-        "no zombie stays", 30_000, () -> !one.exec("ps -o comm").orFail().contains("timeout"));
+    checkHelperPrograms(one);
     assertThat(one.exec("touch /tmp/a").err()).contains("Read-only");
     assertThat(one.log().lines().findFirst().orElseThrow())
         .contains("limit 256 MiB", "buffers 48 MiB");
     assertThat(BuiltImage.get().compressedBytes()).isLessThan(100_000_000);
     assertThat(one.stop()).isZero();
+  }
+
+  private static void checkHelperPrograms(Container server) {
+    assertAll(
+        () -> assertThat(server.exec("nc -z -v localhost 2181").exitCode()).as("nc -z").isZero(),
+        () -> assertThat(server.exec("nc -z localhost 1").exitCode()).isOne(),
+        () -> assertThat(server.exec("echo ruok | nc -q 1 localhost 2181").out()).contains("imok"),
+        () ->
+            assertThat(server.exec("curl -sf localhost:8080/commands/ruok").out()).contains("ruok"),
+        () -> {
+          server.exec("echo ruok | timeout 2 nc localhost 2181");
+          Await.until(
+              "no zombie stays",
+              30_000,
+              () -> !server.exec("ps -o comm").orFail().contains("timeout"));
+        });
   }
 
   @Test

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param ensembleId null if the server has none, or doesn't know the word
  * @param conflicts a sentence for each server that it can't work with
  * @param advice what an operator can do about them
+ * @param nextStep what its supervisor advises without a quorum; null without a supervisor
  * @param warnings about its data, such as files that were moved aside
  * @param position null if the server has a quorum, or is of another version
  * @param hungDisk for how long its disk has hung, as a clause; null if it works
@@ -21,6 +22,7 @@ public record MemberIdentity(
     @Nullable String ensembleId,
     List<String> conflicts,
     List<String> advice,
+    @Nullable String nextStep,
     List<String> warnings,
     @Nullable DataPosition position,
     @Nullable String hungDisk,
@@ -38,6 +40,7 @@ public record MemberIdentity(
             .orElse(null),
         values(answer, "Conflict: "),
         values(answer, "Advice: "),
+        value(answer, "Next step: "),
         values(answer, "Warning: "),
         DataPosition.parse(answer),
         value(answer, "Disk hangs: "),

@@ -24,6 +24,11 @@ final class NextStep {
       return "Repair the disk of %s, and start any stopped servers. They then elect a leader."
           .formatted(String.join(", ", hung));
     }
+    for (MemberStatus server : servers) {
+      if (server.identity().nextStep() != null) {
+        return server.identity().nextStep();
+      }
+    }
     List<MemberStatus> known =
         servers.stream().filter(each -> each.identity().position() != null).toList();
     long incomplete = known.stream().filter(each -> position(each).isIncomplete()).count();

@@ -183,4 +183,12 @@ class DiagnosisTest {
     assertThat(NextStep.of(List.of(first, MemberStatus.unknown("b:1", "unreachable"))))
         .contains(advice);
   }
+
+  @Test
+  void theAdviceOfASupervisorReplacesTheUsualOne() {
+    MemberStatus pod =
+        server("read-only", 5).with(Map.of(), MemberIdentity.parse("Next step: Start the pods."));
+    assertThat(NextStep.of(List.of(MemberStatus.unknown("b:1", "unreachable"), pod)))
+        .isEqualTo("Start the pods.");
+  }
 }

@@ -40,7 +40,7 @@ record PodCommands(Map<String, String> variables) implements PodTools {
 
   @Override
   public void restore(List<String> arguments, Path config) throws LaunchException {
-    RestoreCommand restore = new RestoreCommand();
+    RestoreCommand restore = RestoreCommand.withoutNextSteps();
     try {
       Main.configure(new CommandLine(restore))
           .parseArgs(

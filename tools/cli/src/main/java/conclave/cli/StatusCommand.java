@@ -10,12 +10,15 @@ import conclave.cli.common.StandardOutput;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
 import conclave.cli.common.VisibleText;
+import conclave.launch.container.WaitingPods;
 import conclave.recipes.json.Json;
+import conclave.server.config.Environment;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -107,8 +110,12 @@ final class StatusCommand implements Callable<Integer> {
 
   private static Answer askStatus(Target target, int timeoutMs) {
     EnsembleReport report = EnsembleReport.ask(target, timeoutMs);
+    String waiting =
+        WaitingPods.among(report.servers(), Environment.ofThisProcess(), timeoutMs).stream()
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
     return new Answer(
-        report.table() + report.verdict().text(),
+        report.table() + waiting + report.verdict().text(),
         report.json(),
         report.hasQuorum() ? ExitCode.DONE : ExitCode.REFUSED);
   }

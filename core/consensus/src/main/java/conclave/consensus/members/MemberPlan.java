@@ -71,7 +71,10 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
             : ifSafe(config, up, new Reconfig(joining, Set.of()));
       }
       if (mode == Mode.CATCH_UP && !up.contains(joining.serverId())) {
-        return waitFor(joining.serverId());
+        return new Wait(
+            Obstacle.NOT_CAUGHT_UP,
+            "Server %d is a member, but is down or hasn't caught up; check its log"
+                .formatted(joining.serverId()));
       }
     }
     return removed.isEmpty() ? new Done() : ifSafe(config, up, new Reconfig(null, removed));

@@ -233,8 +233,12 @@ public final class FourLetterWords {
     }
     List<Conflict> conflicts = view.conflicts();
     conflicts.forEach(each -> out.append("Conflict: ").append(each.description()).append('\n'));
+    String supervised = view.assessment().advice();
+    if (supervised != null) {
+      out.append("Next step: ").append(supervised).append('\n');
+    }
     conflicts.stream()
-        .map(Conflict::advice)
+        .map(each -> supervised == null ? each.advice() : supervised)
         .distinct()
         .forEach(advice -> out.append("Advice: ").append(advice).append('\n'));
     long unsyncedMs = view.unsyncedAgeMs();

@@ -13,6 +13,7 @@ import conclave.history.HistoryException;
 import conclave.state.NewEnsemble;
 import conclave.storage.StorageException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -111,6 +112,11 @@ public final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
+    if (System.getenv("CONCLAVE_DOMAIN") != null && Files.notExists(file)) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "In the Helm chart, set the value recover instead. \"conclave status\" prints it.");
+    }
     if (keepsLost && members != null) {
       throw new CommandFailure(ExitCode.USAGE, "Use either --members or --keep-members.");
     }

@@ -49,6 +49,12 @@ final class ConfigFolder {
     return path.contains(NAME + "/") ? file(path.substring(path.lastIndexOf('/') + 1)) : null;
   }
 
+  /** Returns the log's folder at the previous start; null unless it differed from dataDir. */
+  @Nullable String previousLogDir() {
+    String logDir = previous.getProperty("dataLogDir");
+    return logDir == null || logDir.equals(previous.getProperty("dataDir")) ? null : logDir;
+  }
+
   /**
    * Replaces {@code zoo.cfg}, and returns its path.
    *

@@ -144,6 +144,7 @@ public final class ContainerSetup {
             folders.logDir(layout, dataDir, mounts).toString());
     reportUnused("the variables are read as those of " + image.title);
     checkFolders(dataDir, logDir);
+    DataFolders.refuseLostLog(dataDir, logDir);
     addDefaultClientPort(settings);
     try {
       return writeFiles(dataDir, settings, jaas, id);

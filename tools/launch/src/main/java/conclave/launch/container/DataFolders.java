@@ -2,6 +2,7 @@ package conclave.launch.container;
 
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
+import conclave.storage.FileNames;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -52,6 +53,26 @@ record DataFolders(Path root) {
   void refuseEmptyBesideData(Path dataDir, Path logDir) throws LaunchException, IOException {
     refuse(dataDir, "snapshot.*", "snapshots", "ZOO_DATA_DIR");
     refuse(logDir, "log.*", "transaction logs", "ZOO_DATA_LOG_DIR");
+  }
+
+  /**
+   * Refuses to start from a snapshot alone, after the volume of the log was forgotten or replaced.
+   * A member may start, because a leader resynchronises it.
+   */
+  static void refuseLostLog(Path dataDir, Path logDir) throws LaunchException, IOException {
+    boolean hasLog =
+        logDir.equals(dataDir) ? has(dataDir, "log.*") : Files.exists(logDir.resolve("version-2"));
+    if (hasLog || !hasData(dataDir) || has(dataDir, FileNames.MEMBER)) {
+      return;
+    }
+    ConfigFolder folder = new ConfigFolder(dataDir);
+    String previous = folder.previousLogDir();
+    if (previous != null) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          "The transaction log was in %s, and is missing. Mount its volume there. To start anyway and LOSE the writes after the last snapshot, delete %s."
+              .formatted(previous, folder.file("zoo.cfg")));
+    }
   }
 
   private void refuse(Path chosen, String glob, String what, String variable)

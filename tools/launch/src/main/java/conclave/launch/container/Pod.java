@@ -97,6 +97,13 @@ record Pod(
         .toList();
   }
 
+  /** Returns the command that sets the value {@code recover}. */
+  String recoveryCommand(String survivor, String ensembleId) {
+    String[] labels = domain.split("\\.", -1);
+    return "`helm upgrade RELEASE CHART%s --reuse-values --no-hooks --set recover=%s:%s`"
+        .formatted(labels.length > 1 ? " -n " + labels[1] : "", survivor, ensembleId);
+  }
+
   /** Whether the value {@code recover} gives up this ensemble. */
   boolean givesUp(String ensembleId) {
     return recovery != null && recovery.ensembleId().equals(ensembleId);

@@ -143,6 +143,9 @@ final class PodStart {
   private Path prepare(PodSurvey survey, List<String> backup)
       throws LaunchException, ConfigException, IOException {
     Action action = StartPlan.of(survey).action();
+    if (!backup.isEmpty() && pod.id() == 1 && action != Action.FOUND) {
+      LOG.info("The value restore has no effect, because a pod has data.");
+    }
     return switch (action) {
       case RESUME -> folder.writeSettings(settings, true);
       case JOIN -> join(survey);

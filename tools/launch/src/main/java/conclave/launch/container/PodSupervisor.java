@@ -42,6 +42,9 @@ final class PodSupervisor implements Supervisor {
 
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(10);
 
+  private static final String ADVICE =
+      "Start the pods that don't answer. If more is needed, the warnings below and the pods' logs name it; see docs/kubernetes/recovery.md.";
+
   private final Pod pod;
   private final PodVolume volume;
   private final OtherPods others;
@@ -61,6 +64,7 @@ final class PodSupervisor implements Supervisor {
         new Assessment(
             "this pod hasn't asked the other pods yet",
             List.of(),
+            ADVICE,
             0,
             volume.state().running(false).details());
   }
@@ -136,6 +140,7 @@ final class PodSupervisor implements Supervisor {
         new Assessment(
             plan.unready().orElse(null),
             warnings,
+            ADVICE,
             plan.wantedVoters(),
             plan.survey().own().details());
   }

@@ -95,9 +95,10 @@ record PodSurvey(Pod pod, PodState own, Map<Integer, PodState> others) {
   private String recoveryAdvice(int survivor, String ensembleId) {
     return """
         The pods lack the volumes of a majority of the voters of ensemble %s. If these voters are \
-        lost for good or belong to another release, continue with the data of %s: run \
-        `helm upgrade --reuse-values --no-hooks --set recover=%2$s:%1$s`, and delete all pods.\
+        lost for good or belong to another release, continue with the data of %s: run %s, and \
+        delete all pods.\
         """
-        .formatted(ensembleId, pod.name(survivor));
+        .formatted(
+            ensembleId, pod.name(survivor), pod.recoveryCommand(pod.name(survivor), ensembleId));
   }
 }

@@ -129,11 +129,13 @@ record RunPlan(PodSurvey survey, WantedVoters recorded, Memory memory) {
         ? Optional.empty()
         : Optional.of(
             """
-            %s serve another ensemble than this pod's, %s. To keep theirs, run `helm upgrade \
-            --reuse-values --no-hooks --set recover=%s:%2$s`, and delete this ensemble's pods. To \
-            keep this one, delete their claims and pods.\
+            %s serve another ensemble than this pod's, %s. To keep theirs, run %s, and delete this \
+            ensemble's pods. To keep this one, delete their claims and pods.\
             """
-                .formatted(rivals, survey.own().ensembleId(), rivals.get(0)));
+                .formatted(
+                    rivals,
+                    survey.own().ensembleId(),
+                    survey.pod().recoveryCommand(rivals.get(0), survey.own().ensembleId())));
   }
 
   /**

@@ -61,7 +61,9 @@ record StartPlan(Action action, String reason) {
     // A server would pass the members of a lost ensemble on to the new one.
     List<String> used = survey.names(each -> each.hasData() || !each.electorates().isEmpty());
     if (!used.isEmpty()) {
-      return awaitLeader(survey, "This volume is empty, but " + used + " belong to an ensemble.");
+      return awaitLeader(
+          survey,
+          "This volume is empty, but " + used + " have data, or know the members of an ensemble.");
     }
     return survey.silent().isEmpty() ? start(Action.FOUND) : awaitAnswers(survey);
   }
@@ -137,6 +139,13 @@ record StartPlan(Action action, String reason) {
     }
     if (survey.hasQuorum(recovery.ensembleId())) {
       return byVolume(survey);
+    }
+    boolean isAbsent = recovery.survivor() > Math.max(survey.pod().id(), survey.pod().replicas());
+    if (survivor == null ? isAbsent : !survivor.hasData()) {
+      return awaitLeader(
+          survey,
+          "The value recover can't work, because %s has no data or doesn't exist."
+              .formatted(survey.pod().name(recovery.survivor())));
     }
     if (recovery.survivor() != survey.pod().id()) {
       return await(

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContainerSetupTest {
   private static final String ANONYMOUS = "ALLOW_ANONYMOUS_LOGIN=yes";
@@ -79,6 +80,31 @@ class ContainerSetupTest {
       prepare();
       assertThat(lines.messages()).anyMatch(line -> line.startsWith("No volume holds " + root));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/data", "/data /datalog", "/data /datalog?"})
+  void aForgottenOrReplacedVolumeOfTheLogIsRefused(String places) throws Exception {
+    mount("/data /datalog");
+    prepare();
+    write("data/version-2/snapshot.0", "");
+    mount(places);
+
+    assertThatThrownBy(this::prepare).hasMessageContaining("was in " + root.resolve("datalog"));
+
+    mount("/data /datalog");
+    Files.createDirectories(root.resolve("datalog/version-2"));
+    assertThat(prepare().directories().dataLogDir()).isEqualTo(root.resolve("datalog"));
+  }
+
+  @Test
+  void aMemberStartsWithANewVolumeOfTheLog() throws Exception {
+    mount("/data /datalog");
+    prepare(SERVERS);
+    write("data/version-2/snapshot.0", "");
+    write("data/version-2/conclave.member", "");
+
+    assertThat(prepare(SERVERS).directories().dataLogDir()).isEqualTo(root.resolve("datalog"));
   }
 
   private void mount(String places) throws IOException {

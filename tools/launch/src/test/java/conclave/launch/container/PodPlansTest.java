@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.launch.container.PodState.Standing;
 import conclave.launch.container.SimulatedRelease.Data;
+import conclave.launch.container.SimulatedRelease.RestoreEnd;
 import conclave.launch.container.SimulatedRelease.Volume;
 import conclave.launch.container.StartPlan.Action;
 import java.util.EnumSet;
@@ -18,10 +19,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * The chart's decisions. The value {@code restore} is no input of them: it only changes what {@link
- * Action#FOUND} writes.
- */
+/** The chart's decisions. */
 class PodPlansTest {
   private static final Pattern ADVICE = Pattern.compile("recover=zk-(\\d):(\\w{16})");
 
@@ -29,6 +27,7 @@ class PodPlansTest {
   private int convergences;
   private int recoveries;
   private int splits;
+  private int restores;
 
   private static SimulatedRelease installed(int replicas) {
     SimulatedRelease release = new SimulatedRelease(replicas);
@@ -102,6 +101,20 @@ class PodPlansTest {
     release.settle();
     assertThat(release.serving()).hasSize(2);
     assertThat(release.pods.values()).map(pod -> pod.isReady).containsExactly(true, false, false);
+    followAdvice(release);
+    assertConverged(release);
+  }
+
+  @Test
+  void aValueThatNamesAPodWithoutDataIsCorrected() {
+    SimulatedRelease release = installed(3);
+    release.recovery = new Pod.Recovery(2, release.volume(3).data.id());
+    release.replaceVolume(1);
+    release.replaceVolume(2);
+    release.pods.clear();
+    release.settle();
+
+    assertThat(release.pods.get(3).messages.get(0)).contains("zk-1 has no data");
     followAdvice(release);
     assertConverged(release);
   }
@@ -186,19 +199,21 @@ class PodPlansTest {
       }
     }
     assertThat(seen).isEqualTo(EnumSet.complementOf(EnumSet.of(Action.WAIT)));
-    assertThat(List.of(convergences, recoveries, splits)).allMatch(count -> count > 0);
+    assertThat(List.of(convergences, recoveries, splits, restores)).allMatch(count -> count > 0);
   }
 
   private void play(Random random) {
     SimulatedRelease release = new SimulatedRelease(count(random));
     for (int phase = 0; phase < 4; phase++) {
       for (int faults = 1 + random.nextInt(4); faults > 0; faults--) {
+        release.restoreEnds = () -> RestoreEnd.values()[random.nextInt(RestoreEnd.values().length)];
         disturb(release, random);
         run(release, random);
       }
       checkOutcome(release);
     }
     seen.addAll(release.starts);
+    restores += release.restores;
   }
 
   private static int count(Random random) {
@@ -219,7 +234,7 @@ class PodPlansTest {
   private static void disturb(SimulatedRelease release, Random random) {
     int id = 1 + random.nextInt(release.replicas);
     Data data = release.volume(id).data;
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(12)) {
       case 0, 1 -> release.replaceVolume(id);
       case 2 -> {
         // A copy from another namespace, or a restore by hand.
@@ -238,6 +253,11 @@ class PodPlansTest {
         release.apply(count(random), 1);
       }
       case 5 -> release.recovery = data == null ? null : new Pod.Recovery(id, data.id());
+      case 6 -> release.backup = data;
+      case 7 -> {
+        release.backup = data == null ? release.backup : data;
+        upTo(release.replicas).forEach(release::replaceVolume);
+      }
       default -> scale(release, random);
     }
   }

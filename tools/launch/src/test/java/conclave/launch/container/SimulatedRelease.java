@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -22,6 +23,13 @@ import java.util.stream.IntStream;
 final class SimulatedRelease {
   /** The replicated state. */
   record Data(String id, long zxid, Set<Integer> voters, WantedVoters wanted) {}
+
+  enum RestoreEnd {
+    FAILED,
+    /** The data is written, but the server hasn't stored its members. */
+    KILLED,
+    STARTED
+  }
 
   static final class Volume {
     Data data;
@@ -61,6 +69,14 @@ final class SimulatedRelease {
   int replicas;
   long revision = 1;
   Pod.Recovery recovery;
+
+  /** The backup that the value {@code restore} names, or null. */
+  Data backup;
+
+  /** How the next restore ends. */
+  Supplier<RestoreEnd> restoreEnds = () -> RestoreEnd.STARTED;
+
+  int restores;
 
   /** The count of a scale-down whose job has succeeded, but whose pods still exist. */
   private int limit = Pod.MAX_PODS;
@@ -150,6 +166,7 @@ final class SimulatedRelease {
   }
 
   void settle() {
+    restoreEnds = () -> RestoreEnd.STARTED;
     for (int round = 0; round < 8; round++) {
       IntStream.rangeClosed(1, replicas).forEach(id -> step(id, other -> true));
     }
@@ -165,6 +182,10 @@ final class SimulatedRelease {
     starts.add(plan.action());
     int id = process.pod.id();
     Volume volume = volume(id);
+    if (plan.action() == StartPlan.Action.FOUND && backup != null) {
+      restore(process, volume);
+      return;
+    }
     switch (plan.action()) {
       case JOIN -> volume.voters = Set.of();
       case REPLACE -> {
@@ -183,6 +204,24 @@ final class SimulatedRelease {
     process.hasServer = true;
     process.contacts = survey.contacts();
     process.messages = List.of();
+  }
+
+  private void restore(Process process, Volume volume) {
+    RestoreEnd end = restoreEnds.get();
+    String id = newId();
+    // The backup has the old ensemble's record of the wanted voters.
+    WantedVoters wanted = WantedVoters.parse(backup.wanted().toBytes(backup.id()), id);
+    if (end != RestoreEnd.FAILED) {
+      restores++;
+      store(
+          volume,
+          new Data(id, ++counter, end == RestoreEnd.STARTED ? Set.of(1) : Set.of(), wanted));
+    }
+    process.hasServer = end == RestoreEnd.STARTED;
+    process.messages = List.of();
+    if (!process.hasServer) {
+      pods.remove(1);
+    }
   }
 
   private void check(Pod pod, StartPlan.Action action, PodSurvey survey) {
