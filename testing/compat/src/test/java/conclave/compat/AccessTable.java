@@ -43,6 +43,9 @@ final class AccessTable {
   static final String KEY = "kafka/key";
   static final long LEASE = 7;
 
+  /** Silence counts as admission, so this must exceed the slowest refusal on a busy machine. */
+  private static final int SILENCE_MS = 20_000;
+
   private static final Pattern ETCD_REFUSAL =
       Pattern.compile(
           "permission denied|user name is empty|invalid auth token|authentication failed|can't be disabled");
@@ -198,7 +201,7 @@ final class AccessTable {
         target.endpoint(URI.create("https://" + new HostPort(host, ensemble.etcdPort)));
     Map<String, String> headers = hasMadeUpPassword ? Map.of("Authorization", "made-up") : Map.of();
     try (HttpEndpoint.Response response =
-        port.post("/v3/" + call, headers, body(call).getBytes(UTF_8), 3_000)) {
+        port.post("/v3/" + call, headers, body(call).getBytes(UTF_8), SILENCE_MS)) {
       String first = new BufferedReader(new InputStreamReader(response.body(), UTF_8)).readLine();
       return response.status() != 401 && !ETCD_REFUSAL.matcher(String.valueOf(first)).find();
     } catch (SocketTimeoutException waitsForAnEvent) {
@@ -250,7 +253,7 @@ final class AccessTable {
   /** A port for members waits for the greeting of a peer that it has accepted. */
   private boolean isHeard(int port) {
     try (Socket socket = connect(port)) {
-      socket.setSoTimeout(5_000);
+      socket.setSoTimeout(SILENCE_MS);
       return socket.getInputStream().read() >= 0;
     } catch (SocketTimeoutException accepted) {
       return true;
