@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 
 /**
  * Decides which files are old. A file is old if this machine's clock says so, and the times of the
- * files after it span the retention. The longest step between those times doesn't count, because it
+ * logs after it span the retention. The longest step between those times doesn't count, because it
  * may be the jump of a clock.
  *
  * @param observedMs for how long a monotonic clock has seen a file. It confirms an age also while
@@ -71,7 +71,7 @@ record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedM
         long ageMs =
             Math.max(
                 observedMs.applyAsLong(file),
-                confirmedAgeMs(timeMs, times(files.subList(i + 1, files.size())))
+                confirmedAgeMs(files, i, timeMs)
                     + observedMs.applyAsLong(files.get(files.size() - 1)));
         if (timeMs <= cutoffMs && ageMs >= nowMs - cutoffMs) {
           return Optional.of(file);
@@ -79,6 +79,19 @@ record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedM
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns the age of a copy by the leader's times, or by those of later copies if no log follows.
+   * In a mixed series, the difference between two clocks would count as age.
+   */
+  private long confirmedAgeMs(List<BackupFile> files, int position, long timeMs) {
+    long zxid = files.get(position).lastZxid();
+    List<BackupFile> logs =
+        files.stream().filter(file -> !file.isCopy() && file.lastZxid() >= zxid).toList();
+    return logs.stream().anyMatch(log -> log.lastZxid() > zxid)
+        ? spanMs(logs.get(0).timeMs(), times(logs))
+        : confirmedAgeMs(timeMs, times(files.subList(position + 1, files.size())));
   }
 
   /** Returns the old files of a listing that the index lacks. Their times are the store's. */
@@ -103,11 +116,15 @@ record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedM
     return files.stream().mapToLong(BackupFile::timeMs);
   }
 
-  /** Returns the span from a time to the last of the later ones, without its longest step. */
   private long confirmedAgeMs(long timeMs, LongStream laterTimes) {
+    return spanMs(timeMs, laterTimes.map(ms -> Math.min(ms, nowMs)));
+  }
+
+  /** Returns the span from a time to the last of the later ones, without its longest step. */
+  private static long spanMs(long timeMs, LongStream laterTimes) {
     long reachedMs = timeMs;
     long longestStepMs = 0;
-    for (long laterMs : laterTimes.map(ms -> Math.min(ms, nowMs)).toArray()) {
+    for (long laterMs : laterTimes.toArray()) {
       longestStepMs = Math.max(longestStepMs, laterMs - reachedMs);
       reachedMs = laterMs;
     }

@@ -134,6 +134,7 @@ class RepositoryTest extends RepositoryFixture {
   @Test
   void aLostCopyIsReplacedByAnEarlierOneWhichPruningKeeps() throws Exception {
     List<BackupFile> files = twoCopiesAndThreeLogs();
+    log(9, 10);
     Files.delete(root.resolve(files.get(2).name()));
     Pruning.Plan plan = Pruning.plan(repository, 8, 9);
 
@@ -185,11 +186,12 @@ class RepositoryTest extends RepositoryFixture {
   @Test
   void pruningKeepsEveryMomentSinceTheCutoffAndTheLatestBackup() throws Exception {
     twoCopiesAndThreeLogs();
+    log(9, 10);
     for (long cutoffMs = 2; cutoffMs < 12; cutoffMs++) {
       Pruning.execute(repository, Pruning.plan(repository, cutoffMs, 12)).check();
-      assertRestores(Math.min(cutoffMs, 9), 9);
+      assertRestores(Math.min(cutoffMs, 10), 10);
     }
-    assertThat(repository.storedFiles()).hasSize(3);
+    assertThat(repository.storedFiles()).hasSize(4);
   }
 
   @Test

@@ -83,6 +83,23 @@ class RetentionTest {
     }
   }
 
+  /** Across both clocks, the times span a week even without their longest step. */
+  @Test
+  void theTimesOfCopiesConfirmNothingThatTheLeadersTimesDoNot() {
+    IntUnaryOperator behind = day -> day - 3;
+    days(1, 1, 5, behind, day -> day - 30);
+    days(1, 6, 8, behind, RIGHT);
+    days(1, 9, 9, behind, day -> day + 30);
+    assertThat(firstDay(39)).isOne();
+  }
+
+  @Test
+  void aLeaderWhoseClockStaysBehindDoesNotSuspendTheRetention() {
+    days(1, 1, 20, day -> day - 999, RIGHT);
+    add(1, BackupFile.RECEIVED_LOG, 21, ms(21 - 999));
+    assertThat(firstDay(21)).isEqualTo(13);
+  }
+
   @Test
   void anOldBranchExpiresWhenALaterOneHasCoveredTheRetention() {
     days(1, 1, 5, RIGHT, RIGHT);
