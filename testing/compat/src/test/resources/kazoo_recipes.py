@@ -142,7 +142,11 @@ def barriers(one, two):
     assert passed.wait(LIMIT)
     thread.join(LIMIT)
     doubles = [c.DoubleBarrier("/double", 2) for c in (one, two)]
-    threads = [threading.Thread(target=lambda d=d: (d.enter(), d.leave())) for d in doubles]
+    # kazoo's enter() waits for ever if the other party has left before it lists the children.
+    inside = threading.Barrier(2)
+    threads = [
+        threading.Thread(target=lambda d=d: (d.enter(), inside.wait(), d.leave())) for d in doubles
+    ]
     for thread in threads:
         thread.start()
     for thread in threads:
