@@ -55,10 +55,15 @@ record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedM
         index.files(branch.number()).stream().mapToLong(BackupFile::completeMs).max().orElse(0);
     return index.branches().stream()
         .filter(later -> later.number() > branch.number())
-        .anyMatch(
-            later ->
-                confirmedAgeMs(endMs, times(index.files(later.number())).filter(ms -> ms > endMs))
-                    >= nowMs - cutoffMs);
+        .anyMatch(later -> hasCoveredSince(endMs, index.files(later.number())));
+  }
+
+  /** If the files include logs, the leader's times must confirm that on their own, too. */
+  private boolean hasCoveredSince(long endMs, List<BackupFile> files) {
+    long keepMs = nowMs - cutoffMs;
+    List<BackupFile> logs = files.stream().filter(file -> !file.isCopy()).toList();
+    return confirmedAgeMs(endMs, times(files).filter(ms -> ms > endMs)) >= keepMs
+        && (logs.isEmpty() || spanMs(logs.get(0).timeMs(), times(logs)) >= keepMs);
   }
 
   private Optional<BackupFile> lastOldCopy(List<BackupFile> files) {

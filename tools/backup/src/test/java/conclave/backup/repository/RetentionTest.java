@@ -105,8 +105,17 @@ class RetentionTest {
     days(1, 1, 5, RIGHT, RIGHT);
     days(2, 6, 9, RIGHT, RIGHT);
     assertThat(pruned(40).copies(1)).hasSize(5);
-    days(2, 10, 13, RIGHT, RIGHT);
-    assertThat(pruned(13).copies(1)).isEmpty();
+    days(2, 10, 14, RIGHT, RIGHT);
+    assertThat(pruned(14).copies(1)).isEmpty();
+  }
+
+  @Test
+  void theTimesOfCopiesExpireNoBranchAgainstTheLeadersTimes() {
+    days(1, 1, 5, RIGHT, RIGHT);
+    days(2, 6, 6, RIGHT, RIGHT);
+    add(2, BackupFile.COPY, 6, ms(36));
+    add(2, BackupFile.COPY, 6, ms(66));
+    assertThat(pruned(66).copies(1)).hasSize(5);
   }
 
   @Test
