@@ -38,9 +38,12 @@ public final class LogLines implements AutoCloseable {
     logger.addAppender(appender);
   }
 
-  /** The captured warnings and errors. */
+  /** The captured warnings and errors, except for a slow fsync, which any busy machine causes. */
   public List<ILoggingEvent> warnings() {
-    return events().stream().filter(it -> it.getLevel().isGreaterOrEqual(Level.WARN)).toList();
+    return events().stream()
+        .filter(it -> it.getLevel().isGreaterOrEqual(Level.WARN))
+        .filter(it -> !it.getFormattedMessage().contains("fsync.warningthresholdms"))
+        .toList();
   }
 
   /** All captured messages, as text. */
