@@ -11,6 +11,8 @@ import java.util.Set;
  * lead.
  */
 final class LeaderLiveness {
+  private static final long UNLISTED_REPORT_INTERVAL_MS = 1_000;
+
   private final ReplicaContext context;
   private final Election election;
   private final Leading leading;
@@ -21,6 +23,7 @@ final class LeaderLiveness {
   /** Servers with data of a later epoch that the log has named since they connected. */
   private final Set<Long> reportedAsLater = new HashSet<>();
 
+  private long nextUnlistedReportMs = Long.MIN_VALUE;
   private boolean isReportedAlone;
 
   LeaderLiveness(ReplicaContext context, Election election, Leading leading) {
@@ -45,7 +48,7 @@ final class LeaderLiveness {
     boolean isOwnVote = vote.leader() == sid;
     if (isOwnVote
         && leading.refuseLaterHistory(sid, vote.peerEpoch(), context.nowMs())
-        && reportedAsLater.add(sid)) {
+        && isReportDue(sid)) {
       context.host.warn(
           """
           Server %d can't follow: its data is of epoch %d, but the ensemble is in epoch %d. Its \
@@ -55,6 +58,17 @@ final class LeaderLiveness {
           """
               .formatted(sid, vote.peerEpoch(), leading.epoch(), sid));
     }
+  }
+
+  /** Any host can vote under any number of ids, so unlisted servers share one line a second. */
+  private boolean isReportDue(long sid) {
+    if (context.memberships.current().member(sid) == null && !reportedAsLater.contains(sid)) {
+      if (context.nowMs() < nextUnlistedReportMs) {
+        return false;
+      }
+      nextUnlistedReportMs = context.nowMs() + UNLISTED_REPORT_INTERVAL_MS;
+    }
+    return reportedAsLater.add(sid);
   }
 
   void peerDisconnected(long sid) {

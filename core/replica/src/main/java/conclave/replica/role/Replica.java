@@ -202,16 +202,9 @@ public final class Replica implements PeerListener {
         || context.keyCalls.proceed(role::submit)
         || context.writes.proceed());
     context.commitRecord.store();
-    if (leaderTimeoutMs != role.leaderTimeoutMs()) {
-      leaderTimeoutMs = role.leaderTimeoutMs();
-    }
-    if (!context.isReplacingState()) {
-      ensembleId = context.state().lineage().ensembleId();
-      boolean isKnown = election != null && view.serving() != Serving.ALL;
-      position =
-          isKnown
-              ? new LogPosition(context.history.lastZxid(), context.epochs.current(), incomplete)
-              : null;
+    publishDetails(view);
+    if (view.serving() == Serving.ALL) {
+      position = null;
     }
     if (snapshotDue && !context.isReplacingState() && !context.haveKeysDiverged()) {
       snapshotDue = false;
@@ -330,8 +323,23 @@ public final class Replica implements PeerListener {
     hostedObservers = role instanceof LearnerRole learner ? learner.hostedObservers() : null;
     RoleView now = role.view();
     if (!now.equals(view)) {
+      // Whoever sees the new role must find the details that belong to it.
+      publishDetails(now);
       view = now;
       context.host.roleChanged(now);
+    }
+  }
+
+  private void publishDetails(RoleView of) {
+    if (leaderTimeoutMs != role.leaderTimeoutMs()) {
+      leaderTimeoutMs = role.leaderTimeoutMs();
+    }
+    if (context.isReplacingState()) {
+      return;
+    }
+    ensembleId = context.state().lineage().ensembleId();
+    if (election != null && of.serving() != Serving.ALL) {
+      position = new LogPosition(context.history.lastZxid(), context.epochs.current(), incomplete);
     }
   }
 

@@ -13,10 +13,13 @@ import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
+import conclave.replica.LogPosition;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import java.util.SplittableRandom;
+import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -76,6 +79,17 @@ class LeaderFaultsTest extends OneMember {
         .containsExactly(
             "Lost quorum (last follower lost: server 1). Stepped down as leader; starting an"
                 + " election.");
+  }
+
+  /** Other threads see the role at once, and `conclave recover` compares the positions. */
+  @Test
+  void thePositionIsKnownAsSoonAsTheQuorumIsLost() {
+    Replica leader = leader();
+    leader.finish();
+    assertThat(leader.position()).isNull();
+    leader.learnerClosed(LINK);
+    assertThat(leader.role().serving()).isEqualTo(Serving.NONE);
+    assertThat(leader.position()).isNotNull().extracting(LogPosition::currentEpoch).isEqualTo(1L);
   }
 
   @Test
@@ -147,6 +161,24 @@ class LeaderFaultsTest extends OneMember {
     leader.peerLinkDown(2);
     leader.notified(2, later);
     assertThat(warned).as("after a restart").hasSize(2);
+  }
+
+  @Test
+  void unlistedServersWithALaterEpochAreReportedOnceASecond() {
+    Replica leader = leader();
+    LongConsumer vote =
+        sid ->
+            leader.notified(
+                sid,
+                new Notification(
+                    ServerState.LOOKING, sid, 0x600000001L, 9, 6, Notification.VERSION, ""));
+    LongStream.range(50, 250).forEach(vote);
+    assertThat(warned).singleElement(STRING).startsWith("Server 50 can't follow");
+    vote.accept(2);
+    assertThat(warned).last(STRING).startsWith("Server 2 can't follow");
+    leader.begin(now + 1000, 0);
+    vote.accept(51);
+    assertThat(warned).last(STRING).startsWith("Server 51 can't follow");
   }
 
   private static byte[] garbage(SplittableRandom random, int most) {
