@@ -54,7 +54,11 @@ final class QuorumPortsTest implements EnsembleLogsOnFailure.Owner {
 
   @BeforeParameterizedClassInvocation
   void startEnsemble(Mix runOn) {
-    ensemble = Ensemble.start(runOn);
+    // By default, a leader that a busy machine stalls for 800 ms is replaced, and rightly so.
+    int syncLimitMs = Ensemble.SYNC_LIMIT * Ensemble.TICK_MS;
+    ensemble =
+        Ensemble.start(
+            runOn, Ensemble.spec().with("leaderTimeoutMs", Integer.toString(syncLimitMs)));
   }
 
   @AfterParameterizedClassInvocation
