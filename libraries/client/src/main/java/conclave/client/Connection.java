@@ -26,6 +26,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -346,7 +347,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     // An I/O error, or bytes that aren't the protocol.
     LOG.debug("Connection to {} failed", server, cause);
-    end(messageOf(cause));
+    // A server that refuses this client causes a reset if the handshake has arrived unread.
+    boolean isRefusal = cause instanceof SocketException && !open && !encrypted;
+    end(isRefusal ? whyUnanswered() : messageOf(cause));
   }
 
   /** Called when the socket could not be opened. */
