@@ -12,8 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server that refuses a client causes a reset if the handshake has already arrived. */
 class RefusedConnectionTest {
-  private static final ClientOptions OPTIONS =
-      ClientOptions.defaults().withFirstConnectWithinMs(0);
+  private static final ClientOptions OPTIONS = ClientOptions.defaults().withFirstConnectWithinMs(0);
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
