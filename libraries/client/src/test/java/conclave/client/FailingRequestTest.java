@@ -188,8 +188,11 @@ class FailingRequestTest {
         ConclaveClient client = connecting.get(60, TimeUnit.SECONDS);
         CompletableFuture<TransactionOutcome> change = change(client);
         CompletableFuture<Outcome<Node>> read = client.getData("/a");
-        expired.refuse(peer, peer.readRequest().xid());
-        peer.refuse(peer.readRequest().xid(), 5, ErrorCode.SESSION_EXPIRED.code());
+        // After the first refusal, the client sends nothing more on this connection.
+        int changeXid = peer.readRequest().xid();
+        int readXid = peer.readRequest().xid();
+        expired.refuse(peer, changeXid);
+        peer.refuse(readXid, 5, ErrorCode.SESSION_EXPIRED.code());
         try (Peer next = server.acceptSession(60_000)) {
           Received again = next.readRequest();
           assertThat(again.request()).isInstanceOf(Request.Multi.class);
