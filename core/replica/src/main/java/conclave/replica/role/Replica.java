@@ -323,7 +323,7 @@ public final class Replica implements PeerListener {
     hostedObservers = role instanceof LearnerRole learner ? learner.hostedObservers() : null;
     RoleView now = role.view();
     if (!now.equals(view)) {
-      // Whoever sees the new role must find the details that belong to it.
+      // A thread that sees the new role must find the details that belong to it.
       publishDetails(now);
       view = now;
       context.host.roleChanged(now);
