@@ -21,6 +21,9 @@ final class Draft {
   /** The revision as long as no key has changed. */
   private long baseRevision;
 
+  /** The keys of an ended lease. Each counts as a write in the history's memory. */
+  private int revokedKeys;
+
   Draft(Keyspace base) {
     this.base = base;
     this.keys = base.keys();
@@ -54,7 +57,8 @@ final class Draft {
     RevisionHistory next =
         events.isEmpty()
             ? history
-            : history.with(revision(), timeMs, base.keys(), List.copyOf(events), writes.size());
+            : history.with(
+                revision(), timeMs, base.keys(), List.copyOf(events), writes.size() + revokedKeys);
     // An import can't finish after a client has stored something.
     boolean isEmpty = keys.tree().size() == 0 && leases.tree().size() == 0;
     return new Keyspace(revision(), keys, leases, next, cluster, auth)
@@ -133,12 +137,16 @@ final class Draft {
       return deleted;
     }
     keys = keys.without(deleted);
-    for (KeyValue old : deleted) {
-      leases = leases.attach(old.key(), old.lease(), 0);
-      events.add(new Event(KeyValue.deleted(old.key(), base.revision() + 1), previous(old)));
-    }
+    leases = leases.detach(deleted);
+    addDeletions(deleted);
     writes.add(new KeyWrite.Delete(range));
     return deleted;
+  }
+
+  private void addDeletions(List<KeyValue> deleted) {
+    for (KeyValue old : deleted) {
+      events.add(new Event(KeyValue.deleted(old.key(), base.revision() + 1), previous(old)));
+    }
   }
 
   /** The state before this revision, in which the key may have changed already. */
@@ -149,7 +157,10 @@ final class Draft {
   private void revoke(long id) {
     Lease lease = leases.get(id);
     if (lease != null) {
-      leases.keysOf(id).forEach(key -> delete(KeyRange.of(key)));
+      List<KeyValue> deleted = new ArrayList<>();
+      keys = keys.withoutAll(leases.keysOf(id), deleted);
+      addDeletions(deleted);
+      revokedKeys = deleted.size();
       leases = leases.without(lease);
     }
   }

@@ -44,17 +44,27 @@ record Keys(SortedTree<KeyValue> tree, long digest, long sizeBytes) {
 
   /** Removes adjacent keys, at least one. */
   Keys without(List<KeyValue> removed) {
+    int from = tree.indexOf(removed.get(0));
+    return remaining(tree.without(from, from + removed.size()), removed);
+  }
+
+  /**
+   * Removes keys that exist, given in ascending order.
+   *
+   * @param removed an empty list, which receives them
+   */
+  Keys withoutAll(List<byte[]> keys, List<KeyValue> removed) {
+    return remaining(tree.withoutAll(new MappedList<>(keys, KeyValue::at), removed::add), removed);
+  }
+
+  private Keys remaining(SortedTree<KeyValue> rest, List<KeyValue> removed) {
     long removedDigest = 0;
     long removedBytes = 0;
     for (KeyValue kv : removed) {
       removedDigest += kv.digest();
       removedBytes += sizeBytes(kv);
     }
-    int from = tree.indexOf(removed.get(0));
-    return new Keys(
-        tree.without(from, from + removed.size()),
-        digest - removedDigest,
-        sizeBytes - removedBytes);
+    return new Keys(rest, digest - removedDigest, sizeBytes - removedBytes);
   }
 
   static long sizeBytes(KeyValue kv) {

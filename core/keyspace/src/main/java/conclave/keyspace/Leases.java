@@ -2,6 +2,7 @@ package conclave.keyspace;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,29 @@ record Leases(SortedTree<Lease> tree, SortedTree<Attachment> attachments, long d
     return new Leases(tree.with(lease), attachments, digest + lease.digest());
   }
 
+  /** Removes a lease and the attachments of its keys. */
   Leases without(Lease lease) {
     int index = tree.indexOf(lease);
-    return new Leases(tree.without(index, index + 1), attachments, digest - lease.digest());
+    return new Leases(
+        tree.without(index, index + 1),
+        attachments.without(firstOf(lease.id()), endOf(lease.id())),
+        digest - lease.digest());
+  }
+
+  /** Detaches keys, given in ascending order, from their leases. */
+  Leases detach(List<KeyValue> kvs) {
+    List<Attachment> detached = new ArrayList<>();
+    for (KeyValue kv : kvs) {
+      if (kv.lease() != 0) {
+        detached.add(new Attachment(kv.lease(), kv.key()));
+      }
+    }
+    if (detached.isEmpty()) {
+      return this;
+    }
+    // The sort is stable, so the keys of each lease stay in order.
+    detached.sort(Comparator.comparingLong(Attachment::lease));
+    return new Leases(tree, attachments.withoutAll(detached, removed -> {}), digest);
   }
 
   /** Moves a key from one lease to another; 0 stands for none. */
@@ -62,10 +83,18 @@ record Leases(SortedTree<Lease> tree, SortedTree<Attachment> attachments, long d
 
   /** The keys of a lease in their order. */
   List<byte[]> keysOf(long id) {
-    int from = attachments.indexOf(other -> id > other.lease ? 1 : -1);
-    int to = attachments.indexOf(other -> id >= other.lease ? 1 : -1);
+    int from = firstOf(id);
+    int to = endOf(id);
     List<byte[]> keys = new ArrayList<>(to - from);
     attachments.forEach(from, to, attachment -> keys.add(attachment.key));
     return keys;
+  }
+
+  private int firstOf(long id) {
+    return attachments.indexOf(other -> id > other.lease ? 1 : -1);
+  }
+
+  private int endOf(long id) {
+    return attachments.indexOf(other -> id >= other.lease ? 1 : -1);
   }
 }

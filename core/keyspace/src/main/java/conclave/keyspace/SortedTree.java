@@ -130,11 +130,27 @@ final class SortedTree<E extends Comparable<E>> {
     if (root == null || from >= to) {
       return this;
     }
-    Node<E> changed = root.without(from, to);
-    while (changed instanceof Inner<E> inner && inner.width() == 1) {
-      changed = inner.children[0];
+    return lowered(root.without(from, to));
+  }
+
+  /**
+   * Removes the elements at some positions, and copies each node at most once for that.
+   *
+   * @param positions in ascending order, each with an element
+   * @param removed receives the elements in their order
+   */
+  SortedTree<E> withoutAll(List<? extends Comparable<E>> positions, Consumer<E> removed) {
+    return root == null || positions.isEmpty()
+        ? this
+        : lowered(root.withoutAll(positions, 0, positions.size(), removed));
+  }
+
+  private static <E extends Comparable<E>> SortedTree<E> lowered(@Nullable Node<E> root) {
+    Node<E> top = root;
+    while (top instanceof Inner<E> inner && inner.width() == 1) {
+      top = inner.children[0];
     }
-    return new SortedTree<>(changed);
+    return new SortedTree<>(top);
   }
 
   /** Finds each element from the root, but iterates over many at a time. */
@@ -220,6 +236,10 @@ final class SortedTree<E extends Comparable<E>> {
 
     /** Returns null if nothing remains. */
     abstract @Nullable Node<E> without(int from, int to);
+
+    /** Removes the positions {@code from} to {@code to - 1}; returns null if nothing remains. */
+    abstract @Nullable Node<E> withoutAll(
+        List<? extends Comparable<E>> positions, int from, int to, Consumer<E> removed);
 
     /** The left or right part of this node, with the given elements or children. */
     abstract Node<E> part(int from, int to);
@@ -313,6 +333,25 @@ final class SortedTree<E extends Comparable<E>> {
       return to - from == elements.length
           ? null
           : new Leaf<>(replace(elements, from, to, new Object[0]));
+    }
+
+    @Override
+    @Nullable Node<E> withoutAll(
+        List<? extends Comparable<E>> positions, int from, int to, Consumer<E> removed) {
+      Object[] kept = new Object[elements.length - (to - from)];
+      int read = 0;
+      for (int i = from; i < to; i++) {
+        Comparable<E> position = positions.get(i);
+        int index = holds(position, read) ? read : indexOf(position);
+        if (!holds(position, index)) {
+          throw new IllegalArgumentException("no element at position=" + position);
+        }
+        System.arraycopy(elements, read, kept, read - (i - from), index - read);
+        removed.accept(element(index));
+        read = index + 1;
+      }
+      System.arraycopy(elements, read, kept, read - (to - from), elements.length - read);
+      return kept.length == 0 ? null : new Leaf<>(kept);
     }
 
     @Override
@@ -440,6 +479,43 @@ final class SortedTree<E extends Comparable<E>> {
       return new Inner<E>(kept.toArray(Node.array(0)), size - (to - from));
     }
 
+    @Override
+    @Nullable Node<E> withoutAll(
+        List<? extends Comparable<E>> positions, int from, int to, Consumer<E> removed) {
+      List<Node<E>> kept = new ArrayList<>(children.length);
+      int start = from;
+      for (int i = 0; i < children.length; i++) {
+        int end =
+            i == children.length - 1 ? to : endBefore(children[i + 1].first, positions, start, to);
+        Node<E> child =
+            start == end ? children[i] : children[i].withoutAll(positions, start, end, removed);
+        if (child != null) {
+          kept.add(child);
+        }
+        start = end;
+      }
+      for (int i = kept.size() - 1; i >= 0; i--) {
+        widen(kept, Math.min(i, kept.size() - 1));
+      }
+      return kept.isEmpty() ? null : new Inner<E>(kept.toArray(Node.array(0)), size - (to - from));
+    }
+
+    /** The index after the positions that precede an element. */
+    private static <E extends Comparable<E>> int endBefore(
+        E element, List<? extends Comparable<E>> positions, int from, int to) {
+      int low = from;
+      int high = to;
+      while (low < high) {
+        int middle = (low + high) >>> 1;
+        if (positions.get(middle).compareTo(element) < 0) {
+          low = middle + 1;
+        } else {
+          high = middle;
+        }
+      }
+      return low;
+    }
+
     /** Joins a narrow node with its left or right neighbour, and splits the result if needed. */
     private static <E extends Comparable<E>> void widen(List<Node<E>> nodes, int index) {
       if (nodes.get(index).width() >= MIN_WIDTH || nodes.size() == 1) {
@@ -464,7 +540,12 @@ final class SortedTree<E extends Comparable<E>> {
     @Override
     Node<E> joined(Node<E> right) {
       int end = children.length;
-      return new Inner<>(replace(children, end, end, ((Inner<E>) right).children));
+      List<Node<E>> all =
+          new ArrayList<>(List.of(replace(children, end, end, ((Inner<E>) right).children)));
+      // An only child may be narrow, and now has a neighbour.
+      widen(all, end);
+      widen(all, Math.min(end, all.size()) - 1);
+      return new Inner<E>(all.toArray(Node.array(0)));
     }
   }
 

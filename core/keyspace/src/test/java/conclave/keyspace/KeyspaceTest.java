@@ -3,14 +3,18 @@ package conclave.keyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a keyspace has beyond etcd's API, and where etcd had bugs. */
 class KeyspaceTest {
@@ -39,6 +43,39 @@ class KeyspaceTest {
 
   private void delete(String key) {
     run(new Request.DeleteRange(KeyRange.of(bytes(key)), false));
+  }
+
+  /** An image has a deletion for each key, so its reader checks the result one by one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void manyKeysOfLeasesAreDeletedWithoutACopyOfNodesForEach(boolean revokes) {
+    int count = 6_000;
+    run(new Request.LeaseGrant(1, 10));
+    run(new Request.LeaseGrant(2, 10));
+    for (int i = 0; i < count; i++) {
+      run(new Request.Put(bytes("k" + i), bytes("v"), i % 3, false, false, false));
+    }
+    run(new Request.Compact(keyspace.revision()));
+    Request request =
+        revokes
+            ? new Request.LeaseRevoke(1)
+            : new Request.DeleteRange(new KeyRange(bytes("k"), bytes("k4")), false);
+    keyspace.evaluate(request, Limits.DEFAULT, nowMs);
+
+    ThreadMXBean thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long beforeBytes = thread.getCurrentThreadAllocatedBytes();
+    run(request);
+    long bytes = thread.getCurrentThreadAllocatedBytes() - beforeBytes;
+
+    int deleted = count - keyspace.keyCount();
+    assertThat(deleted).isEqualTo(revokes ? 2_000 : 3_334);
+    assertThat(bytes).isLessThan(600L * deleted);
+    Keyspace reloaded = Images.reload(keyspace);
+    assertThat(reloaded.keyList()).isEqualTo(keyspace.keyList());
+    for (long lease : List.of(1L, 2L)) {
+      assertThat(keyspace.keysOfLease(lease))
+          .containsExactlyElementsOf(reloaded.keysOfLease(lease));
+    }
   }
 
   // --- history

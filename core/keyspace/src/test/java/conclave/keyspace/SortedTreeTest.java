@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,13 @@ class SortedTreeTest {
           tree = tree.with(next);
           model.add(next);
         }
+      } else if (random.nextBoolean()) {
+        double share = Math.pow(random.nextDouble(), random.nextBoolean() ? 4 : 0.1);
+        List<Integer> some = model.stream().filter(each -> random.nextDouble() < share).toList();
+        List<Integer> removed = new ArrayList<>();
+        tree = tree.withoutAll(some, removed::add);
+        some.forEach(model::remove);
+        assertThat(removed).isEqualTo(some);
       } else {
         int from = random.nextInt(RANGE);
         int to = from + random.nextInt(random.nextBoolean() ? RANGE : 3);
@@ -71,6 +79,17 @@ class SortedTreeTest {
   }
 
   @Test
+  void treeBecomesLowWhenMostElementsAreRemovedAtOnce() {
+    List<Integer> all = IntStream.range(0, 50_000).boxed().toList();
+
+    SortedTree<Integer> tree =
+        SortedTree.of(all).withoutAll(all.stream().filter(i -> i % 500 != 0).toList(), i -> {});
+
+    assertThat(elements(tree)).hasSize(100).allMatch(i -> i % 500 == 0);
+    assertThat(tree.height()).isEqualTo(2);
+  }
+
+  @Test
   void ascendingElementsFillTheirNodes() {
     SortedTree<Integer> tree = SortedTree.empty();
     for (int i = 0; i < 32 * 32; i++) {
@@ -81,8 +100,7 @@ class SortedTreeTest {
 
   @Test
   void treeBecomesLowAgainWhenElementsAreRemoved() {
-    SortedTree<Integer> tree =
-        SortedTree.of(java.util.stream.IntStream.range(0, 50_000).boxed().toList());
+    SortedTree<Integer> tree = SortedTree.of(IntStream.range(0, 50_000).boxed().toList());
     Random random = new Random(1);
     assertThat(tree.height()).isEqualTo(4);
     while (tree.size() > 30) {
