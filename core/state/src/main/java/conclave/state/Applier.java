@@ -12,9 +12,7 @@ import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -241,19 +239,15 @@ final class Applier {
 
   private Outcome closeSession(TxnHeader header, Txn.CloseSession txn, EventSink events) {
     sessions.remove(header.clientId());
-    Set<String> paths = new LinkedHashSet<>();
     List<String> named = txn.paths();
     if (named != null) {
-      paths.addAll(named);
+      named.forEach(path -> delete(header, path, events));
     }
     ZnodeSet owned = tree.ephemeralsOf(header.clientId());
     if (owned != null) {
       for (Znode node : owned.toArray()) {
-        paths.add(node.path());
+        delete(header, node.path(), events);
       }
-    }
-    for (String path : paths) {
-      delete(header, path, events);
     }
     return Outcome.DONE;
   }

@@ -37,7 +37,7 @@ final class DigestPreview {
     } else if (txn instanceof Txn.CloseSession close) {
       Set<String> paths = new LinkedHashSet<>(overlay.ephemeralsOf(header.clientId()));
       paths.addAll(Objects.requireNonNullElse(close.paths(), Set.of()));
-      paths.forEach(this::delete);
+      overlay.removeAll(paths, header.zxid());
     } else if (txn instanceof Txn.SetData set) {
       PendingZnode node = overlay.find(set.path());
       if (node != null) {

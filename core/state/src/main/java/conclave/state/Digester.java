@@ -29,17 +29,17 @@ final class Digester {
     if (known >= 0) {
       return known;
     }
-    long digest = of(node, putPath(nodePath));
+    long digest = of(node, putPath(nodePath), node.creates(), node.pzxid());
     cache.put(node, digest);
     return digest;
   }
 
   /** Computes the digest without the cache, for a znode that isn't needed again soon. */
-  long of(Znode node) {
+  long of(Znode node, int creates, long pzxid) {
     int length = node.pathBytes();
     reserve(length);
     node.putPath(buffer);
-    return length >= EXEMPT_LENGTH && isExempt(buffer) ? 0 : of(node, length);
+    return length >= EXEMPT_LENGTH && isExempt(buffer) ? 0 : of(node, length, creates, pzxid);
   }
 
   long of(PendingZnode node) {
@@ -81,7 +81,7 @@ final class Digester {
   }
 
   /** The digest of a znode whose path, of this length, is in the buffer. */
-  private long of(Znode node, int pathLength) {
+  private long of(Znode node, int pathLength, int creates, long pzxid) {
     byte[] content = node.content;
     crc.reset();
     int at = putData(content, Content.dataStart(content), Content.dataLength(content), pathLength);
@@ -89,11 +89,11 @@ final class Digester {
         at,
         node.czxid,
         Content.mzxid(content, node.czxid),
-        node.pzxid(),
+        pzxid,
         node.ctimeMs,
         Content.mtimeMs(content, node.ctimeMs),
         Content.version(content),
-        node.creates(),
+        creates,
         Content.aversion(content),
         Content.owner(content));
   }

@@ -1,5 +1,7 @@
 package conclave.state;
 
+import conclave.protocol.BigEndian;
+
 /** Hash functions for the open-addressed tables of this package. */
 final class Hashes {
   private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -20,6 +22,21 @@ final class Hashes {
       sum = add(sum, text.charAt(i));
     }
     return sum;
+  }
+
+  /** Adds a part of an array and its length to a hash. */
+  static long add(long hash, byte[] bytes, int from, int length) {
+    long sum = add(hash, length);
+    int end = from + length;
+    int at = from;
+    for (; at + Long.BYTES <= end; at += Long.BYTES) {
+      sum = add(sum, BigEndian.getLong(bytes, at));
+    }
+    long rest = 0;
+    for (; at < end; at++) {
+      rest = rest << Byte.SIZE | bytes[at] & 0xff;
+    }
+    return add(sum, rest);
   }
 
   /**

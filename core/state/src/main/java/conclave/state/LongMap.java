@@ -94,6 +94,14 @@ final class LongMap<V> {
     size = 0;
   }
 
+  LongMap<V> copy() {
+    LongMap<V> copy = new LongMap<>();
+    copy.keys = keys.clone();
+    copy.values = values.clone();
+    copy.size = size;
+    return copy;
+  }
+
   /** The keys, unordered. */
   long[] keys() {
     long[] all = new long[size];

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -187,6 +188,32 @@ final class Overlay {
     changed.children--;
     changed.pzxid = zxid;
     put(changed, zxid);
+    putDeletion(node, zxid);
+  }
+
+  /** Removes those of these znodes that exist, and changes each of their parents only once. */
+  void removeAll(Collection<String> paths, long zxid) {
+    Map<String, Integer> removedByParent = new LinkedHashMap<>();
+    for (String path : paths) {
+      PendingZnode node = find(path);
+      if (node != null) {
+        putDeletion(node, zxid);
+        removedByParent.merge(Paths.parent(path), 1, Integer::sum);
+      }
+    }
+    removedByParent.forEach(
+        (path, removed) -> {
+          PendingZnode parent = find(path);
+          if (parent != null) {
+            PendingZnode changed = change(parent);
+            changed.children -= removed;
+            changed.pzxid = zxid;
+            put(changed, zxid);
+          }
+        });
+  }
+
+  private void putDeletion(PendingZnode node, long zxid) {
     PendingZnode gone = new PendingZnode(node.path);
     gone.digest = node.digest;
     if (tree.shownOwner(node.owner) != 0) {

@@ -575,13 +575,7 @@ final class Preparer {
 
   private Txn closeSession(Caller caller, long zxid) {
     List<String> paths = new ArrayList<>(overlay.ephemeralsOf(caller.sessionId()));
-    for (String path : paths) {
-      PendingZnode parent = overlay.find(Paths.parent(path));
-      PendingZnode node = overlay.find(path);
-      if (parent != null && node != null) {
-        overlay.remove(parent, node, zxid);
-      }
-    }
+    overlay.removeAll(paths, zxid);
     overlay.putSession(caller.sessionId(), false, zxid);
     Txn txn = new Txn.CloseSession(config.closeSessionPaths() ? paths : null);
     boolean fits = TxnLength.HEADER_AND_DIGEST + TxnLength.of(txn) <= config.limits().maxTxnBytes();

@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ public final class Restore {
   private final Tree tree;
   private final Sessions sessions = new Sessions();
   private final LongMap<List<Acl>> acls = new LongMap<>();
+  private LoadedDigests digests = new LoadedDigests(UnaryOperator.identity());
   private boolean isOutline;
   private @Nullable Consumer<StoredStat> observer;
   private long maxTreeBytes = Long.MAX_VALUE;
@@ -66,6 +69,17 @@ public final class Restore {
   /** Refuses a tree that needs more memory, with a {@link MalformedRecordException}. */
   public Restore within(long treeBytes) {
     maxTreeBytes = treeBytes;
+    return this;
+  }
+
+  /**
+   * Lets the caller compute the digests of a large tree while the next znodes are loaded. Call
+   * before the first znode.
+   *
+   * @param starter starts a computation on any thread, and returns what waits for its result
+   */
+  public Restore computingBy(UnaryOperator<LongSupplier> starter) {
+    digests = new LoadedDigests(starter);
     return this;
   }
 
@@ -167,6 +181,7 @@ public final class Restore {
     if (!rooted) {
       throw new MalformedRecordException("snapshot has no root");
     }
+    tree.addLoadedDigests(digests.take());
     tree.addMissingInitialZnodes();
     return new StateMachine(config, notices, tree, sessions, zxid, digest);
   }
@@ -208,8 +223,12 @@ public final class Restore {
     int nameAt = slash + 1;
     byte[] content = Content.load(path, nameAt, end - nameAt, data, dataAt, dataLength, stat);
     int hash = hash(path, nameAt, end);
-    if (!tree.load(parent, chars(path, pathAt, end), hash, content, list, stat)) {
+    Znode loaded = tree.load(parent, chars(path, pathAt, end), hash, content, list, stat);
+    if (loaded == null) {
       throw new MalformedRecordException("duplicate path=" + text(path, pathAt, end));
+    }
+    if (config.digestEnabled()) {
+      digests.add(loaded);
     }
     if (tree.memoryBytes() > maxTreeBytes) {
       throw new MalformedRecordException(

@@ -1,7 +1,12 @@
 package conclave.state;
 
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated sessions and their timeouts. */
@@ -28,15 +33,45 @@ final class Sessions {
     return timeouts.size();
   }
 
-  /** A copy, sorted by session id. */
+  /** An immutable copy, sorted by session id. Creating it only copies two arrays. */
   Map<Long, Integer> toMap() {
-    Map<Long, Integer> map = new TreeMap<>();
-    for (long id : timeouts.keys()) {
-      Integer timeoutMs = timeouts.get(id);
-      if (timeoutMs != null) {
-        map.put(id, timeoutMs);
-      }
+    return new Sorted(timeouts.copy());
+  }
+
+  private static final class Sorted extends AbstractMap<Long, Integer> {
+    private final LongMap<Integer> timeouts;
+
+    Sorted(LongMap<Integer> timeouts) {
+      this.timeouts = timeouts;
     }
-    return map;
+
+    @Override
+    public @Nullable Integer get(Object key) {
+      return key instanceof Long id ? timeouts.get(id) : null;
+    }
+
+    @Override
+    public boolean containsKey(Object key) {
+      return get(key) != null;
+    }
+
+    @Override
+    public Set<Entry<Long, Integer>> entrySet() {
+      return new AbstractSet<>() {
+        @Override
+        public int size() {
+          return timeouts.size();
+        }
+
+        @Override
+        public Iterator<Entry<Long, Integer>> iterator() {
+          long[] ids = timeouts.keys();
+          Arrays.sort(ids);
+          return Arrays.stream(ids)
+              .mapToObj(id -> Map.entry(id, Objects.requireNonNull(timeouts.get(id))))
+              .iterator();
+        }
+      };
+    }
   }
 }

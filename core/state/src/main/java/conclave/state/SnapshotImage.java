@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
@@ -121,8 +122,9 @@ public final class SnapshotImage {
     }
     for (; budget > 0 && !walk.isEmpty(); budget--) {
       Frame top = walk.get(walk.size() - 1);
-      if (top.at < top.children.length) {
-        visit(sink, top.children[top.at++]);
+      Znode child = top.next();
+      if (child != null) {
+        visit(sink, child);
       } else {
         walk.remove(walk.size() - 1);
       }
@@ -169,7 +171,7 @@ public final class SnapshotImage {
     // Children that existed at the start are still here, or were saved before their removal.
     Branch branch = visited.branch;
     if (branch != null && branch.count > 0) {
-      walk.add(new Frame(branch.children()));
+      walk.add(new Frame(visited));
     }
   }
 
@@ -214,12 +216,32 @@ public final class SnapshotImage {
     }
   }
 
+  /** The children that are left to visit. A wide parent's are copied a page at a time. */
   private static final class Frame {
-    final Znode[] children;
-    int at;
+    private static final int PAGE_CHILDREN = 4 * WideBranch.PART_CHILDREN;
 
-    Frame(Znode[] children) {
-      this.children = children;
+    private final Znode parent;
+    private List<Znode> children;
+    private boolean hasMorePages;
+    private int at;
+
+    Frame(Znode parent) {
+      this.parent = parent;
+      this.children = parent.branch instanceof WideBranch ? page("") : List.of(parent.children());
+    }
+
+    @Nullable Znode next() {
+      if (at == children.size() && hasMorePages) {
+        children = page(children.get(at - 1).name());
+        at = 0;
+      }
+      return at < children.size() ? children.get(at++) : null;
+    }
+
+    private List<Znode> page(String after) {
+      List<Znode> page = Objects.requireNonNull(parent.branch).after(after, PAGE_CHILDREN);
+      hasMorePages = page.size() == PAGE_CHILDREN;
+      return page;
     }
   }
 

@@ -2,7 +2,6 @@ package conclave.state;
 
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
-import conclave.protocol.EphemeralOwner;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.EventType;
 import conclave.protocol.Id;
@@ -279,35 +278,13 @@ public final class StateMachine {
   }
 
   /**
-   * Requests to delete empty containers and expired TTL znodes.
+   * Continues a search for empty containers and expired TTL znodes.
    *
    * @param nowMs milliseconds since 1970
-   * @param max the maximum number of requests
-   * @param maxNeverUsedMs how long a container may wait for its first child, 0 for ever
+   * @return the requests that delete what this step has found
    */
-  public List<Request.DeleteContainer> collectable(long nowMs, int max, long maxNeverUsedMs) {
-    List<Request.DeleteContainer> requests = new ArrayList<>();
-    for (Znode node : tree.containers().toArray()) {
-      if (requests.size() < max && node.childCount() == 0 && isDone(node, nowMs, maxNeverUsedMs)) {
-        requests.add(new Request.DeleteContainer(node.path()));
-      }
-    }
-    for (Znode node : tree.ttls().toArray()) {
-      long ttlMs = EphemeralOwner.ttlMs(Content.owner(node.content));
-      if (requests.size() < max && node.childCount() == 0 && ageMs(node, nowMs) > ttlMs) {
-        requests.add(new Request.DeleteContainer(node.path()));
-      }
-    }
-    return requests;
-  }
-
-  private static boolean isDone(Znode container, long nowMs, long maxNeverUsedMs) {
-    return container.creates() > 0
-        || maxNeverUsedMs > 0 && ageMs(container, nowMs) > maxNeverUsedMs;
-  }
-
-  private static long ageMs(Znode node, long nowMs) {
-    return nowMs - Content.mtimeMs(node.content, node.ctimeMs);
+  public List<Request.DeleteContainer> collectable(Sweep sweep, long nowMs) {
+    return sweep.next(tree, nowMs);
   }
 
   /**

@@ -525,13 +525,17 @@ final class Tree {
     countRoot();
   }
 
-  /** Adds a znode from a snapshot; false if it is a duplicate. */
-  boolean load(
+  /**
+   * Adds a znode from a snapshot, but not its digest: see {@link #addLoadedDigests}.
+   *
+   * @return null if it is a duplicate
+   */
+  @Nullable Znode load(
       Znode parent, int pathChars, int hash, byte[] content, List<Acl> acl, StoredStat stat) {
     Znode node =
         new Znode(parent, hash, stat.czxid(), stat.ctimeMs(), content, acls.acquire(acl), mark);
     if (branchOf(parent).containsNameOf(node)) {
-      return false;
+      return null;
     }
     if (stat.cversion() != 0 || stat.pzxid() != stat.czxid()) {
       Branch branch = node.ensureBranch();
@@ -540,12 +544,11 @@ final class Tree {
     }
     link(node);
     register(node, pathChars);
-    digest += loadedDigest(node);
-    return true;
+    return node;
   }
 
-  private long loadedDigest(Znode node) {
-    return digestEnabled ? digester.of(node) : 0;
+  void addLoadedDigests(long sum) {
+    digest += sum;
   }
 
   /** Adds initial znodes that old snapshots lack, as ZooKeeper does. */

@@ -4,7 +4,6 @@ import conclave.protocol.EventType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -68,7 +67,7 @@ public final class WatchTable {
   /** Approximate memory for each watch. */
   private static final int WATCH_BYTES = 24;
 
-  private final Map<String, Watched> byPath = new HashMap<>();
+  private final DividedMap<Watched> byPath = new DividedMap<>();
   private final Map<Watcher, Watching> byWatcher = new IdentityHashMap<>();
   private final Numbers<Watched> paths = new Numbers<>();
   private final Numbers<Watching> watchers = new Numbers<>();
@@ -189,10 +188,18 @@ public final class WatchTable {
     if (watching == null) {
       return;
     }
-    for (int entry : watching.paths.entries()) {
+    // In the order of their numbers, the paths are mostly adjacent in memory.
+    int[] entries = watching.paths.entries();
+    Arrays.sort(entries);
+    for (int entry : entries) {
       Watched watched = paths.get(IntMap.key(entry));
-      setModes(watched, watching, watched.watchers.get(watching.number), 0);
+      countModes(watched.watchers.get(watching.number), 0);
+      watched.watchers.set(watching.number, 0);
+      dropIfUnused(watched);
     }
+    bytes -= (long) WATCH_BYTES * entries.length;
+    watching.count(-entries.length, -watching.bytes);
+    drop(watching);
   }
 
   /** A watcher has brought watches from its previous connection. */
@@ -249,9 +256,7 @@ public final class WatchTable {
 
   /** Updates the watcher and the totals after the path's entry has changed. */
   private void afterChange(Watched watched, Watching watching, int old, int modes) {
-    dataWatches += has(modes, ANY_DATA) - has(old, ANY_DATA);
-    childWatches += has(modes, ANY_CHILD) - has(old, ANY_CHILD);
-    recursiveWatches += has(modes, RECURSIVE) - has(old, RECURSIVE);
+    countModes(old, modes);
     if (old == 0 || modes == 0) {
       int sign = modes == 0 ? -1 : 1;
       bytes += sign * WATCH_BYTES;
@@ -260,11 +265,21 @@ public final class WatchTable {
       watching.count(sign, unsharedBytes);
       watching.paths.set(watched.number, modes == 0 ? 0 : 1);
       if (watching.paths.isEmpty()) {
-        byWatcher.remove(watching.watcher);
-        watchers.free(watching.number);
-        watcherOf[watching.number] = null;
+        drop(watching);
       }
     }
+  }
+
+  private void countModes(int old, int modes) {
+    dataWatches += has(modes, ANY_DATA) - has(old, ANY_DATA);
+    childWatches += has(modes, ANY_CHILD) - has(old, ANY_CHILD);
+    recursiveWatches += has(modes, RECURSIVE) - has(old, RECURSIVE);
+  }
+
+  private void drop(Watching watching) {
+    byWatcher.remove(watching.watcher);
+    watchers.free(watching.number);
+    watcherOf[watching.number] = null;
   }
 
   private void dropIfUnused(Watched watched) {
@@ -420,12 +435,14 @@ public final class WatchTable {
    */
   public PathsBySession dataWatchesBySession() {
     Map<Long, List<String>> all = new TreeMap<>();
-    for (Watched watched : byPath.values()) {
+    long sum = 0;
+    for (Watched watched : byPath) {
+      sum += stringBytes(watched.path);
       for (long session : dataWatchers(watched)) {
         all.computeIfAbsent(session, s -> new ArrayList<>()).add(watched.path);
       }
     }
-    long allStrings = byPath.keySet().stream().mapToLong(WatchTable::stringBytes).sum();
+    long allStrings = sum;
     return new PathsBySession(all, new RetainedBytes(droppedBytes::get, () -> allStrings, 0));
   }
 
@@ -439,7 +456,7 @@ public final class WatchTable {
     int paths = 0;
     int watches = 0;
     for (WatchTable table : tables) {
-      for (Watched watched : table.byPath.values()) {
+      for (Watched watched : table.byPath) {
         List<Long> ofPath = table.dataWatchers(watched);
         sessions.addAll(ofPath);
         if (!ofPath.isEmpty()

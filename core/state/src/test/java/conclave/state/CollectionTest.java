@@ -26,7 +26,7 @@ class CollectionTest {
   }
 
   private List<String> collectable(long nowMs, int max, long neverUsedMs) {
-    return h.state.collectable(nowMs, max, neverUsedMs).stream()
+    return h.state.collectable(new Sweep(max, neverUsedMs), nowMs).stream()
         .map(Request.DeleteContainer::path)
         .toList();
   }

@@ -44,8 +44,11 @@ final class Images {
 
   /** Loads a state machine from the snapshot of another one. */
   static StateMachine reload(StateMachine state, StateConfig config) {
+    return reload(state, StateMachine.restore(config, Notices.NONE));
+  }
+
+  static StateMachine reload(StateMachine state, Restore restore) {
     SnapshotImage image = state.beginSnapshot();
-    Restore restore = StateMachine.restore(config, Notices.NONE);
     image.sessions().forEach(restore::session);
     image.acls().forEach(restore::acl);
     JuteWriter out = new JuteWriter();

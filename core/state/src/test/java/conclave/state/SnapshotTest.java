@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Request;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -66,6 +69,29 @@ class SnapshotTest {
       h.set("/n1", "x" + i);
       assertThat(Images.of(h.state)).hasSize(4 + 600 + 1);
     }
+  }
+
+  @Example
+  void digestsOfALargeTreeAreComputedInBatches() {
+    Harness h = new Harness();
+    h.create("/a");
+    for (int i = 0; i < 3 * LoadedDigests.BATCH_ZNODES; i++) {
+      h.create("/a/" + i);
+    }
+    h.create("/a/0/child");
+    List<LongSupplier> started = new ArrayList<>();
+    Restore restore =
+        StateMachine.restore(StateConfig.DEFAULT, Notices.NONE)
+            .computingBy(
+                batch -> {
+                  started.add(batch);
+                  return batch;
+                });
+
+    StateMachine loaded = Images.reload(h.state, restore);
+
+    assertThat(started).hasSize(3);
+    assertThat(loaded.digest()).isEqualTo(h.state.digest());
   }
 
   @Example

@@ -3,6 +3,7 @@ package conclave.replica.tracking;
 import conclave.protocol.Request;
 import conclave.replica.ReplicaState;
 import conclave.state.Caller;
+import conclave.state.Sweep;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -14,6 +15,8 @@ public final class ExpiryTimer {
   private final ActivityReports reports;
   private long nextExpiryMs;
   private long nextCollectionMs;
+  private Sweep sweep = new Sweep(0, 0);
+  private long nextStepMs = Long.MIN_VALUE;
 
   /**
    * @param requests executes this server's own requests
@@ -32,7 +35,7 @@ public final class ExpiryTimer {
   }
 
   public long nextWakeMs() {
-    return Math.min(nextExpiryMs, nextCollectionMs);
+    return Math.min(nextExpiryMs, sweep.isDone() ? nextCollectionMs : nextStepMs);
   }
 
   public void tick() {
@@ -45,15 +48,14 @@ public final class ExpiryTimer {
       int pauseMs = sessions.timeouts.hasExpired() ? 1 : replica.config.tickTimeMs() / 2;
       nextExpiryMs = nowMs + Math.max(1, pauseMs);
     }
-    if (nowMs >= nextCollectionMs) {
+    if (sweep.isDone() && nowMs >= nextCollectionMs) {
       nextCollectionMs = nowMs + replica.config.collectionIntervalMs();
-      for (Request.DeleteContainer delete :
-          replica
-              .state()
-              .collectable(
-                  replica.wallMs(),
-                  replica.config.collectionsPerRun(),
-                  replica.config.maxNeverUsedIntervalMs())) {
+      sweep =
+          new Sweep(replica.config.collectionsPerRun(), replica.config.maxNeverUsedIntervalMs());
+    }
+    if (!sweep.isDone() && nowMs >= nextStepMs) {
+      nextStepMs = nowMs + 1;
+      for (Request.DeleteContainer delete : replica.state().collectable(sweep, replica.wallMs())) {
         requests.accept(new Caller(0, 0, List.of()), delete);
       }
     }

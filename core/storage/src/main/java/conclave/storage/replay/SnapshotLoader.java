@@ -8,6 +8,7 @@ import conclave.state.StateMachine;
 import conclave.storage.Disk;
 import conclave.storage.DiskFile;
 import conclave.storage.FileNames.SnapshotName;
+import conclave.storage.snapshot.ParallelRestore;
 import conclave.storage.snapshot.RestoreTarget;
 import conclave.storage.snapshot.SnapshotCheck;
 import conclave.storage.snapshot.SnapshotReader;
@@ -57,7 +58,7 @@ public final class SnapshotLoader {
 
   private @Nullable StateMachine load(
       SnapshotName snapshot, long limit, StateConfig config, Notices notices) {
-    RestoreTarget target = new RestoreTarget(StateMachine.restore(config, notices));
+    RestoreTarget target = new RestoreTarget(ParallelRestore.of(config, notices));
     try (DiskFile file = disk.openForRead(path(snapshot))) {
       SnapshotReader.read(file, snapshot.compression(), target);
       if (isMisnamed(snapshot, target.lastZxid())) {

@@ -77,7 +77,7 @@ public final class ReceivedSnapshot implements StoredSnapshot {
   @Override
   public StateMachine load() {
     SnapshotStreamDecoder decoder =
-        new SnapshotStreamDecoder(StateMachine.restore(config, notices), maxItemBytes);
+        new SnapshotStreamDecoder(ParallelRestore.of(config, notices), maxItemBytes);
     byte[] piece = new byte[(int) Math.min(PIECE_BYTES, file.length())];
     try {
       InputStream in = file.input();
