@@ -15,6 +15,7 @@ import conclave.bench.disturbance.ElectionScenario;
 import conclave.bench.disturbance.MixedNeighbourScenario;
 import conclave.bench.disturbance.NeighbourScenario;
 import conclave.bench.disturbance.OverloadScenario;
+import conclave.bench.disturbance.PauseScenario;
 import conclave.bench.etcd.EtcdComparison;
 import conclave.bench.etcd.FirstPutsScenario;
 import conclave.bench.etcd.KubernetesComparison;
@@ -22,6 +23,7 @@ import conclave.bench.results.Metric;
 import conclave.bench.scenario.Bench;
 import conclave.bench.scenario.Scenario;
 import conclave.bench.scenario.Size;
+import conclave.bench.servers.EtcdProgram;
 import conclave.bench.servers.Implementation;
 import conclave.bench.servers.LaunchOptions;
 import java.io.IOException;
@@ -74,7 +76,8 @@ final class CompareCommand implements Callable<Integer> {
     CONNECTIONS,
     FAILOVER,
     ELECTION,
-    QUORUM;
+    QUORUM,
+    PAUSES;
 
     String title() {
       return name().toLowerCase(Locale.ROOT);
@@ -94,7 +97,8 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "SCENARIO",
       description =
           "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK, NEIGHBOURS,"
-              + " OVERLOAD, SIZING, ZNODES and CONNECTIONS)")
+              + " OVERLOAD, SIZING, ZNODES, CONNECTIONS and PAUSES). PAUSES runs alone, beside"
+              + " ZooKeeper and etcd")
   private List<Choice> only = List.of();
 
   @Option(
@@ -109,7 +113,8 @@ final class CompareCommand implements Callable<Integer> {
   @Option(
       names = "--etcd",
       description =
-          "compare with the etcd on the PATH, by gRPC, with 10,000 and 1,000,000 keys."
+          "compare with etcd 3.5 (.ci/install-etcd, or on the PATH), by gRPC, with 10,000 and"
+              + " 1,000,000 keys."
               + " Scenarios: GET, SET, WATCH; or only START (the first puts); or only ELECTION, with"
               + " --ensemble; or only NEIGHBOURS, which compares Conclave's two APIs")
   private boolean etcd;
@@ -144,15 +149,21 @@ final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     peers.requireRealDisk();
-    if (servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
+    if (!isPauses() && servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
       throw peers.wrong(servers + (etcd ? " is not available with --etcd" : " requires --etcd"));
     }
     if (kubernetes && (!etcd || soak || !only.isEmpty())) {
       throw peers.wrong("--kubernetes requires --etcd, and has no other scenarios");
     }
     Comparison comparison =
-        baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
+        isPauses()
+            ? pauses()
+            : baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
+    String etcdVersion = describeEtcd();
     Run run = new Run(peers, comparison.options(), quick);
+    if (etcdVersion != null) {
+      System.out.println(etcdVersion);
+    }
     if (ensemble) {
       System.out.println("Ensembles of three servers each; CPU is the sum of all three.");
     }
@@ -171,6 +182,36 @@ final class CompareCommand implements Callable<Integer> {
    */
   private record Comparison(
       Map<String, Scenario> scenarios, LaunchOptions options, Consumer<Run> report) {}
+
+  private boolean isPauses() {
+    return only.contains(Choice.PAUSES);
+  }
+
+  private Comparison pauses() {
+    if (only.size() > 1 || ensemble || etcd || soak || baseline != null) {
+      throw peers.wrong(
+          "PAUSES is not available with other scenarios, --ensemble, --etcd or --baseline");
+    }
+    // ZooKeeper needs more than 4 GB for the largest tree.
+    peers.defaultHeap(quick ? "2g" : "8g");
+    return new Comparison(
+        Map.of("pauses", new PauseScenario()),
+        peers.launchOptions(implementations(1)),
+        run -> PauseScenario.report(run.report(), run.settings()));
+  }
+
+  /** Returns null if this run starts no etcd. */
+  private @Nullable String describeEtcd() {
+    if (!implementations(1).contains(Implementation.ETCD)
+        || (!ensemble && only.equals(List.of(Choice.NEIGHBOURS)))) {
+      return null;
+    }
+    try {
+      return EtcdProgram.describe();
+    } catch (IOException e) {
+      throw peers.wrong(String.valueOf(e.getMessage()));
+    }
+  }
 
   private Comparison withZooKeeper() {
     return new Comparison(
@@ -284,7 +325,8 @@ final class CompareCommand implements Callable<Integer> {
             Choice.OVERLOAD,
             Choice.SIZING,
             Choice.ZNODES,
-            Choice.CONNECTIONS));
+            Choice.CONNECTIONS,
+            Choice.PAUSES));
     if (!only.isEmpty()) {
       chosen = EnumSet.copyOf(only);
     }
@@ -332,6 +374,7 @@ final class CompareCommand implements Callable<Integer> {
         case CONNECTIONS -> scenarios.put("connections", new ConnectionGrowthScenario());
         case FAILOVER, ELECTION, QUORUM ->
             throw new IllegalArgumentException("requires an ensemble: " + choice);
+        case PAUSES -> throw new IllegalArgumentException("runs alone: " + choice);
       }
     }
     return scenarios;
@@ -359,7 +402,10 @@ final class CompareCommand implements Callable<Integer> {
     }
     return switch (servers) {
       case BOTH ->
-          List.of(etcd ? Implementation.ETCD : Implementation.APACHE, Implementation.CONCLAVE);
+          isPauses()
+              ? List.of(Implementation.APACHE, Implementation.ETCD, Implementation.CONCLAVE)
+              : List.of(
+                  etcd ? Implementation.ETCD : Implementation.APACHE, Implementation.CONCLAVE);
       case APACHE -> List.of(Implementation.APACHE);
       case CONCLAVE -> List.of(Implementation.CONCLAVE);
       case ETCD -> List.of(Implementation.ETCD);

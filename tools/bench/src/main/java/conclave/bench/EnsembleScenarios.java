@@ -61,7 +61,18 @@ final class EnsembleScenarios {
       case FAILOVER -> new FailoverScenario();
       case ELECTION -> new ElectionScenario(false);
       case QUORUM -> new QuorumLossScenario();
-      case MULTI, HEAP, RESTART, START, WATCH, IDLE, SOAK, OVERLOAD, SIZING, ZNODES, CONNECTIONS ->
+      case MULTI,
+          HEAP,
+          RESTART,
+          START,
+          WATCH,
+          IDLE,
+          SOAK,
+          OVERLOAD,
+          SIZING,
+          ZNODES,
+          CONNECTIONS,
+          PAUSES ->
           throw new IllegalArgumentException("not available for ensembles: " + choice);
     };
   }

@@ -25,8 +25,10 @@ final class PeerOptions {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec spec;
 
-  @Option(names = "--heap", description = "-Xmx for both servers (default: ${DEFAULT-VALUE})")
-  private String heap = "2g";
+  @Option(names = "--heap", description = "-Xmx for both servers (default: 2g; for PAUSES: 8g)")
+  private @Nullable String heap;
+
+  private String defaultHeap = "2g";
 
   @Option(names = "--java-home", description = "the JDK for both servers (default: this one)")
   private Path javaHome = Path.of(System.getProperty("java.home"));
@@ -102,6 +104,15 @@ final class PeerOptions {
         failovers == null ? defaults.failovers() : failovers);
   }
 
+  /** Sets the heap for a run without {@code --heap}. */
+  void defaultHeap(String size) {
+    defaultHeap = size;
+  }
+
+  private String heap() {
+    return heap == null ? defaultHeap : heap;
+  }
+
   Path javaHome() {
     return javaHome;
   }
@@ -128,7 +139,7 @@ final class PeerOptions {
   LaunchOptions launchOptions(List<Implementation> wanted, List<String> baselineCommand) {
     return new LaunchOptions(
         javaHome.toAbsolutePath(),
-        heap,
+        heap(),
         configLines,
         wanted.contains(Implementation.APACHE) ? findApacheLib() : Path.of("unused"),
         apacheJvmFlags,
@@ -153,7 +164,7 @@ final class PeerOptions {
     if (!conclaveClassPath.isEmpty()) {
       List<String> command = new ArrayList<>();
       command.add(Jvm.executable(javaHome));
-      command.add("-Xmx" + heap);
+      command.add("-Xmx" + heap());
       command.addAll(conclaveJvmFlags);
       command.addAll(List.of("-cp", conclaveClassPath, "conclave.cli.Main"));
       return command;

@@ -43,6 +43,10 @@ final class Run {
         implementation, round, launcher, directory, peers.keep(), settings, results, System.err);
   }
 
+  Settings settings() {
+    return settings;
+  }
+
   Results results() {
     return results;
   }

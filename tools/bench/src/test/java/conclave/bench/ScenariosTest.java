@@ -10,6 +10,7 @@ import conclave.bench.capacity.PipelinedScenario.Operation;
 import conclave.bench.capacity.WatchScenario;
 import conclave.bench.capacity.ZnodeGrowthScenario;
 import conclave.bench.disturbance.OverloadScenario;
+import conclave.bench.disturbance.PauseScenario;
 import conclave.bench.load.Payload;
 import conclave.bench.load.PipelinedLoad;
 import conclave.bench.load.Requests;
@@ -90,6 +91,20 @@ final class ScenariosTest {
     assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
     assertThat(results.ratiosToBaseline(rate)).singleElement().matches(ratio -> ratio > 0);
     assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
+  void pausesAreMeasuredWithZnodesAndKeys() throws Exception {
+    Path file = directory.resolve("results.jsonl");
+
+    boolean isComplete =
+        new PauseScenario().measure(round(SERVER, new Results(file, "test")).subList(1, 2));
+
+    assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
+    assertThat(Files.readString(file))
+        .contains("pauses_p999_10000_znodes", "pauses_longest_100000_znodes")
+        .contains("pauses_longest_10000_keys", "pauses_load_10000_keys")
+        .doesNotContain("\"value\":0.000");
   }
 
   @Test

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
@@ -51,27 +50,6 @@ public final class MixedNeighbourScenario implements OneByOne {
     }
   }
 
-  private record Puts(
-      EtcdClient client, String key, byte[] value, long pauseNanos, Histogram latency)
-      implements Noise.Load {
-    @Override
-    public long run(long nanos) throws IOException {
-      latency.reset();
-      long endNanos = System.nanoTime() + nanos;
-      for (long began = System.nanoTime(); began - endNanos < 0; began = System.nanoTime()) {
-        client.put(key, value, EtcdClient.PATIENCE_MS);
-        latency.recordValue(System.nanoTime() - began);
-        LockSupport.parkNanos(pauseNanos);
-      }
-      return latency.getTotalCount();
-    }
-
-    @Override
-    public void close() {
-      client.close();
-    }
-  }
-
   @Override
   public void measure(Bench bench) throws IOException {
     if (bench.implementation() == Implementation.CONCLAVE) {
@@ -83,8 +61,8 @@ public final class MixedNeighbourScenario implements OneByOne {
   private static void measure(Bench bench, String noise) throws IOException {
     try (EtcdServers server = bench.startForEtcdClients(Size.ONE)) {
       ServerProcess process = server.members().get(0);
-      Puts calmKeys =
-          new Puts(
+      RepeatedPuts calmKeys =
+          new RepeatedPuts(
               new EtcdClient(server.front(), "127.0.0.3"),
               "calm",
               Payload.data(),
@@ -114,7 +92,7 @@ public final class MixedNeighbourScenario implements OneByOne {
     return new ParallelLoads(
         IntStream.range(0, IN_FLIGHT)
             .<Noise.Load>mapToObj(
-                i -> new Puts(client, "large" + i / 2, value, 0, new Histogram(0)))
+                i -> new RepeatedPuts(client, "large" + i / 2, value, 0, new Histogram(0)))
             .toList());
   }
 

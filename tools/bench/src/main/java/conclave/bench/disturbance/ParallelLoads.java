@@ -11,10 +11,10 @@ import java.util.concurrent.Future;
 
 /** Several loads at the same time, each on a thread of its own. */
 final class ParallelLoads implements Load {
-  private final List<Load> loads;
+  private final List<? extends Load> loads;
   private final ExecutorService threads;
 
-  ParallelLoads(List<Load> loads) {
+  ParallelLoads(List<? extends Load> loads) {
     this.loads = loads;
     this.threads = threads(loads.size());
   }

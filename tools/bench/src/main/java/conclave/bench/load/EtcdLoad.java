@@ -40,6 +40,7 @@ public final class EtcdLoad implements Closeable {
   private final List<GrpcChannel> channels = new ArrayList<>();
   private final SplittableRandom random = new SplittableRandom(1);
   private long completed;
+  private long offered;
   private int nextKey;
   private int createdWatchers;
   private long changes;
@@ -103,6 +104,32 @@ public final class EtcdLoad implements Closeable {
   public Window puts(int keys, Duration warmUp, Duration measured) throws IOException {
     pipeline("KV/Put", () -> put(random.nextInt(keys)), (channel, reply) -> {});
     return measure(warmUp, measured);
+  }
+
+  /**
+   * Writes random keys at this rate without waiting for replies, and drops the puts that exceed the
+   * usual number in flight. May be called again.
+   *
+   * @return the number of replies
+   */
+  public long offerPuts(int keys, double perSecond, long nanos) throws IOException {
+    while (channels.size() < CONNECTIONS) {
+      open("KV/Put", (self, reply) -> completed++);
+    }
+    long before = completed;
+    long beganNanos = System.nanoTime();
+    long due = 0;
+    for (long now = beganNanos; now - beganNanos < nanos; now = System.nanoTime()) {
+      for (; due < perSecond * (now - beganNanos) / 1e9; due++) {
+        if (offered - completed < CONNECTIONS * CALLS_PER_CONNECTION) {
+          GrpcChannel channel = channels.get((int) (offered++ % CONNECTIONS));
+          channel.call(put(random.nextInt(keys)));
+          channel.flush();
+        }
+      }
+      read(1);
+    }
+    return completed - before;
   }
 
   private void pipeline(String method, Supplier<MessageLite> requests, GrpcChannel.Listener check)
@@ -182,14 +209,20 @@ public final class EtcdLoad implements Closeable {
       channel.flush();
     }
     while (!isDone.getAsBoolean()) {
-      if (selector.select(PATIENCE_MS) == 0) {
+      if (!read(PATIENCE_MS)) {
         throw new IOException("no reply for " + PATIENCE_MS + " ms");
       }
-      for (SelectionKey ready : selector.selectedKeys()) {
-        ((GrpcChannel) ready.attachment()).read();
-      }
-      selector.selectedKeys().clear();
     }
+  }
+
+  /** Returns whether anything has arrived in this time. */
+  private boolean read(long timeoutMs) throws IOException {
+    boolean isReady = selector.select(timeoutMs) > 0;
+    for (SelectionKey ready : selector.selectedKeys()) {
+      ((GrpcChannel) ready.attachment()).read();
+    }
+    selector.selectedKeys().clear();
+    return isReady;
   }
 
   @Override

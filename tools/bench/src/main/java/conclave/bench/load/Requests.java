@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 
@@ -85,10 +84,16 @@ public interface Requests {
       frames = new byte[parents.size()][];
       lastDigit = new int[parents.size()];
       for (int i = 0; i < frames.length; i++) {
-        String path = String.format(Locale.ROOT, "%s/n%0" + DIGITS + "d", parents.get(i), 0);
+        String path = path(parents.get(i), 0);
         frames[i] = encode.apply(path);
         lastDigit[i] = Frames.PATH_OFFSET + path.getBytes(StandardCharsets.UTF_8).length - 1;
       }
+    }
+
+    /** The path of the child with this number. */
+    public static String path(String parent, int number) {
+      String digits = Integer.toString(number);
+      return parent + "/n" + "0".repeat(DIGITS - digits.length()) + digits;
     }
 
     @Override

@@ -96,6 +96,7 @@ public final class Launcher {
 
   private static ProcessBuilder etcd(List<MemberPorts> ports, int id, Path data) {
     ProcessBuilder builder = EtcdCommand.of(ports, id, data, "http");
+    builder.command().set(0, EtcdProgram.name());
     // Otherwise etcd spends CPU on a warning for each request that takes over 100 ms.
     builder.command().addAll(List.of("--logger=zap", "--log-level=error"));
     return builder;
