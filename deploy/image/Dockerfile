@@ -1,9 +1,9 @@
 # From the root of the sources: docker build -f deploy/image/Dockerfile -t conclave .
 # build.sh makes the same image without an engine. It reads the last stage, so keep each of its instructions on one line.
-FROM debian:12-slim AS build
+FROM debian:13-slim AS build
 RUN apt-get update \
  && mkdir -p /usr/share/man/man1 \
- && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven binutils busybox \
+ && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils busybox \
     ca-certificates curl netcat-openbsd tini
 WORKDIR /src
 COPY . .

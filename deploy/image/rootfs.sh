@@ -9,10 +9,20 @@ if [ $# -ne 2 ] || [ ! -d "$1/lib" ] || [ -e "$2" ]; then
   exit 2
 fi
 [ "$EUID" -eq 0 ] || exec unshare --map-root-user bash "$0" "$@"
+# Without JAVA_HOME, the newest long-term JDK of this machine.
+if [ -z "${JAVA_HOME:-}" ]; then
+  for major in 17 21 25 29; do
+    for release in /usr/lib/jvm/*/release; do
+      if [ -x "${release%/*}/bin/jlink" ] && grep -q "^JAVA_VERSION=\"${major}[.\"]" "$release"; then
+        JAVA_HOME=${release%/*}
+      fi
+    done
+  done
+fi
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH:/usr/sbin
 for program in jlink jar objcopy busybox curl nc.openbsd tini dpkg-query chroot; do
   if ! command -v "$program" >/dev/null; then
-    echo "$program is missing: apt-get install openjdk-17-jdk-headless binutils busybox curl netcat-openbsd tini" >&2
+    echo "$program is missing: apt-get install default-jdk-headless binutils busybox curl netcat-openbsd tini" >&2
     exit 2
   fi
 done
@@ -122,9 +132,12 @@ inside() {
 add_class_archives() {
   : >"$root/dev/null"
   head -c 1M /dev/urandom | tee "$root/dev/random" >"$root/dev/urandom"
-  inside /opt/java/bin/java -Xshare:dump -Xmx128m >/dev/null
+  inside /opt/java/bin/java -XX:+IgnoreUnrecognizedVMOptions -XX:+UseCompactObjectHeaders -Xshare:dump -Xmx128m >/dev/null
   inside /opt/conclave/bin/conclave --version
-  if [ -z "$(find "$root/opt/conclave/archive" -name '*.jsa' -size +0)" ]; then
+  # From Java 25, a server with an agent or with JMX has another kind of archive.
+  inside /usr/bin/env JVMFLAGS=--add-opens=java.base/java.lang=ALL-UNNAMED /opt/conclave/bin/conclave --version >/dev/null
+  if [ -z "$(find "$root/opt/conclave/archive" -name '*.jsa' -size +0)" ] ||
+    [ -n "$(find "$root/opt/conclave/archive" -name '*.log')" ]; then
     cat "$root"/opt/conclave/archive/*.log >&2
     echo "A server doesn't start with the image's files." >&2
     exit 1
