@@ -1,33 +1,26 @@
 package conclave.compat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static conclave.compat.Filler.LIMIT;
+import static conclave.compat.Filler.create;
+import static conclave.compat.Filler.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.ChildServer;
 import conclave.harness.FreePorts;
-import conclave.harness.Jvm;
 import conclave.harness.MemberPorts;
 import conclave.harness.RawClient;
+import conclave.harness.ServerJvm;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
-import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
-import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
@@ -37,24 +30,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Three members with a heap of 128 MiB and default limits are filled until they refuse. Each is
+ * Three members with a small heap and default limits are filled until they refuse. Each is
  * restarted and resynchronised, the leader is killed, and none runs out of memory.
  */
 @Tag("slow")
 @Timeout(900)
+@ParameterizedClass(name = "{0}")
+@MethodSource("conclave.harness.ServerJvm$Collector#selected")
 class FullEnsembleTest {
-  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   private static final int WATCHES = 30_000;
 
   @TempDir Path dir;
+  @Parameter ServerJvm.Collector collector;
 
   private final List<ChildServer> servers = new ArrayList<>();
   private final List<Integer> etcdPorts = new ArrayList<>();
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @BeforeEach
   void start() throws IOException {
@@ -75,15 +71,9 @@ class FullEnsembleTest {
               "clientPortAddress=127.0.0.1",
               "etcdClientPort=" + etcdPorts.get(sid - 1)));
       server.writeMyId(sid);
-      // The collector that bin/conclave chooses for servers.
-      List<String> command =
-          Jvm.conclave(
-              "-Xmx128m",
-              "-XX:-UseSerialGC",
-              "-XX:+UseParallelGC",
-              "-XX:MinSurvivorRatio=8",
-              "-XX:+ExitOnOutOfMemoryError");
-      command.addAll(List.of("server", server.writeConfig(settings).toString()));
+      List<String> command = collector.command(dir);
+      command.addAll(List.of("-cp", Target.CONCLAVE.classPath()));
+      command.addAll(Target.CONCLAVE.command(server.writeConfig(settings)));
       server.start(new ProcessBuilder(command));
     }
     servers.forEach(ChildServer::awaitServing);
@@ -199,14 +189,6 @@ class FullEnsembleTest {
     return count;
   }
 
-  private static String name(int number) {
-    return "/app/" + (10_000_000 + number);
-  }
-
-  private static Request create(String path, int dataBytes) {
-    return new Request.Create(OpCode.CREATE, path, new byte[dataBytes], Acl.OPEN, 0, 0);
-  }
-
   private ChildServer leader() {
     return Awaitility.await()
         .atMost(LIMIT)
@@ -216,71 +198,27 @@ class FullEnsembleTest {
         .get();
   }
 
-  /** Sends multis until one is refused, and returns the number of accepted operations. */
-  private int fill(int batch, IntFunction<Request> operations) throws IOException {
-    try (RawClient client = RawClient.connect(leader().port())) {
-      for (int done = 0; ; done += batch) {
-        List<Request> some = IntStream.range(done, done + batch).mapToObj(operations).toList();
-        Reply.OfMulti reply =
-            (Reply.OfMulti) Reply.read(OpCode.MULTI, client.ok(new Request.Multi(some)).body());
-        if (reply.results().stream().anyMatch(result -> result.error() != ErrorCode.OK)) {
-          assertThat(reply.results()).anyMatch(result -> result.error() == ErrorCode.BAD_ARGUMENTS);
-          return done;
-        }
-      }
-    }
+  private Filler at(ChildServer server) {
+    return new Filler(server, etcdPorts.get(servers.indexOf(server)));
   }
 
-  /** Sends requests that must succeed, a hundred at a time. */
+  private int fill(int batch, IntFunction<Request> operations) throws IOException {
+    return at(leader()).fill(batch, operations);
+  }
+
   private void write(int count, IntFunction<Request> requests) throws IOException {
-    try (RawClient client = RawClient.connect(leader().port())) {
-      for (int done = 0; done < count; done += 100) {
-        int batch = Math.min(100, count - done);
-        for (int i = 0; i < batch; i++) {
-          client.send(requests.apply(done + i));
-        }
-        for (int i = 0; i < batch; i++) {
-          assertThat(client.readReply().error()).isZero();
-        }
-      }
-    }
+    at(leader()).write(count, 100, requests);
   }
 
   private void fillKeys(int valueBytes) throws Exception {
-    String value = Base64.getEncoder().encodeToString(new byte[valueBytes]);
-    ChildServer leader = leader();
-    for (int done = 0; ; done += 128) {
-      String puts =
-          IntStream.range(done, done + 128)
-              .mapToObj(i -> Base64.getEncoder().encodeToString(name(i).getBytes(UTF_8)))
-              .map(
-                  key -> "{\"requestPut\":{\"key\":\"%s\",\"value\":\"%s\"}}".formatted(key, value))
-              .collect(Collectors.joining(","));
-      HttpResponse<String> response = post(leader, "txn", "{\"success\":[" + puts + "]}");
-      if (response.statusCode() != 200) {
-        assertThat(response.body()).contains("database space exceeded");
-        assertThat(done).isPositive();
-        return;
-      }
-    }
-  }
-
-  private HttpResponse<String> post(ChildServer server, String method, String json)
-      throws Exception {
-    int port = etcdPorts.get(servers.indexOf(server));
-    return http.send(
-        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/" + method))
-            .timeout(LIMIT)
-            .POST(HttpRequest.BodyPublishers.ofString(json))
-            .build(),
-        HttpResponse.BodyHandlers.ofString());
+    at(leader()).fillKeys(128, valueBytes);
   }
 
   private void survivesRestarts() throws Exception {
     servers.forEach(ChildServer::awaitServing);
-    String contents = contents(leader());
+    String contents = at(leader()).contents();
     for (ChildServer server : servers) {
-      assertThat(contents(server)).isEqualTo(contents);
+      assertThat(at(server).contents()).isEqualTo(contents);
     }
     for (ChildServer server : servers) {
       server.stop();
@@ -294,7 +232,7 @@ class FullEnsembleTest {
     killed.startAgain();
     for (ChildServer server : servers) {
       server.awaitServing();
-      assertThat(contents(server)).isEqualTo(contents);
+      assertThat(at(server).contents()).isEqualTo(contents);
     }
   }
 
@@ -305,15 +243,5 @@ class FullEnsembleTest {
       client.ok(new Request.Create(OpCode.CREATE, "/app/leader", null, Acl.OPEN, ephemeral, 0));
       client.ok(new Request.CloseSession());
     }
-  }
-
-  /** The numbers of znodes and of keys. */
-  private String contents(ChildServer server) throws Exception {
-    String keys =
-        post(server, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"count_only\":true}")
-            .body();
-    assertThat(keys).contains("revision");
-    return server.word("srvr").replaceAll("(?s).*(Node count: \\d+).*", "$1")
-        + keys.replaceAll("\"header\":\\{[^}]*}", "");
   }
 }

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Records the classes that a start loads. {@code bin/conclave} runs this program once, to create a
- * class-data archive for servers and client commands. It starts a server in a temporary directory
- * on a free loopback port, and runs commands against it.
+ * class-data archive for servers and client commands. It starts servers in a temporary directory on
+ * free loopback ports, and runs commands against them.
  */
 final class Warmup {
   private static final List<String> COMMANDS =
@@ -33,6 +33,8 @@ final class Warmup {
       throws IOException, InterruptedException, ReflectiveOperationException {
     Path directory = Files.createTempDirectory("conclave-warmup");
     try {
+      // First, because a server that a signal has stopped ends the process two seconds later.
+      WarmupEnsemble.run(directory);
       // The second start recovers existing files, which needs other classes than the first.
       for (int round = 0; round < 2; round++) {
         run(directory);
@@ -75,7 +77,7 @@ final class Warmup {
     server.join();
   }
 
-  private static ServerSocket onFreePort() throws IOException {
+  static ServerSocket onFreePort() throws IOException {
     return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.Await;
 import conclave.harness.RawClient;
+import conclave.harness.ServerJvm;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteReader;
 import conclave.protocol.OpCode;
@@ -26,18 +27,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A full server gets each of its reads from eight slow clients at once, and stays up. */
 @Tag("slow")
 @Timeout(1800)
+@ParameterizedClass(name = "{0}")
+@MethodSource("conclave.harness.ServerJvm$Collector#selected")
 class FullHeapReadsTest {
   private static final int READERS = 8;
   private static final int CALM_TIMEOUT_MS = 10_000;
 
   /** Readers take nothing until the calm client has had so many replies. */
   private static final int STALLED_ROUND_TRIPS = 30;
+
+  @Parameter ServerJvm.Collector collector;
 
   private final ExecutorService threads = Executors.newFixedThreadPool(READERS);
   private RawClient calm;
@@ -50,9 +58,9 @@ class FullHeapReadsTest {
   @ParameterizedTest
   @EnumSource
   void serverAndCalmSessionSurviveEveryRead(FullHeap shape, @TempDir Path dir) throws Exception {
-
     try (SmallServer server =
-        new SmallServer(dir, 128, "maxClientCnxns=0", "admin.snapshot.enabled=true")) {
+        new SmallServer(
+            dir, collector.command(dir), "maxClientCnxns=0", "admin.snapshot.enabled=true")) {
       List<RawClient> readers = new ArrayList<>();
       for (int i = 0; i < READERS; i++) {
         readers.add(server.session());

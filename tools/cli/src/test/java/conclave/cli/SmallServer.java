@@ -41,6 +41,13 @@ final class SmallServer extends ChildServer {
   private final List<RawClient> clients = new ArrayList<>();
 
   SmallServer(Path home, int heapMb, String... settings) throws IOException {
+    this(home, Jvm.shortLived("-Xmx" + heapMb + "m", "-XX:+ExitOnOutOfMemoryError"), settings);
+  }
+
+  /**
+   * @param java the command up to the class path
+   */
+  SmallServer(Path home, List<String> java, String... settings) throws IOException {
     super(home, FreePorts.next());
     List<String> lines =
         new ArrayList<>(
@@ -57,7 +64,7 @@ final class SmallServer extends ChildServer {
                 "etcdClientPort=" + etcdPort,
                 "console.port=" + consolePort));
     lines.addAll(List.of(settings));
-    List<String> command = Jvm.shortLived("-Xmx" + heapMb + "m", "-XX:+ExitOnOutOfMemoryError");
+    List<String> command = new ArrayList<>(java);
     String classPath =
         System.getProperty("conclave.test.serverClassPath", System.getProperty("java.class.path"));
     command.addAll(

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -129,13 +130,107 @@ class StartScriptTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "JVMFLAGS, -XX:MaxRAM=256m, Serial, 0",
+    "JVMFLAGS, -XX:MaxRAM=512m, Parallel, 0",
+    "JVMFLAGS, -XX:MaxRAM=1g, G1, 8",
+    "JVMFLAGS, -XX:MaxRAM=1g -XX:MaxRAMPercentage=40.0, Parallel, 0",
+    "JVMFLAGS, -XX:MaxRAM=1g -XX:MaxRAMPercentage=75, G1, 8",
+    "JVMFLAGS, -Xmx511m, Parallel, 0",
+    "JVMFLAGS, -Xmx128m -XX:MaxHeapSize=1073741824, G1, 8",
+    "JAVA_TOOL_OPTIONS, -Xmx4G, G1, 8",
+    "ZK_SERVER_HEAP, 256, Parallel, 0",
+    "ZK_SERVER_HEAP, 512, G1, 8",
+    "JVMFLAGS, -Xmx1g -Djute.maxbuffer=3000000, G1, 16",
+    "JVMFLAGS, -Xmx1g -Djute.maxbuffer=0x400000, Parallel, 0",
+    "JVMFLAGS, -Xmx2g -Djute.maxbuffer=0x400000, G1, 32",
+    "JVMFLAGS, -Xmx8g -Djute.maxbuffer=50000000, Parallel, 0",
+    "JVMFLAGS, -Xmx1g -Djute.maxbuffer=many, G1, 8",
+    "JVMFLAGS, -Xmx1g -XX:+UseG1GC, G1, 8",
+    "JVMFLAGS, -Xmx1g -XX:+UseParallelGC, Parallel, 0",
+    "JVMFLAGS, -Xmx1g -XX:-UseG1GC, Parallel, 0"
+  })
+  void collectorDependsOnTheHeapAndTheLargestValue(
+      String variable, String value, String collector, int regionMb) throws Exception {
+    List<String> flags = flags(call(Map.of(variable, value), "server"));
+
+    assertThat(flags)
+        .filteredOn(flag -> flag.matches("-XX:[+]Use\\w+GC"))
+        .containsExactly("-XX:+Use" + collector + "GC");
+    assertThat(flags)
+        .filteredOn(flag -> flag.contains("RegionSize"))
+        .isEqualTo(regionMb == 0 ? List.of() : List.of("-XX:G1HeapRegionSize=" + regionMb + "m"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"CONCLAVE_JUTE_MAXBUFFER", "CONCLAVE_juteMaxBuffer"})
+  void theLargestValueMayBeInAVariable(String name) throws Exception {
+    assertThat(flags(call(Map.of("ZK_SERVER_HEAP", "4096", name, "4000000"), "server")))
+        .contains("-XX:G1HeapRegionSize=32m");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-Xmn200m", "-XX:NewRatio=3", "-XX:MaxNewSize=200m"})
+  void theOperatorsYoungGenerationWins(String flag) throws Exception {
+    assertThat(flags(call(Map.of("JVMFLAGS", "-Xmx1g " + flag), "server")))
+        .filteredOn(each -> each.matches("-Xmn.*|.*New.*"))
+        .containsExactly(flag);
+  }
+
+  /** Lets the JVM write the archive that it is asked for, with its environment as the content. */
+  private Path archive(int major, Map<String, String> environment) throws Exception {
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + major + ".0.1\"\n");
+    Files.writeString(
+        home.resolve("jdk/bin/java"),
+        """
+        #!/bin/sh
+        for argument; do
+          case $argument in
+            -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*) env >"${argument#*=}" ;;
+          esac
+        done
+        printf '%s\\n' "$@"
+        """);
+    Map<String, String> all = new HashMap<>(environment);
+    all.putAll(Map.of("CONCLAVE_ARCHIVE", "on", "ZK_SERVER_HEAP", "1024"));
+    return flags(call(all, "server")).stream()
+        .filter(flag -> flag.matches("-XX:(SharedArchiveFile|AOTCache)=.*"))
+        .map(flag -> Path.of(flag.substring(flag.indexOf('=') + 1)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "17, JVMFLAGS, -Da=1, jsa",
+    "25, JVMFLAGS, -Da=1, aot",
+    "25, JVMFLAGS, -javaagent:exporter.jar, jsa",
+    "25, JVMFLAGS, --add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
+    "25, JVMFLAGS, -XX:+UseZGC, jsa",
+    "25, JVMFLAGS, -Xmx40g, jsa",
+    "25, JMXLOCALONLY, true, jsa"
+  })
+  void anAotCacheIsUsedWhereTheJvmAcceptsIt(int major, String variable, String value, String kind)
+      throws Exception {
+    assertThat(archive(major, Map.of(variable, value))).hasExtension(kind);
+  }
+
+  @Test
+  void theServerThatCreatesTheArchiveDoesNotGetTheOperatorsSettings() throws Exception {
+    assertThat(archive(17, Map.of("CONCLAVE_DATA_DIR", "/real")))
+        .content()
+        .contains("PATH=")
+        .doesNotContain("/real");
+  }
+
   @Test
   void flagsInArgumentFilesReplaceDefaults() throws Exception {
-    Path file = Files.writeString(home.resolve("flags"), "-XX:+UseG1GC\n-Xms300m\n");
+    Path file = Files.writeString(home.resolve("flags"), "-XX:+UseSerialGC\n-Xms300m\n");
     for (String flag : List.of("@" + file, "-XX:VMOptionsFile=" + file)) {
       assertThat(flags(call(Map.of("SERVER_JVMFLAGS", flag), "server")))
           .contains(flag)
-          .noneMatch(each -> each.contains("ParallelGC"));
+          .noneMatch(each -> each.matches(".*Use\\w+GC"));
     }
   }
 
@@ -145,6 +240,8 @@ class StartScriptTest {
       strings = {
         "",
         "-XX:+UseG1GC",
+        "-Xmx1g -XX:InitialTenuringThreshold=3 -Xmn100m",
+        "-Xmx2g -Djute.maxbuffer=4000000",
         "-XX:+UseSerialGC -Xms300m",
         "-XX:+UseConcMarkSweepGC -XX:+PrintGCDateStamps -XX:MaxPermSize=64m",
         "-XX:+UseLargePages -XX:-TieredCompilation"

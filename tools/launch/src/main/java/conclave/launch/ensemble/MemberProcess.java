@@ -167,7 +167,8 @@ public final class MemberProcess {
         || flag.startsWith("--sun-misc")
         || flag.startsWith("-Xshare")
         || flag.startsWith("-Xlog:cds")
-        || flag.startsWith("-XX:SharedArchiveFile")
+        || flag.startsWith("-Xlog:aot")
+        || flag.matches("-XX:[+-]?(SharedArchiveFile|AOT|ArchiveRelocation|UnlockDiagnostic).*")
         || flag.equals("-XX:+IgnoreUnrecognizedVMOptions")
         || flag.equals("-XX:+UseCompactObjectHeaders");
   }
