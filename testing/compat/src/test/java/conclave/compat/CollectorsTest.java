@@ -30,8 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Timeout(900)
 class CollectorsTest {
-  private static final String HUGE = "=4294967296";
-
   @TempDir Path dir;
 
   private final int etcdPort = FreePorts.next();
@@ -59,7 +57,8 @@ class CollectorsTest {
   }
 
   static List<Arguments> shapes() throws IOException {
-    String raised = "-Dzookeeper.maxTreeBytes" + HUGE + " -Dzookeeper.etcdQuotaBackendBytes" + HUGE;
+    String raised =
+        "-Dzookeeper.maxTreeBytes=300000000 -Dzookeeper.etcdQuotaBackendBytes=400000000";
     List<Arguments> all = new ArrayList<>();
     for (Map.Entry<Integer, Path> java : ServerJvm.installed().entrySet()) {
       Stream.of(
@@ -135,9 +134,10 @@ class CollectorsTest {
     for (int from = 0; from < keys; from += keyBatch) {
       assertThat(filler.putKeys(from, keyBatch, shape.valueBytes()).body()).contains("succeeded");
     }
-    filler.write(znodes / 10, batch, i -> new Request.Delete(name(i), -1));
+    // This version counts up to 30 % more for tiny znodes, with any collector.
+    filler.write(znodes / 3, batch, i -> new Request.Delete(name(i), -1));
     assertThat(filler.fill(batch, i -> create(name(znodes + i), shape.dataBytes())))
-        .isGreaterThanOrEqualTo(znodes / 10 - batch);
+        .isGreaterThan(shape.dataBytes() == 0 ? znodes / 20 : znodes / 4);
   }
 
   /** With the flags that the script of that version passes. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.ChildServer;
 import conclave.harness.FreePorts;
-import conclave.harness.Jvm;
 import conclave.harness.RawClient;
+import conclave.harness.ServerJvm;
 import conclave.protocol.Acl;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
@@ -25,17 +25,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** A server with a heap of 128 MiB survives limits that were chosen for a much larger one. */
+/** A server with a small heap survives limits that were chosen for a much larger one. */
 @Timeout(600)
+@ParameterizedClass(name = "{0}")
+@MethodSource("conclave.harness.ServerJvm$Collector#selected")
 class OversizedLimitsTest {
   private static final String HUGE = "=4294967296";
   private static final byte[] VALUE = new byte[500_000];
 
-  /** So many values exceed the heap. */
-  private static final int MANY = 300;
-
   @TempDir Path dir;
+  @Parameter ServerJvm.Collector collector;
 
   private final int etcdPort = FreePorts.next();
   private final HttpClient http =
@@ -44,16 +47,21 @@ class OversizedLimitsTest {
 
   private void start(String... flags) throws IOException {
     server = new ChildServer(dir, FreePorts.next());
-    List<String> command = Jvm.conclave(flags);
-    command.addAll(1, List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
+    List<String> command = collector.command(dir, flags);
+    command.addAll(List.of("-cp", Target.CONCLAVE.classPath()));
     List<String> settings =
         List.of(
             "clientPortAddress=127.0.0.1",
             "admin.enableServer=false",
             "etcdClientPort=" + etcdPort);
-    command.addAll(List.of("server", server.writeConfig(settings).toString()));
+    command.addAll(Target.CONCLAVE.command(server.writeConfig(settings)));
     server.start(new ProcessBuilder(command));
     server.awaitServing();
+  }
+
+  /** So many values exceed the heap. */
+  private int many() {
+    return 300 * collector.heapFactor();
   }
 
   @AfterEach
@@ -68,7 +76,7 @@ class OversizedLimitsTest {
   @Tag("full")
   void historyOfOneKey() throws Exception {
     start("-Dzookeeper.etcdQuotaBackendBytes" + HUGE);
-    for (int i = 0; i < MANY; i++) {
+    for (int i = 0; i < many(); i++) {
       assertThat(put("key")).isEqualTo(200);
     }
     server.kill();
@@ -85,15 +93,15 @@ class OversizedLimitsTest {
         "-Dzookeeper.etcdQuotaBackendBytes" + HUGE,
         "-Dzookeeper.maxTreeBytes" + HUGE,
         "-Dzookeeper.maxMemoryBytes" + HUGE);
-    for (int i = 0; i < MANY / 2; i++) {
+    for (int i = 0; i < many() / 2; i++) {
       assertThat(put("key")).isEqualTo(200);
     }
     try (RawClient client = RawClient.connect(server.port())) {
-      for (int i = 0; i < MANY; i++) {
+      for (int i = 0; i < many(); i++) {
         client.call(create("/" + i, VALUE));
       }
       for (int i = 0; put("key" + i) == 200; i++) {
-        assertThat(i).isLessThan(MANY);
+        assertThat(i).isLessThan(many());
       }
       client.ok(new Request.Delete("/0", -1));
     }

@@ -1,6 +1,7 @@
 package conclave.harness;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,10 +45,20 @@ public record ServerJvm(Path javaHome, List<String> given) {
           .toList();
     }
 
-    /** See {@link ServerJvm#command}. */
-    public List<String> command(Path directory) throws IOException {
-      List<String> command = new ServerJvm(OWN_HOME, List.of(memory)).command(directory);
-      if (!command.contains(flag)) {
+    /** How many times the heap exceeds 128 MiB, roughly. */
+    public int heapFactor() {
+      return this == G1 ? 4 : 1;
+    }
+
+    /**
+     * See {@link ServerJvm#command}.
+     *
+     * @param more flags of the operator, which may make the script choose another collector
+     */
+    public List<String> command(Path directory, String... more) throws IOException {
+      List<String> given = Stream.concat(Stream.of(memory), Stream.of(more)).toList();
+      List<String> command = new ServerJvm(OWN_HOME, given).command(directory);
+      if (more.length == 0 && !command.contains(flag)) {
         throw new IllegalStateException("bin/conclave has chosen another collector: " + command);
       }
       return command;
@@ -91,7 +102,7 @@ public record ServerJvm(Path javaHome, List<String> given) {
     builder.environment().put("JAVA_HOME", home.toString());
     builder.environment().put("CONCLAVE_ARCHIVE", "off");
     builder.environment().put("SERVER_JVMFLAGS", String.join(" ", given));
-    byte[] output = builder.redirectErrorStream(true).start().getInputStream().readAllBytes();
+    byte[] output = builder.redirectError(Redirect.DISCARD).start().getInputStream().readAllBytes();
     List<String> arguments = new String(output, StandardCharsets.UTF_8).lines().toList();
     if (!arguments.contains("-cp")) {
       throw new IOException("bin/conclave has failed: " + arguments);

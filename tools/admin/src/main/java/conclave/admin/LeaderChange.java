@@ -41,7 +41,7 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
       }
       if (System.nanoTime() - beganNanos > limit.toNanos()) {
         return Optional.of(
-            "Server %d wasn't seen as the leader within %d s. Check it with \"conclave member list\""
+            "Server %d wasn't seen as the leader within %d s. Name all members in --server, and check with \"conclave member list\""
                 .formatted(id, limit.toSeconds()));
       }
       Thread.sleep(PAUSE_MS);

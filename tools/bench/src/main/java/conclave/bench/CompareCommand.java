@@ -149,6 +149,9 @@ final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     peers.requireRealDisk();
+    if (rounds < 1) {
+      throw peers.wrong("--rounds must be at least 1");
+    }
     if (!isPauses() && servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
       throw peers.wrong(servers + (etcd ? " is not available with --etcd" : " requires --etcd"));
     }

@@ -138,6 +138,8 @@ class StartScriptTest {
     "JVMFLAGS, -XX:MaxRAM=1g -XX:MaxRAMPercentage=40.0, Parallel, 0",
     "JVMFLAGS, -XX:MaxRAM=1g -XX:MaxRAMPercentage=75, G1, 8",
     "JVMFLAGS, -Xmx511m, Parallel, 0",
+    "JVMFLAGS, -Xmx0x10000000, Parallel, 0",
+    "JVMFLAGS, -Xms1g -XX:MaxRAM=1536m, G1, 8",
     "JVMFLAGS, -Xmx128m -XX:MaxHeapSize=1073741824, G1, 8",
     "JAVA_TOOL_OPTIONS, -Xmx4G, G1, 8",
     "ZK_SERVER_HEAP, 256, Parallel, 0",
@@ -207,13 +209,52 @@ class StartScriptTest {
     "25, JVMFLAGS, -Da=1, aot",
     "25, JVMFLAGS, -javaagent:exporter.jar, jsa",
     "25, JVMFLAGS, --add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
-    "25, JVMFLAGS, -XX:+UseZGC, jsa",
-    "25, JVMFLAGS, -Xmx40g, jsa",
     "25, JMXLOCALONLY, true, jsa"
   })
   void anAotCacheIsUsedWhereTheJvmAcceptsIt(int major, String variable, String value, String kind)
       throws Exception {
     assertThat(archive(major, Map.of(variable, value))).hasExtension(kind);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-XX:+UseZGC", "-Xmx40g"})
+  void noArchiveIsMadeThatTheJvmWouldIgnore(String flag) throws Exception {
+    call(Map.of("CONCLAVE_ARCHIVE", "on", "JVMFLAGS", flag), "server");
+
+    assertThat(home.resolve("target/dist/archive")).doesNotExist();
+  }
+
+  @Test
+  void aSignalDuringTheFirstStartEndsTheCommandAndLeavesNothing() throws Exception {
+    Files.writeString(
+        home.resolve("jdk/bin/java"),
+        """
+        #!/bin/sh
+        case $* in
+          *Warmup) sleep 200 & kill -TERM $PPID; wait ;;
+          *) echo "$@" ;;
+        esac
+        """);
+
+    Called called = call(143, Map.of("CONCLAVE_ARCHIVE", "on"), "delete", "/a");
+
+    assertThat(called.arguments()).isEmpty();
+    assertThat(home.resolve("target/dist/archive")).isEmptyDirectory();
+  }
+
+  @Test
+  void theOperatorLearnsThatLargeValuesRuleOutG1() throws Exception {
+    assertThat(call(Map.of("JVMFLAGS", "-Xmx1g -Djute.maxbuffer=4194304"), "server").said())
+        .contains("parallel collector", "4194304");
+  }
+
+  @Test
+  void commentsInArgumentFilesAreNoFlags() throws Exception {
+    Path file = home.resolve("my flags");
+    Files.writeString(file, "#-XX:+UseSerialGC\r\n-Xmx1g # -Xmx100m\r\n-Djute.maxbuffer=3000000");
+
+    assertThat(flags(call(Map.of("JDK_JAVA_OPTIONS", "\"@" + file + "\""), "server")))
+        .contains("-XX:+UseG1GC", "-XX:G1HeapRegionSize=16m");
   }
 
   @Test
@@ -242,6 +283,7 @@ class StartScriptTest {
         "-XX:+UseG1GC",
         "-Xmx1g -XX:InitialTenuringThreshold=3 -Xmn100m",
         "-Xmx2g -Djute.maxbuffer=4000000",
+        "-Xmx1g -XX:+AggressiveHeap",
         "-XX:+UseSerialGC -Xms300m",
         "-XX:+UseConcMarkSweepGC -XX:+PrintGCDateStamps -XX:MaxPermSize=64m",
         "-XX:+UseLargePages -XX:-TieredCompilation"
