@@ -134,10 +134,10 @@ class CollectorsTest {
     for (int from = 0; from < keys; from += keyBatch) {
       assertThat(filler.putKeys(from, keyBatch, shape.valueBytes()).body()).contains("succeeded");
     }
-    // This version counts up to 30 % more for tiny znodes, with any collector.
+    // With any collector, this version counts more for tiny znodes, and caps raised limits.
     filler.write(znodes / 3, batch, i -> new Request.Delete(name(i), -1));
     assertThat(filler.fill(batch, i -> create(name(znodes + i), shape.dataBytes())))
-        .isGreaterThan(shape.dataBytes() == 0 ? znodes / 20 : znodes / 4);
+        .isGreaterThan(shape.dataBytes() == 0 ? znodes / 20 : znodes / 5);
   }
 
   /** With the flags that the script of that version passes. */

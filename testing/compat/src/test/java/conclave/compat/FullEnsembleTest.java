@@ -15,10 +15,12 @@ import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ZooDefs;
@@ -65,8 +67,6 @@ class FullEnsembleTest {
               "tickTime=2000",
               "initLimit=30",
               "syncLimit=10",
-              // Three full heaps on one machine pause for longer than the default allows.
-              "leaderTimeoutMs=0",
               "admin.enableServer=false",
               "4lw.commands.whitelist=*",
               "forceSnapshotSync=true",
@@ -240,7 +240,12 @@ class FullEnsembleTest {
 
   /** The application can still elect its leader. */
   private void elect() throws IOException {
-    try (RawClient client = RawClient.connect(leader().port())) {
+    // A new leader closes connections that have waited too long for its follower's snapshot.
+    try (RawClient client =
+        Awaitility.await()
+            .atMost(LIMIT)
+            .ignoreException(EOFException.class)
+            .until(() -> RawClient.connect(leader().port()), Objects::nonNull)) {
       int ephemeral = CreateMode.EPHEMERAL.flag();
       client.ok(new Request.Create(OpCode.CREATE, "/app/leader", null, Acl.OPEN, ephemeral, 0));
       client.ok(new Request.CloseSession());
