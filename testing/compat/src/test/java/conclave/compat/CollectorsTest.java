@@ -62,6 +62,7 @@ class CollectorsTest {
     List<Arguments> all = new ArrayList<>();
     for (Map.Entry<Integer, Path> java : ServerJvm.installed().entrySet()) {
       Stream.of(
+              new Shape(128, 1_000, 1_000, ""),
               new Shape(512, 0, 0, ""),
               new Shape(512, 530_000, 1_400_000, ""),
               new Shape(512, 1_400_000, -1, "-Djute.maxbuffer=1600000"),
@@ -126,7 +127,8 @@ class CollectorsTest {
     String contents = filler.contents();
     server.stop();
 
-    assertThat(start(new ServerJvm(javaHome, shape.given()))).contains("-XX:+UseG1GC");
+    assertThat(start(new ServerJvm(javaHome, shape.given())))
+        .contains(shape.heapMb() < 256 ? "-XX:+UseSerialGC" : "-XX:+UseG1GC");
 
     assertThat(filler.contents()).isEqualTo(contents);
     filler.write(znodes, batch, i -> new Request.SetData(name(i), new byte[shape.dataBytes()], -1));

@@ -25,16 +25,18 @@ public record ServerJvm(Path javaHome, List<String> given) {
 
   /** The collectors that the script chooses, each with about its smallest heap. */
   public enum Collector {
-    SERIAL("-XX:MaxRAM=288m", "-XX:+UseSerialGC"),
-    PARALLEL("-Xmx128m", "-XX:+UseParallelGC"),
-    G1("-Xmx512m", "-XX:+UseG1GC");
+    SERIAL("-XX:MaxRAM=288m", "-XX:+UseSerialGC", 1),
+    PARALLEL("-Xmx256m", "-XX:+UseParallelGC", 2),
+    G1("-Xmx512m", "-XX:+UseG1GC", 4);
 
     private final String memory;
     private final String flag;
+    private final int heapFactor;
 
-    Collector(String memory, String flag) {
+    Collector(String memory, String flag, int heapFactor) {
       this.memory = memory;
       this.flag = flag;
+      this.heapFactor = heapFactor;
     }
 
     /** All, or those in the property {@code conclave.test.collectors}. */
@@ -47,7 +49,7 @@ public record ServerJvm(Path javaHome, List<String> given) {
 
     /** How many times the heap exceeds 128 MiB, roughly. */
     public int heapFactor() {
-      return this == G1 ? 4 : 1;
+      return heapFactor;
     }
 
     /**

@@ -142,6 +142,7 @@ class StartScriptTest {
     "JVMFLAGS, -Xms1g -XX:MaxRAM=1536m, G1, 8",
     "JVMFLAGS, -Xmx128m -XX:MaxHeapSize=1073741824, G1, 8",
     "JAVA_TOOL_OPTIONS, -Xmx4G, G1, 8",
+    "ZK_SERVER_HEAP, 255, Serial, 0",
     "ZK_SERVER_HEAP, 256, Parallel, 0",
     "ZK_SERVER_HEAP, 512, G1, 8",
     "JVMFLAGS, -Xmx1g -Djute.maxbuffer=3000000, G1, 16",
