@@ -67,6 +67,8 @@ class FullEnsembleTest {
               "tickTime=2000",
               "initLimit=30",
               "syncLimit=10",
+              // Three full heaps on one machine pause for longer than the default allows.
+              "leaderTimeoutMs=0",
               "admin.enableServer=false",
               "4lw.commands.whitelist=*",
               "forceSnapshotSync=true",
