@@ -217,6 +217,14 @@ class StartScriptTest {
     assertThat(archive(major, Map.of(variable, value))).hasExtension(kind);
   }
 
+  @Test
+  void theRehearsalsProfilesDoNotDelayTheOptimizingCompiler() throws Exception {
+    archive(25, Map.of());
+
+    assertThat(flags(call(Map.of("CONCLAVE_ARCHIVE", "on", "ZK_SERVER_HEAP", "1024"), "server")))
+        .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"-XX:+UseZGC", "-Xmx40g"})
   void noArchiveIsMadeThatTheJvmWouldIgnore(String flag) throws Exception {
