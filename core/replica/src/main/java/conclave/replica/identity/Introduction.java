@@ -15,6 +15,11 @@ public record Introduction(
   /** A learner's digest differed from that of the leader of an epoch, after a transaction. */
   public record Mismatch(long leader, long epoch, long zxid) {
     public static final Mismatch NONE = new Mismatch(-1, -1, 0);
+
+    /** Not by {@code equals}, whose first call takes milliseconds, during an election. */
+    public boolean exists() {
+      return epoch != NONE.epoch;
+    }
   }
 
   public byte[] toBytes() {

@@ -6,7 +6,6 @@ import conclave.replica.ReplicaState;
 import conclave.replica.Serving;
 import conclave.replica.features.KeeperOffer;
 import conclave.replica.identity.Conflicts;
-import conclave.replica.identity.Introduction;
 import conclave.replica.tracking.SessionTable;
 import org.jspecify.annotations.Nullable;
 
@@ -100,8 +99,7 @@ public final class ElectionPause {
    */
   public void termEnded(long endedEpoch, int features) {
     due = null;
-    boolean isIntact =
-        !replica.haveKeysDiverged() && conflicts.mismatch().equals(Introduction.Mismatch.NONE);
+    boolean isIntact = !replica.haveKeysDiverged() && !conflicts.mismatch().exists();
     if (isActive()) {
       serving = Serving.NONE;
       if (!isIntact) {

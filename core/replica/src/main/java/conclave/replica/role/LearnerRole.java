@@ -22,7 +22,6 @@ import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
-import conclave.replica.identity.Introduction;
 import conclave.replica.identity.LeaderCheck;
 import conclave.replica.liveness.LeaderWatch;
 import conclave.replica.liveness.Reported;
@@ -147,7 +146,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
             && ensemble.observerMasters()
             && !incomplete
             && !context.needsSnapshot()
-            && context.conflicts.mismatch().equals(Introduction.Mismatch.NONE);
+            && !context.conflicts.mismatch().exists();
     long untilMs =
         context.nowMs() + pauseMs + TICKS_FOR_OBSERVER_MASTERS * context.config.tickTimeMs();
     ObserverMasters masters =
