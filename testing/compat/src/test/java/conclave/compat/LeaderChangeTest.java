@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,14 +73,30 @@ final class LeaderChangeTest extends EnsembleTests {
     assertThat(ensemble.leader()).isEqualTo(3);
   }
 
+  @Test
+  void commandNeedsNoClientPortOfTheSuccessor() throws Exception {
+    Ensemble ensemble = start(Mix.of("CCC"), Ensemble.spec());
+    List<Integer> followers = ensemble.votersBut(ensemble.leader());
+    String other = ensemble.server(followers.get(0)).connectString();
+    int successor = followers.get(1);
+
+    assertThat(lead(other, successor, "super:secret"))
+        .isEqualTo("Server " + successor + " is the leader.\n");
+    assertThat(ensemble.leader()).isEqualTo(successor);
+  }
+
   private String lead(Ensemble ensemble, int id, String user) throws IOException {
+    return lead(ensemble.connectString(), id, user);
+  }
+
+  private String lead(String servers, int id, String user) throws IOException {
     Path credentials = Files.writeString(folder.resolve("auth"), "digest:" + user + "\n");
     return CommandProcess.conclave(
             List.of(
                 "member",
                 "lead",
                 "--server",
-                ensemble.connectString(),
+                servers,
                 "--auth-file",
                 credentials.toString(),
                 "" + id),

@@ -89,10 +89,19 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     }
   }
 
-  /** Prefers the successor if two servers claim to lead, since they answer at different times. */
+  /**
+   * Also asks the followers, because the leader's client port may be unknown. Prefers the successor
+   * if the servers disagree, since they answer at different times.
+   */
   private Optional<Long> leader(Roster roster) {
-    return roster.roles().keySet().stream()
-        .filter(server -> "leader".equals(roster.roles().get(server)))
+    return roster.serving().entrySet().stream()
+        .flatMap(server -> leaderOf(server.getKey(), server.getValue().status()).stream())
         .max(Comparator.comparing(server -> server == id));
+  }
+
+  private static Optional<Long> leaderOf(long server, MemberStatus status) {
+    return status.isLeader()
+        ? Optional.of(server)
+        : Optional.ofNullable(status.identity().leaderId());
   }
 }

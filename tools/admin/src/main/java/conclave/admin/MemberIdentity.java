@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param awaitsSyncLimit whether a silent leader is replaced only after syncLimit
  * @param openPorts a clause for each port that is open although others need a login
  * @param attachedBackups null unless the server is a leader that reports them
+ * @param leaderId null unless the server is a serving follower that reports it
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
@@ -29,7 +30,8 @@ public record MemberIdentity(
     @Nullable String cutOff,
     boolean awaitsSyncLimit,
     List<String> openPorts,
-    @Nullable Integer attachedBackups) {
+    @Nullable Integer attachedBackups,
+    @Nullable Long leaderId) {
   static final MemberIdentity UNKNOWN = parse("");
 
   static MemberIdentity parse(String answer) {
@@ -50,6 +52,11 @@ public record MemberIdentity(
         values(answer, "Attached backups: ").stream()
             .filter(count -> count.matches("\\d{1,9}"))
             .map(Integer::valueOf)
+            .findFirst()
+            .orElse(null),
+        values(answer, "Follows: ").stream()
+            .filter(id -> id.matches("\\d{1,18}"))
+            .map(Long::valueOf)
             .findFirst()
             .orElse(null));
   }

@@ -253,6 +253,9 @@ public final class FourLetterWords {
     if (hasPeers && view.isServing() && !view.isReadOnly() && view.leaderTimeoutMs() == 0) {
       out.append("Leader timeout: syncLimit\n");
     }
+    if (member != null && member.isLearner() && !member.self().observer() && view.isServing()) {
+      out.append("Follows: ").append(member.leaderId()).append('\n');
+    }
     ServerView.LeaderView leader = member == null ? null : member.leader();
     if (leader != null) {
       out.append("Attached backups: ").append(leader.attachedBackups()).append('\n');
