@@ -232,6 +232,10 @@ public final class Election {
     isStarted = true;
     finish(new Vote(leader, lastLoggedZxid, currentEpoch), round);
     electors = Set.copyOf(membership().voters());
+    // A voter that reconnects gets the last notification again. It must not name a former leader.
+    if (state != ServerState.LOOKING) {
+      sendToVoters();
+    }
   }
 
   /**

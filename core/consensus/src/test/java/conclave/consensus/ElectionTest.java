@@ -680,11 +680,15 @@ class ElectionTest {
   void designatedLeaderIsFollowedWithoutAnElection() {
     Election election = looking(1, THREE);
     election.designated(3, 7, 2);
-    assertThat(did).containsExactly("decided FOLLOWING 3");
+    assertThat(did)
+        .containsExactly(
+            "decided FOLLOWING 3",
+            "to 2: FOLLOWING 3@7 round 1 epoch 2",
+            "to 3: FOLLOWING 3@7 round 1 epoch 2");
     assertThat(election.state()).isEqualTo(FOLLOWING);
     did.clear();
     election.designated(1, 7, 2);
-    assertThat(did).containsExactly("decided LEADING 1");
+    assertThat(did).startsWith("decided LEADING 1");
     assertThat(election.nextWakeMs()).isEqualTo(FOREVER);
     assertThat(election.hasElected(2)).as("all are to follow").isTrue();
   }

@@ -2,7 +2,14 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.ElectionGreeting;
+import conclave.protocol.HostPort;
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.Notification;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,6 +90,31 @@ final class LeaderChangeTest extends EnsembleTests {
     assertThat(lead(other, successor, "super:secret"))
         .isEqualTo("Server " + successor + " is the leader.\n");
     assertThat(ensemble.leader()).isEqualTo(successor);
+  }
+
+  /** A member that restarts gets each voter's last notification before the answer to its vote. */
+  @Test
+  void memberThatReturnsAfterAHandOverHearsOfTheSuccessor() throws Exception {
+    Ensemble ensemble = start(Mix.of("CCC"), Ensemble.spec());
+    ensemble.server(3).kill();
+    int successor = 3 - ensemble.leader();
+    assertThat(lead(ensemble, successor, "super:secret")).contains("is the leader");
+
+    for (int voter : List.of(1, 2)) {
+      try (Socket socket = new Socket()) {
+        socket.connect(ensemble.electionAddress(voter));
+        socket.setSoTimeout(20_000);
+        JuteWriter greeting = new JuteWriter();
+        HostPort own = new HostPort("127.0.0.1", ensemble.electionAddress(3).getPort());
+        new ElectionGreeting(ElectionGreeting.ONE_ADDRESS, 3, List.of(own)).write(greeting);
+        socket.getOutputStream().write(greeting.toByteArray());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+
+        Notification first = Notification.read(new JuteReader(in.readNBytes(in.readInt())));
+
+        assertThat(first.leader()).isEqualTo(successor);
+      }
+    }
   }
 
   private String lead(Ensemble ensemble, int id, String user) throws IOException {

@@ -12,6 +12,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.HandOverRequest;
 import conclave.protocol.Id;
 import conclave.protocol.LearnerInfo;
+import conclave.protocol.Notification;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
@@ -92,7 +93,7 @@ class HandOverTest extends OneMember {
     assertThat(named()).containsExactly(1L, 1L);
     assertThat(leader.role().role()).isEqualTo(RoleView.Kind.FOLLOWING);
     assertThat(leader.role().leader()).isEqualTo(1);
-    assertThat(votes).isEmpty();
+    assertThat(votes).extracting(Notification::state).containsOnly(ServerState.FOLLOWING);
   }
 
   @Test
@@ -138,7 +139,7 @@ class HandOverTest extends OneMember {
     byte[] data = Activation.toBytes(1, new byte[0]);
     follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.HANDOVER, 0, data));
     assertThat(follower.role().role()).isEqualTo(RoleView.Kind.LEADING);
-    assertThat(votes).isEmpty();
+    assertThat(votes).extracting(Notification::state).containsOnly(ServerState.LEADING);
     assertThat(warned).isEmpty();
   }
 
