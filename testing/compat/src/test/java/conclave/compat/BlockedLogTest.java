@@ -1,6 +1,7 @@
 package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.harness.Await;
 import conclave.harness.ChildServer;
@@ -9,6 +10,8 @@ import conclave.harness.Jvm;
 import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import conclave.protocol.Xid;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -34,6 +37,7 @@ final class BlockedLogTest {
   @TempDir Path home;
   private ChildServer server;
   private BlockablePipe output;
+  private final int etcdPort = FreePorts.next();
 
   private void start(String... flags) throws Exception {
     server = new ChildServer(home, FreePorts.next());
@@ -44,6 +48,8 @@ final class BlockedLogTest {
                 "audit.enable=true",
                 "4lw.commands.whitelist=*",
                 "admin.enableServer=false",
+                "etcdClientPort=" + etcdPort,
+                "etcdClientPortAddress=127.0.0.1",
                 "clientPortAddress=127.0.0.1"));
     List<String> command = Jvm.shortLived(flags);
     command.addAll(List.of("-cp", Target.CONCLAVE.classPath()));
@@ -63,11 +69,7 @@ final class BlockedLogTest {
     start();
     output.block();
     try (RawClient writer = RawClient.connect(server.port())) {
-      int writes = 0;
-      while (!server.word("mntr").contains("zk_audit_queue_full\t1")) {
-        writer.call(new Request.Delete("/" + "x".repeat(100_000), -1));
-        assertThat(++writes).isLessThan(100);
-      }
+      int writes = fillAuditQueue(writer);
       int delayed = writer.send(new Request.Delete("/delayed", -1));
       try (RawClient reader = RawClient.connect(server.port())) {
         reader.ok(new Request.Sync("/"));
@@ -82,6 +84,40 @@ final class BlockedLogTest {
       output.awaitEnd();
       assertThat(output.log().lines().filter(line -> line.contains("operation=delete")).count())
           .isEqualTo(writes + 1);
+    }
+  }
+
+  /** Returns the number of writes. */
+  private int fillAuditQueue(RawClient writer) throws Exception {
+    int writes = 0;
+    while (!server.word("mntr").contains("zk_audit_queue_full\t1")) {
+      writer.call(new Request.Delete("/" + "x".repeat(100_000), -1));
+      assertThat(++writes).isLessThan(100);
+    }
+    return writes;
+  }
+
+  @Test
+  void aPutWaitsBrieflyForAFullAuditQueue() throws Exception {
+    start();
+    ByteSequence key = ByteSequence.from(new byte[] {1});
+    try (RawClient writer = RawClient.connect(server.port());
+        Client etcd =
+            Client.builder()
+                .endpoints("http://127.0.0.1:" + etcdPort)
+                .retryMaxAttempts(0)
+                .build()) {
+      etcd.getKVClient().put(key, key).join();
+      output.block();
+      fillAuditQueue(writer);
+      assertThatThrownBy(etcd.getKVClient().put(key, key)::join)
+          .hasMessageContaining("too many requests");
+
+      var waiting = etcd.getKVClient().put(key, key);
+      assertThat(etcd.getKVClient().get(key).join().getKvs().get(0).getVersion()).isEqualTo(1);
+      output.resume();
+
+      waiting.join();
     }
   }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,11 @@ public abstract class Call<Q extends Message> implements ReplyStream {
 
   /** A list of sorted or filtered keys has a reference to each. */
   private static final int ITEM_BYTES = 4;
+
+  /** The end of a large session fills the audit log's queue for a moment. */
+  private static final long AUDIT_WAIT_MS = 2_000;
+
+  private static final long AUDIT_POLL_MS = 50;
 
   private final RpcMethod<Q> method;
   private final RpcMethods methods;
@@ -228,10 +234,13 @@ public abstract class Call<Q extends Message> implements ReplyStream {
 
   @Override
   public final CompletionStage<Reply> execute(Request request) {
+    return execute(request, AUDIT_WAIT_MS);
+  }
+
+  private CompletionStage<Reply> execute(Request request, long patienceMs) {
     CallAudit log = audit;
     if (log != null && log.isFull() && !RpcMethods.isUrgent(method)) {
-      return CompletableFuture.failedStage(
-          new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
+      return executeLater(request, patienceMs);
     }
     CompletionStage<Reply> answer =
         methods.service().execute(new Request.As(user, request), ticket());
@@ -246,6 +255,17 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     isInReplica = true;
     countInReplica(bytes);
     return answer.whenCompleteAsync((reply, failure) -> onExecuted(bytes), eventLoop());
+  }
+
+  private CompletionStage<Reply> executeLater(Request request, long patienceMs) {
+    CompletableFuture<Void> paused = new CompletableFuture<>();
+    eventLoop().schedule(() -> paused.complete(null), AUDIT_POLL_MS, TimeUnit.MILLISECONDS);
+    return paused.thenCompose(
+        unused ->
+            patienceMs > 0 && !hasEnded
+                ? execute(request, patienceMs - AUDIT_POLL_MS)
+                : CompletableFuture.failedStage(
+                    new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)));
   }
 
   private void onExecuted(long bytes) {
