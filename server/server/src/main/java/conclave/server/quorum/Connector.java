@@ -5,6 +5,8 @@ import conclave.server.auth.QuorumTls;
 import conclave.server.transport.SocketErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -111,9 +113,11 @@ final class Connector {
       if (secured == null) {
         taken(channel);
       } else {
+        channel.pipeline().addLast(new Handshaking());
         secured.addListener(
             result -> {
               if (secured.isSuccess() && !done) {
+                channel.pipeline().remove(Handshaking.class);
                 taken(channel);
               } else {
                 channel.close();
@@ -166,5 +170,13 @@ final class Connector {
     done = true;
     timers.forEach(timer -> timer.cancel(false));
     List.copyOf(trying).forEach(Channel::close);
+  }
+
+  /** The handshake's future reports a failure, so Netty needn't log it. */
+  private static final class Handshaking extends ChannelInboundHandlerAdapter {
+    @Override
+    public void exceptionCaught(ChannelHandlerContext handler, Throwable cause) {
+      handler.close();
+    }
   }
 }
