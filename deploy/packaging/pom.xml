@@ -109,6 +109,7 @@
                 <data>
                   <src>${unpacked}/bin</src>
                   <type>directory</type>
+                  <excludes>as-etcd/**</excludes>
                   <mapper><type>perm</type><prefix>/usr/share/conclave/bin</prefix><filemode>755</filemode><dirmode>755</dirmode></mapper>
                 </data>
                 <data>
@@ -136,6 +137,7 @@
                 <data><type>link</type><symlink>true</symlink><linkName>/usr/bin/zkServer.sh</linkName><linkTarget>../share/conclave/bin/zkServer.sh</linkTarget></data>
                 <data><type>link</type><symlink>true</symlink><linkName>/usr/bin/zkCli.sh</linkName><linkTarget>../share/conclave/bin/zkCli.sh</linkTarget></data>
                 <data><type>link</type><symlink>true</symlink><linkName>/usr/bin/zkCleanup.sh</linkName><linkTarget>../share/conclave/bin/zkCleanup.sh</linkTarget></data>
+                <data><type>link</type><symlink>true</symlink><linkName>/usr/share/conclave/bin/as-etcd/etcd</linkName><linkTarget>../conclave</linkTarget></data>
                 <data><type>link</type><symlink>true</symlink><linkName>/usr/share/conclave/conf</linkName><linkTarget>/etc/conclave</linkTarget></data>
                 <data><type>link</type><symlink>true</symlink><linkName>/usr/share/conclave/logs</linkName><linkTarget>/var/log/conclave</linkTarget></data>
               </dataSet>

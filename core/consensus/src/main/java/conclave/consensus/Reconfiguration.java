@@ -53,7 +53,7 @@ public record Reconfiguration(ErrorCode error, @Nullable Membership next) {
           members != null
               ? replaced(members, standaloneEnabled)
               : changed(current.config(), request.joiningServers(), request.leavingServers());
-      checkPorts(made);
+      checkPorts(made, current.config().hasOnePeerPort());
       if (!multiAddressEnabled) {
         checkSingleAddresses(made, current.config());
       }
@@ -77,12 +77,14 @@ public record Reconfiguration(ErrorCode error, @Nullable Membership next) {
     return new Reconfiguration(error, null);
   }
 
-  /** No member could start again with such a line in its dynamic configuration. */
-  private static void checkPorts(MembershipText made) {
+  /** No member could start again with a line of the other kind in its dynamic configuration. */
+  private static void checkPorts(MembershipText made, boolean hasOnePeerPort) {
     for (EnsembleMember member : made.members().values()) {
-      if (member.addresses().stream().anyMatch(at -> at.quorumPort() == at.electionPort())) {
+      if (member.addresses().stream()
+          .anyMatch(at -> hasOnePeerPort != (at.quorumPort() == at.electionPort()))) {
         throw new MalformedRecordException(
-            "the quorum port and the election port of server " + member.serverId() + " are equal");
+            "the quorum port and the election port of server %d must %s"
+                .formatted(member.serverId(), hasOnePeerPort ? "be equal" : "differ"));
       }
     }
   }

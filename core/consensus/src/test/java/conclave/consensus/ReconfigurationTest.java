@@ -65,6 +65,15 @@ class ReconfigurationTest {
   }
 
   @Test
+  void aNewMemberHasAsManyPeerPortsAsTheOthers() {
+    assertThat(error("server.4=h4:1:1;3", "", "")).isEqualTo(BAD_ARGUMENTS);
+
+    known = known(THREE.replace(":1:2:", ":1:1:"));
+    assertThat(error("server.4=h4:1:2;3", "", "")).isEqualTo(BAD_ARGUMENTS);
+    assertThat(error("server.4=h4:1:1;3", "", "")).isEqualTo(OK);
+  }
+
+  @Test
   void severalAddressesNeedMultiAddress() {
     String joining = "server.4=h4:1:2|h5:1:2;3";
     String all = "server.1=h1:1:2|h6:1:2;3,server.2=h2:1:2;3";

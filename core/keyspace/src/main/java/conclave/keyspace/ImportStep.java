@@ -64,7 +64,7 @@ public sealed interface ImportStep {
     steps.add(new Begin(id, source.sizeBytes(), source.auth().hasEntries()));
     split(source.leaseList(), lease -> Add.LEASE_BYTES, stepBytes)
         .forEach(leases -> steps.add(new Add(id, leases, List.of())));
-    split(source.keyList(), Keys::sizeBytes, stepBytes)
+    split(source.keyList(), Keys::packedBytes, stepBytes)
         .forEach(keys -> steps.add(new Add(id, List.of(), keys)));
     steps.add(new Finish(id, source.revision(), source.auth()));
     return steps;
@@ -112,7 +112,7 @@ public sealed interface ImportStep {
 
     @Override
     public long sizeBytes() {
-      return LEASE_BYTES * (1 + leases.size()) + keys.stream().mapToLong(Keys::sizeBytes).sum();
+      return LEASE_BYTES * (1 + leases.size()) + keys.stream().mapToLong(Keys::packedBytes).sum();
     }
   }
 

@@ -67,7 +67,14 @@ record Keys(SortedTree<KeyValue> tree, long digest, long sizeBytes) {
     return new Keys(rest, digest - removedDigest, sizeBytes - removedBytes);
   }
 
+  /** A large value counts twice, because G1 gives it whole regions. */
   static long sizeBytes(KeyValue kv) {
+    int valueBytes = kv.value().length;
+    return packedBytes(kv) + (valueBytes > Limits.DEFAULT.changeBytes() ? valueBytes : 0);
+  }
+
+  /** The memory of a key without waste, which also exceeds its encoded length. */
+  static long packedBytes(KeyValue kv) {
     return (long) kv.key().length + kv.value().length + OVERHEAD_BYTES;
   }
 }

@@ -19,7 +19,37 @@ public record Limits(
   /** etcd's defaults, without a quota. */
   public static final Limits DEFAULT = new Limits(128, 2_000_000, 2_000_000, Long.MAX_VALUE, 2);
 
+  /** The longest transaction with a change of keys. Every server reads it. */
+  public static final int MAX_TXN_BYTES = 16 << 20;
+
+  /** What a write adds to its key and value in the log, at most. */
+  private static final int WRITE_BYTES = 32;
+
+  /** Room for the rest of a transaction, or of a step of an import. */
+  private static final int SPARE_BYTES = 4096;
+
   private static final long MAX_HISTORY_BYTES = 256 << 20;
+
+  /** The limits for requests with so many operations and bytes, without a quota. */
+  public static Limits forRequests(int operations, int requestBytes) {
+    long bytes = requestBytes + (long) WRITE_BYTES * operations + SPARE_BYTES;
+    return new Limits(
+        operations,
+        DEFAULT.visitedKeys,
+        Math.max(DEFAULT.changeBytes, Math.min(bytes, MAX_TXN_BYTES - SPARE_BYTES)),
+        DEFAULT.sizeBytes,
+        DEFAULT.minTtlSeconds);
+  }
+
+  /** The longest transaction with a change. */
+  public int txnBytes() {
+    return Math.toIntExact(changeBytes + SPARE_BYTES);
+  }
+
+  /** Whether a change may be too long for ZooKeeper's tools, and for Conclave before 0.4.0. */
+  public boolean allowsLargeChanges() {
+    return changeBytes > DEFAULT.changeBytes;
+  }
 
   /** The same limits for a server with a quota and a maximum size of transactions. */
   public Limits within(long quotaBytes, long maxChangeBytes) {

@@ -23,6 +23,11 @@ public record EnsembleMember(
   /** The addresses of a server's quorum port and election port. */
   public record Address(String host, int quorumPort, int electionPort) {}
 
+  /** Whether the quorum port is also the election port. */
+  public boolean hasOnePeerPort() {
+    return addresses.stream().allMatch(at -> at.quorumPort == at.electionPort);
+  }
+
   /**
    * The value of the {@code server.N} line as ZooKeeper prints it: addresses sorted by host, the
    * role always given.

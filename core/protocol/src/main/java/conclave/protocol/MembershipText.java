@@ -74,6 +74,14 @@ public record MembershipText(
     return new MembershipText(newVersion, members, groups, weights);
   }
 
+  /**
+   * Whether each member has one port for elections and replication. ZooKeeper's servers, and
+   * Conclave's before 0.4.0, can't be members then.
+   */
+  public boolean hasOnePeerPort() {
+    return !members.isEmpty() && members.values().stream().allMatch(EnsembleMember::hasOnePeerPort);
+  }
+
   /** Whether quorums depend on groups and weights. */
   public boolean isHierarchical() {
     return !weights.isEmpty();

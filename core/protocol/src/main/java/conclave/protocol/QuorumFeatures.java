@@ -29,6 +29,9 @@ public final class QuorumFeatures {
   /** Transactions and snapshots may contain an import of keys. */
   public static final int KEY_IMPORT = 1 << 4;
 
+  /** The server reads changes of keys of up to 16 MiB, whatever its {@code jute.maxbuffer} is. */
+  public static final int LARGE_CHANGES = 1 << 5;
+
   /**
    * Leader and learner compare their histories and digests before they count on each other. Both
    * messages continue after the features, and DIFF and TRUNC have data.
@@ -68,6 +71,7 @@ public final class QuorumFeatures {
           | KEYS
           | BCRYPT
           | KEY_IMPORT
+          | LARGE_CHANGES
           | HAND_OVER
           | KEPT_CONNECTIONS
           | ANNOUNCEMENTS

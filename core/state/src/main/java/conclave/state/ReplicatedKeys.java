@@ -110,7 +110,16 @@ public final class ReplicatedKeys {
    * decided after all changes in flight.
    */
   public Prepared prepare(Request request, Caller caller, long zxid, long timeMs) {
-    Evaluation evaluation = pending().evaluate(request, limits(), timeMs);
+    return prepare(request, limits(), caller, zxid, timeMs);
+  }
+
+  /**
+   * Like {@link #prepare(Request, Caller, long, long)}.
+   *
+   * @param limits {@link #limits} or {@link #largeLimits}
+   */
+  public Prepared prepare(Request request, Limits limits, Caller caller, long zxid, long timeMs) {
+    Evaluation evaluation = pending().evaluate(request, limits, timeMs);
     // A refused compaction counts, too: its client wants more history than the server has kept.
     if (request.plain() instanceof Request.Compact && caller.sessionId() != 0) {
       clientCompactionMs = timeMs;
@@ -129,8 +138,24 @@ public final class ReplicatedKeys {
    * The limits that apply while this server leads. The quota shrinks when znodes fill the memory.
    */
   public Limits limits() {
-    return Limits.DEFAULT.within(
-        stateLimits.keyBytesBeside(tree.memoryBytes()), stateLimits.maxTxnBytes() - OVERHEAD_BYTES);
+    return limitsWithin(
+        Math.min(Limits.DEFAULT.changeBytes(), stateLimits.maxTxnBytes() - OVERHEAD_BYTES));
+  }
+
+  /** Whether the operator has asked for larger changes than {@link #limits} allows. */
+  public boolean allowsLargeChanges() {
+    return stateLimits.keyRequests().allowsLargeChanges();
+  }
+
+  /** The limits while all members can read large changes. */
+  public Limits largeLimits() {
+    return limitsWithin(Long.MAX_VALUE);
+  }
+
+  private Limits limitsWithin(long changeBytes) {
+    return stateLimits
+        .keyRequests()
+        .within(stateLimits.keyBytesBeside(tree.memoryBytes()), changeBytes);
   }
 
   /** The compaction that a leader has to make at a time, in milliseconds since 1970. */

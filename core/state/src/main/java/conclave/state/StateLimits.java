@@ -1,5 +1,6 @@
 package conclave.state;
 
+import conclave.keyspace.Limits;
 import conclave.keyspace.Retention;
 import conclave.protocol.TxnLength;
 import java.util.function.LongSupplier;
@@ -17,6 +18,7 @@ import java.util.function.LongSupplier;
  * @param maxTreeBytes the memory for znodes and ACLs ({@code maxTreeBytes})
  * @param maxStateBytes the memory for znodes, ACLs and keys together, which may change
  * @param retention of the keys' history ({@code etcdAutoCompactionRetention})
+ * @param keyRequests {@code etcdMaxTxnOps} and {@code etcdMaxRequestBytes}
  */
 public record StateLimits(
     long maxTxnBytes,
@@ -25,7 +27,8 @@ public record StateLimits(
     long maxKeyBytes,
     long maxTreeBytes,
     LongSupplier maxStateBytes,
-    Retention retention) {
+    Retention retention,
+    Limits keyRequests) {
 
   /**
    * Znodes and keys can each have this fraction of their common memory, whatever the others use.
@@ -47,7 +50,8 @@ public record StateLimits(
         maxKeyBytes,
         maxTreeBytes,
         () -> maxStateBytes,
-        Retention.DEFAULT);
+        Retention.DEFAULT,
+        Limits.DEFAULT);
   }
 
   /** Limits without a common one for znodes and keys. */

@@ -1,5 +1,6 @@
 package conclave.storage;
 
+import conclave.keyspace.Limits;
 import java.nio.file.Path;
 
 /**
@@ -94,5 +95,10 @@ public record StorageOptions(
         newCompression,
         writeDigest,
         writeLastZxid);
+  }
+
+  /** The longest item of a snapshot. A leader's limit for keys may exceed this server's. */
+  public int maxItemBytes() {
+    return Math.max(maxEntryBytes, Limits.MAX_TXN_BYTES);
   }
 }

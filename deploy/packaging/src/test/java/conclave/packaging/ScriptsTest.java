@@ -60,6 +60,12 @@ class ScriptsTest {
   }
 
   @Test
+  void theLinkNamedEtcdTakesEtcdsFlags() throws Exception {
+    Result result = run(Map.of(), "as-etcd/etcd", "-name=a", "--print-config");
+    assertThat(result.out()).as(result.err()).contains("etcdName=a");
+  }
+
+  @Test
   void startsChecksAndStopsAServer() throws Exception {
     int port = FreePorts.next();
     Files.writeString(

@@ -23,7 +23,10 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +53,10 @@ public final class EtcdServer implements AutoCloseable {
 
   private final RpcMethods methods;
   private final PageStream.Site site;
-  private final HttpPort port;
+  private final ServerBootstrap sockets;
+  private final Admission admission;
+  private final @Nullable Supplier<ChannelHandler> words;
+  private final List<HttpPort> ports = new CopyOnWriteArrayList<>();
   private final PageThread metricsThread =
       new PageThread(new DefaultThreadFactory("conclave-metrics", true));
 
@@ -92,17 +98,36 @@ public final class EtcdServer implements AutoCloseable {
       EtcdHost host)
       throws IOException {
     this.methods = new RpcMethods(service, options, host, eventLoops);
-    ServerBootstrap sockets =
+    this.admission = admission;
+    this.words = host.words();
+    this.sockets =
         new ServerBootstrap()
             .group(eventLoops)
             .channel(channelType)
             // Finds clients that have disappeared while nothing is sent to them.
             .childOption(ChannelOption.SO_KEEPALIVE, true);
     this.site = new PageStream.Site(new Gateway(methods, metricsThread).routes(), limits(options));
+    listen(address, tls);
+  }
+
+  /**
+   * Opens a further port.
+   *
+   * @param tls null for connections without TLS
+   * @return the address that was bound
+   */
+  public InetSocketAddress listen(InetSocketAddress address, @Nullable TlsHandlers tls)
+      throws BindException {
     HttpPort.Options http =
         new HttpPort.Options(
-            site.limits(), tls == null ? null : tls::newHandler, this::grpc, admission::admits);
-    this.port = new HttpPort(sockets, address, site.routes(), http);
+            site.limits(),
+            tls == null ? null : tls::newHandler,
+            this::grpc,
+            admission::admits,
+            words);
+    HttpPort port = new HttpPort(sockets.clone(), address, site.routes(), http);
+    ports.add(port);
+    return port.address();
   }
 
   private HttpLimits limits(EtcdOptions options) {
@@ -126,16 +151,18 @@ public final class EtcdServer implements AutoCloseable {
   }
 
   /**
-   * Opens a port without TLS that has only the pages for probes and Prometheus. The caller closes
-   * it.
+   * Opens a port that has only the pages for probes and Prometheus. The caller closes it.
    *
    * @param sockets has the event loops and the type of the sockets
+   * @param tls null for connections without TLS
    */
-  public HttpPort openMetricsPort(ServerBootstrap sockets, InetSocketAddress address)
+  public HttpPort openMetricsPort(
+      ServerBootstrap sockets, InetSocketAddress address, @Nullable TlsHandlers tls)
       throws BindException {
-    HttpPort.Options plain = new HttpPort.Options(HttpLimits.DEFAULT, null);
+    HttpPort.Options http =
+        new HttpPort.Options(HttpLimits.DEFAULT, tls == null ? null : tls::newHandler);
     return new HttpPort(
-        sockets, address, new Gateway(methods, metricsThread).monitoringRoutes(), plain);
+        sockets, address, new Gateway(methods, metricsThread).monitoringRoutes(), http);
   }
 
   /** The number of watchers on all connections. */
@@ -153,8 +180,9 @@ public final class EtcdServer implements AutoCloseable {
     methods.watcherMemory().limit(bytes);
   }
 
+  /** The address of the first port. */
   public InetSocketAddress address() {
-    return port.address();
+    return ports.get(0).address();
   }
 
   /** Closes the port, answers the calls in flight, and closes all connections. */
@@ -165,8 +193,8 @@ public final class EtcdServer implements AutoCloseable {
 
   /** Calls without a result after {@code drainMs} fail with {@code server stopped}. */
   void close(long drainMs) {
-    port.drain(drainMs);
-    port.close();
+    ports.forEach(port -> port.drain(drainMs / ports.size()));
+    ports.forEach(HttpPort::close);
     metricsThread.close();
   }
 }

@@ -18,6 +18,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -59,9 +60,19 @@ public final class HttpPort implements AutoCloseable {
    *
    * @param tls null for a port without TLS
    * @param http2 null for a port that serves only HTTP/1.1
+   * @param beforeHttp1 creates a handler that sees the first bytes, unless they are of HTTP/2
    */
   public record Options(
-      HttpLimits limits, @Nullable Tls tls, @Nullable Http2 http2, Admission admission) {
+      HttpLimits limits,
+      @Nullable Tls tls,
+      @Nullable Http2 http2,
+      Admission admission,
+      @Nullable Supplier<ChannelHandler> beforeHttp1) {
+    /** For a port that serves only HTTP. */
+    public Options(
+        HttpLimits limits, @Nullable Tls tls, @Nullable Http2 http2, Admission admission) {
+      this(limits, tls, http2, admission, null);
+    }
 
     /** For a port that serves only HTTP/1.1, and admits every client. */
     public Options(HttpLimits limits, @Nullable Tls tls) {
@@ -146,6 +157,9 @@ public final class HttpPort implements AutoCloseable {
     pipeline.addLast(timer);
     if (encryption != null) {
       pipeline.addLast(encryption);
+    }
+    if (options.beforeHttp1() != null) {
+      pipeline.addLast(options.beforeHttp1().get());
     }
     pipeline.addLast(
         new HttpServerCodec(

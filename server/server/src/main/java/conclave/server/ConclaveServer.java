@@ -14,6 +14,7 @@ import conclave.server.admin.SlowedTenants;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.Identities;
 import conclave.server.auth.SaslLogin;
+import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerIds;
 import conclave.server.exposure.ServerFacts;
@@ -135,7 +136,7 @@ public final class ConclaveServer implements AutoCloseable {
   private static boolean usesTls(ServerConfig config) {
     return config.ports().secureClient() != null
         || config.clientTls().portUnification()
-        || config.ports().etcd().port() != null && config.ports().etcd().tls();
+        || config.ports().etcd().usesTls();
   }
 
   private ConclaveServer(
@@ -285,12 +286,11 @@ public final class ConclaveServer implements AutoCloseable {
       throw new IllegalStateException("closed=" + closed + " etcdClientPort=" + etcdClientPort());
     }
     ServerConfig config = status.config();
-    ClientTls encryption = config.ports().etcd().tls() ? tls : null;
     status.boundEtcd(
         new EtcdPort(
             config,
             listener,
-            encryption,
+            tls,
             PartFactory.ioThreads(config),
             replica,
             tree,
@@ -305,9 +305,12 @@ public final class ConclaveServer implements AutoCloseable {
     if (etcd != null) {
       OwnAddresses.await(etcd);
       openEtcdPort(etcd);
-      ServerConfig.Listener metrics = config.ports().etcd().metricsPort();
-      if (metrics != null) {
-        http.openEtcdMetrics(metrics, loops, Objects.requireNonNull(status.etcd()));
+      EtcdPort port = Objects.requireNonNull(status.etcd());
+      for (EtcdListener other : config.ports().etcd().otherListeners()) {
+        port.listen(OwnAddresses.await(other.address()), other.tls());
+      }
+      for (EtcdListener metrics : config.ports().etcd().metricsListeners()) {
+        http.openEtcdMetrics(metrics, loops, port);
       }
     }
     ServerConfig.Listener plain = config.ports().client();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +83,14 @@ sealed interface EtcdMemberCall {
     while (wasUsed.test(next)) {
       next++;
     }
+    if (next > MAX_ID && current.hasOnePeerPort()) {
+      // Tools for etcd can't choose an id.
+      next =
+          LongStream.rangeClosed(1, MAX_ID)
+              .filter(old -> !current.members().containsKey(old))
+              .findFirst()
+              .orElse(next);
+    }
     long id = urls.get(0).id() > 0 ? urls.get(0).id() : next;
     if (current.members().containsKey(id)) {
       return new Impossible(Refused.ID_EXISTS);
@@ -115,6 +124,19 @@ sealed interface EtcdMemberCall {
       List<PeerUrl> urls,
       @Nullable EnsembleMember model,
       MembershipText current) {
+    if (current.hasOnePeerPort()) {
+      PeerUrl url = urls.get(0);
+      return urls.size() > 1
+          ? new Impossible(new Refused("a member has one peer URL"))
+          : planned(
+              new EnsembleMember(
+                  id,
+                  List.of(
+                      new EnsembleMember.Address(url.host(), url.quorumPort(), url.quorumPort())),
+                  isObserver,
+                  null),
+              current);
+    }
     int electionPort = model == null ? 0 : model.addresses().get(0).electionPort();
     List<EnsembleMember.Address> addresses =
         urls.stream().map(url -> url.address(electionPort)).toList();
@@ -142,9 +164,13 @@ sealed interface EtcdMemberCall {
       return new Impossible(
           new Refused("the quorum port, the election port and the client port must differ"));
     }
-    return new Planned(
-        new EnsembleMember(id, addresses, isObserver, client.port() == 0 ? null : client),
-        current.members().containsKey(id) ? MemberPlan.Mode.MOVE : MemberPlan.Mode.AT_ONCE);
+    return planned(
+        new EnsembleMember(id, addresses, isObserver, client.port() == 0 ? null : client), current);
+  }
+
+  private static Planned planned(EnsembleMember member, MembershipText current) {
+    boolean isMember = current.members().containsKey(member.serverId());
+    return new Planned(member, isMember ? MemberPlan.Mode.MOVE : MemberPlan.Mode.AT_ONCE);
   }
 
   /**

@@ -1,18 +1,21 @@
 package conclave.server;
 
+import conclave.consensus.members.MemberPlan;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
-import conclave.keyspace.Request;
+import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.Zxid;
 import conclave.replica.RoleView;
 import conclave.server.admin.ServerView;
+import conclave.server.config.EtcdUrl;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Describes this server and its ensemble for clients of etcd. Thread-safe. */
 final class EtcdMembers {
@@ -62,18 +65,20 @@ final class EtcdMembers {
 
   /**
    * Lets the other members know where clients reach this one. To be called regularly. Without keys,
-   * it does nothing, because the log must not contain a trace of the API then.
+   * only a member that is started as etcd does so: other logs must have no trace of the API then.
    */
   void advertise(KeyspaceService service) {
     Keyspace keyspace = tree.keyspace();
     long self = id(ownId());
-    String url = ownUrl();
-    if ((keyspace.revision() > Keyspace.EMPTY.revision() || keyspace.auth().isEnabled())
-        && !url.equals(keyspace.clientUrl(self))
+    Advertisement own = own();
+    boolean hasKeys =
+        keyspace.revision() > Keyspace.EMPTY.revision() || keyspace.auth().isEnabled();
+    if ((hasKeys || config.member() != null)
+        && !own.equals(Advertisement.of(keyspace, self))
         && !isAdvertising) {
       isAdvertising = true;
       service
-          .execute(new Request.As(null, new Request.Advertise(clusterId(), self, url)))
+          .execute(own.request(clusterId(), self))
           .whenComplete((reply, failure) -> isAdvertising = false);
     }
   }
@@ -102,21 +107,51 @@ final class EtcdMembers {
 
   /** As in etcd, a member that has never started has no name and no client URL. */
   private KeyspaceService.Member member(ServerConfig.EnsembleServer server) {
-    boolean isUnstarted = server.id() != ownId() && replica.announced().isUnstarted(server.id());
+    long id = id(server.id());
+    Advertisement known = server.id() == ownId() ? own() : advertisementOf(server);
+    String scheme =
+        config.member() != null && status.config().ensemble().security().sslQuorum()
+            ? "https://"
+            : "http://";
     return new KeyspaceService.Member(
-        id(server.id()),
-        isUnstarted ? "" : "server." + server.id(),
+        id,
+        known == null ? "" : known.name().isEmpty() ? "server." + server.id() : known.name(),
         server.addresses().stream()
-            .map(at -> "http://" + new HostPort(at.host(), at.quorumPort()))
+            .map(at -> scheme + new HostPort(at.host(), at.quorumPort()))
             .toList(),
-        isUnstarted ? List.of() : List.of(server.id() == ownId() ? ownUrl() : urlOf(server)),
-        server.observer());
+        known == null ? List.of() : known.clientUrls(),
+        server.observer() && !Advertisement.awaitsVote(tree.keyspace(), id));
   }
 
-  /** A server that hasn't advertised itself is assumed to use the same port. */
-  private String urlOf(ServerConfig.EnsembleServer server) {
-    String advertised = tree.keyspace().clientUrl(id(server.id()));
-    return advertised == null ? url(server.addresses().get(0).host()) : advertised;
+  /**
+   * Returns null for a member that has never started. One that doesn't advertise itself at once is
+   * assumed to use the same port.
+   */
+  private @Nullable Advertisement advertisementOf(ServerConfig.EnsembleServer server) {
+    if (replica.announced().isUnstarted(server.id())) {
+      return null;
+    }
+    Advertisement stored = Advertisement.of(tree.keyspace(), id(server.id()));
+    return stored != null || config.member() != null
+        ? stored
+        : new Advertisement(List.of(url(server.addresses().get(0).host())), "");
+  }
+
+  /** Returns the lines of {@code ensm} with this server's id, and all members' ports for etcd. */
+  String lines() {
+    StringBuilder lines = new StringBuilder("Own id: " + ownId() + "\n");
+    for (ServerConfig.EnsembleServer server : status.config().ensemble().servers().values()) {
+      EtcdUrl url =
+          member(server).clientUrls().stream().findFirst().map(EtcdUrl::parse).orElse(null);
+      EnsembleMember line =
+          new EnsembleMember(
+              server.id(),
+              server.toMember().addresses(),
+              server.observer(),
+              url == null ? null : url.address());
+      lines.append("Member: ").append(MemberPlan.line(line)).append('\n');
+    }
+    return lines.toString();
   }
 
   ServerView.EtcdAddress ownAddress() {
@@ -124,10 +159,16 @@ final class EtcdMembers {
   }
 
   private String ownUrl() {
+    return own().clientUrls().get(0);
+  }
+
+  private Advertisement own() {
     ServerConfig.EnsembleServer self = status.config().ensemble().servers().get(ownId());
-    return config.advertisedUrl() == null
-        ? url(ownHost(self == null ? "0.0.0.0" : self.addresses().get(0).host()))
-        : config.advertisedUrl();
+    List<String> urls =
+        config.advertisedUrl() == null
+            ? List.of(url(ownHost(self == null ? "0.0.0.0" : self.addresses().get(0).host())))
+            : List.of(config.advertisedUrl().split(",", -1));
+    return new Advertisement(urls, config.member() == null ? "" : config.member().name());
   }
 
   /**

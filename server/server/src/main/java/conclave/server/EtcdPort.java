@@ -8,6 +8,7 @@ import conclave.keyspace.KeyspaceService;
 import conclave.protocol.HostPort;
 import conclave.replica.admission.MemoryBudget;
 import conclave.server.admin.AuditLog;
+import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.RefusalLog;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
@@ -54,10 +55,13 @@ final class EtcdPort implements AutoCloseable {
 
   private final EtcdServer server;
   private final EtcdMembers members;
+  private final @Nullable EtcdPortWords words;
+  private final EtcdServer.@Nullable TlsHandlers tls;
 
   /**
-   * Opens the port.
+   * Opens the first port.
    *
+   * @param tls null if no port uses it
    * @throws BindException if the address can't be bound
    */
   EtcdPort(
@@ -71,7 +75,13 @@ final class EtcdPort implements AutoCloseable {
       Identities identities,
       @Nullable AuditLog audit)
       throws BindException {
-    members = new EtcdMembers(config.ports().etcd(), listener, replica, tree, status);
+    ServerConfig.Etcd settings = config.ports().etcd();
+    members = new EtcdMembers(settings, listener, replica, tree, status);
+    this.tls = tls == null ? null : reportingFailures(tls);
+    words =
+        settings.member() == null
+            ? null
+            : new EtcdPortWords(new FourLetterWords(config.enabledWords()), status, members::lines);
     KeyspaceService keyspace =
         new ReplicatedKeyspace(replica, tree, status.health(), members::all, members::status);
 
@@ -82,45 +92,70 @@ final class EtcdPort implements AutoCloseable {
             threads,
             new DefaultThreadFactory("conclave-etcd", Thread.currentThread().isDaemon()),
             epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    EtcdReconfig reconfig = new EtcdReconfig(replica, tree, status, keyspace);
     InetSocketAddress address = listener.toSocketAddress();
     try {
       this.server =
           new EtcdServer(
               keyspace,
-              options(config.ports().etcd()),
+              options(settings),
               address,
-              tls == null ? null : reportingFailures(tls),
+              settings.tls() ? this.tls : null,
               eventLoops,
               epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
-              admission(status.environment().maxFileDescriptors()),
+              admission(
+                  status.environment().maxFileDescriptors(), 1 + settings.otherListeners().size()),
               new EtcdHost(
                   metrics::write,
-                  new EtcdReconfig(replica, tree, status),
+                  reconfig,
                   status.admission(),
                   tree::clientQuotas,
                   config.limits().clientMemory().requestBytes(),
-                  EtcdSecurity.of(config.security(), identities, audit)));
-      MemoryBudget memory = status.admission().memory();
-      memory.measure(MemoryBudget.Use.ETCD_PORT, server::memoryBytes);
-      server.limitMemory(() -> memory.bufferLimitBytes(MemoryBudget.Use.ETCD_PORT));
-      members.bound(port());
-      eventLoops.scheduleWithFixedDelay(
-          metrics::checkVoters, 0, EtcdHostMetrics.CHECK_MS, TimeUnit.MILLISECONDS);
-      eventLoops.scheduleWithFixedDelay(
-          () -> members.advertise(keyspace), 0, ADVERTISE_MS, TimeUnit.MILLISECONDS);
-      LOG.info(
-          "Listening for clients of etcd on port {}, {} TLS",
-          port(),
-          tls == null ? "without" : "with");
+                  EtcdSecurity.of(config, identities, audit),
+                  words == null ? null : words::newHandler));
     } catch (IOException e) {
       shutDown();
-      String reason = (e.getCause() instanceof IOException cause ? cause : e).getMessage();
-      HostPort where = new HostPort(address.getHostString(), address.getPort());
-      BindException failure =
-          new BindException("Cannot listen on " + where + " (etcdClientPort): " + reason);
-      failure.initCause(e);
-      throw failure;
+      throw bindFailure(address, e);
     }
+    MemoryBudget memory = status.admission().memory();
+    memory.measure(MemoryBudget.Use.ETCD_PORT, server::memoryBytes);
+    server.limitMemory(() -> memory.bufferLimitBytes(MemoryBudget.Use.ETCD_PORT));
+    members.bound(port());
+    eventLoops.scheduleWithFixedDelay(
+        metrics::checkVoters, 0, EtcdHostMetrics.CHECK_MS, TimeUnit.MILLISECONDS);
+    eventLoops.scheduleWithFixedDelay(
+        () -> {
+          members.advertise(keyspace);
+          reconfig.promoteAwaitedVoter();
+        },
+        0,
+        ADVERTISE_MS,
+        TimeUnit.MILLISECONDS);
+    logListening(port(), settings.tls());
+  }
+
+  /** Opens a further port for clients. */
+  void listen(InetSocketAddress address, boolean usesTls) throws BindException {
+    try {
+      logListening(server.listen(address, usesTls ? tls : null).getPort(), usesTls);
+    } catch (BindException e) {
+      throw bindFailure(address, e);
+    }
+  }
+
+  private static void logListening(int port, boolean usesTls) {
+    LOG.info(
+        "Listening for clients of etcd on port {}, {} TLS", port, usesTls ? "with" : "without");
+  }
+
+  private BindException bindFailure(InetSocketAddress address, IOException e) {
+    String reason = (e.getCause() instanceof IOException cause ? cause : e).getMessage();
+    HostPort where = new HostPort(address.getHostString(), address.getPort());
+    String setting = words == null ? "etcdClientPort" : "--listen-client-urls";
+    BindException failure =
+        new BindException("Cannot listen on %s (%s): %s".formatted(where, setting, reason));
+    failure.initCause(e);
+    return failure;
   }
 
   /**
@@ -129,8 +164,8 @@ final class EtcdPort implements AutoCloseable {
    *
    * @param maxFileDescriptors negative if unknown
    */
-  private static EtcdServer.Admission admission(long maxFileDescriptors) {
-    long max = maxFileDescriptors < 0 ? Long.MAX_VALUE : maxFileDescriptors / 2;
+  private static EtcdServer.Admission admission(long maxFileDescriptors, int ports) {
+    long max = maxFileDescriptors < 0 ? Long.MAX_VALUE : maxFileDescriptors / 2 / ports;
     String reason =
         "etcdClientPort has %d connections, half of the limit for open files (ulimit -n)"
             .formatted(max);
@@ -165,8 +200,8 @@ final class EtcdPort implements AutoCloseable {
   private static EtcdOptions options(ServerConfig.Etcd config) {
     EtcdOptions defaults = EtcdOptions.DEFAULT;
     return new EtcdOptions(
-        defaults.keyspace(),
-        defaults.maxRequestBytes(),
+        config.requestLimits(),
+        config.maxRequestBytes(),
         config.maxStreams(),
         config.maxWatchers(),
         Math.min(MAX_BYTES, HeapShares.OF_THIS_JVM.etcdPortBytes()),
@@ -176,9 +211,9 @@ final class EtcdPort implements AutoCloseable {
   }
 
   /** See {@link EtcdServer#openMetricsPort}. */
-  HttpPort openMetricsPort(ServerBootstrap sockets, InetSocketAddress address)
+  HttpPort openMetricsPort(ServerBootstrap sockets, InetSocketAddress address, boolean usesTls)
       throws BindException {
-    return server.openMetricsPort(sockets, address);
+    return server.openMetricsPort(sockets, address, usesTls ? tls : null);
   }
 
   long watcherCount() {
@@ -200,6 +235,9 @@ final class EtcdPort implements AutoCloseable {
   }
 
   private void shutDown() {
+    if (words != null) {
+      words.close();
+    }
     eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 }

@@ -1,11 +1,13 @@
 package conclave.server;
 
+import conclave.consensus.Membership;
 import conclave.consensus.members.MemberProcedure;
 import conclave.consensus.members.MemberStep;
 import conclave.etcd.host.EtcdHost;
 import conclave.etcd.host.MemberChange;
 import conclave.etcd.host.MemberChange.Refused;
 import conclave.etcd.host.MemberChange.Result;
+import conclave.keyspace.KeyspaceService;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;
@@ -15,6 +17,7 @@ import conclave.server.loop.OwnSession;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +39,11 @@ final class EtcdReconfig implements EtcdHost.Members {
   private final ReplicaLoop replica;
   private final SharedTree tree;
   private final ServerStatus status;
+  private final KeyspaceService keys;
+  private volatile boolean isPromoting;
 
-  EtcdReconfig(ReplicaLoop replica, SharedTree tree, ServerStatus status) {
+  EtcdReconfig(ReplicaLoop replica, SharedTree tree, ServerStatus status, KeyspaceService keys) {
+    this.keys = keys;
     this.replica = replica;
     this.tree = tree;
     this.status = status;
@@ -53,13 +59,76 @@ final class EtcdReconfig implements EtcdHost.Members {
       return CompletableFuture.completedStage(
           new Refused("this leader has leaderServes=no: send the command to another member"));
     }
-    EtcdMemberCall call = EtcdMemberCall.of(change, current, this::hasAdvertised);
+    String scheme = status.config().ensemble().security().sslQuorum() ? "https://" : "http://";
+    if (current.hasOnePeerPort()
+        && !peerUrls(change).stream().allMatch(url -> url.strip().startsWith(scheme))) {
+      return CompletableFuture.completedStage(
+          new Refused("use " + scheme + " in the peer URL, as the other members do"));
+    }
+    // A quorum of two needs the new member, which can't start before it has been added.
+    boolean awaitsVote =
+        change instanceof MemberChange.Add add
+            && !add.isLearner()
+            && current.hasOnePeerPort()
+            && new Membership(current).voters().size() == 1;
+    EtcdMemberCall call =
+        EtcdMemberCall.of(
+            awaitsVote && change instanceof MemberChange.Add add
+                ? new MemberChange.Add(add.peerUrls(), true)
+                : change,
+            current,
+            this::hasAdvertised);
     if (!(call instanceof EtcdMemberCall.Planned planned)) {
       return CompletableFuture.completedStage(((EtcdMemberCall.Impossible) call).refusal());
     }
-    Run run = new Run(planned, user);
-    run.attempt();
-    return run.result;
+    CompletionStage<?> marked =
+        change instanceof MemberChange.Add
+            ? awaitVote(planned.id(), awaitsVote)
+            : CompletableFuture.completedStage(null);
+    return marked.thenCompose(
+        done -> {
+          Run run = new Run(planned, user);
+          run.attempt();
+          return run.result;
+        });
+  }
+
+  private static List<String> peerUrls(MemberChange change) {
+    if (change instanceof MemberChange.Add add) {
+      return add.peerUrls();
+    }
+    return change instanceof MemberChange.Update update ? update.peerUrls() : List.of();
+  }
+
+  @Override
+  public boolean needRoot() {
+    return status.config().ports().etcd().member() == null;
+  }
+
+  private CompletionStage<?> awaitVote(long id, boolean awaits) {
+    return awaits == Advertisement.awaitsVote(tree.keyspace(), id)
+        ? CompletableFuture.completedStage(null)
+        : keys.execute(Advertisement.awaitVote(keys.status().cluster(), id, awaits));
+  }
+
+  /** Lets a leader promote an observer that was added as a voter. To be called regularly. */
+  void promoteAwaitedVoter() {
+    MembershipText current = status.changeableMembers();
+    if (current == null || isPromoting || replica.leaderFigures() == null) {
+      return;
+    }
+    for (EnsembleMember member : current.members().values()) {
+      long id = member.serverId();
+      if (Advertisement.awaitsVote(tree.keyspace(), id) && isInSync(id) && member.observer()) {
+        isPromoting = true;
+        change(new MemberChange.Promote(id), "")
+            .whenComplete((result, failure) -> isPromoting = false);
+        return;
+      }
+      if (!member.observer()) {
+        awaitVote(id, false);
+      }
+    }
   }
 
   /** One call. It continues if its client disconnects. */
@@ -86,7 +155,10 @@ final class EtcdReconfig implements EtcdHost.Members {
       Request.Reconfig request = change.request(current);
       if (!request.equals(logged)) {
         logged = request;
-        LOG.info("etcd's user {} changes the members: {}", user, request);
+        LOG.info(
+            "{} changes the members: {}",
+            user.isEmpty() ? "etcd's API" : "etcd's user " + user,
+            request);
       }
       OwnSession.execute(replica, request).thenAccept(error -> answered(change, error));
     }

@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class EtcdSecurity {
   private EtcdSecurity() {}
 
-  static PortSecurity of(
-      ServerConfig.Security settings, Identities identities, @Nullable AuditLog log) {
+  static PortSecurity of(ServerConfig config, Identities identities, @Nullable AuditLog log) {
+    ServerConfig.Security settings = config.security();
+    boolean namesUsers = config.ports().etcd().certificateUsers();
     return new PortSecurity(
         settings.protection().keys(),
-        certificate -> userOf(settings, identities, certificate),
+        certificate -> namesUsers ? userOf(settings, identities, certificate) : "",
         log == null ? null : new Lines(log));
   }
 

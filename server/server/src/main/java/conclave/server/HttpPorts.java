@@ -6,6 +6,7 @@ import conclave.http.Routes;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
+import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
 import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminCommands;
@@ -63,11 +64,10 @@ final class HttpPorts implements AutoCloseable {
   }
 
   /** Opens the port for etcd's probes and metrics. */
-  void openEtcdMetrics(ServerConfig.Listener listener, IoLoops loops, EtcdPort etcd)
-      throws IOException {
-    InetSocketAddress address = OwnAddresses.await(listener);
+  void openEtcdMetrics(EtcdListener listener, IoLoops loops, EtcdPort etcd) throws IOException {
+    InetSocketAddress address = OwnAddresses.await(listener.address());
     try {
-      HttpPort port = etcd.openMetricsPort(loops.newBootstrap(), address);
+      HttpPort port = etcd.openMetricsPort(loops.newBootstrap(), address, listener.tls());
       closers.push(port::close);
       etcdMetricsPort = port.address().getPort();
     } catch (BindException e) {

@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.keyspace.Limits;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.MemoryBudget;
 import conclave.server.admin.AuditLog;
@@ -136,6 +137,8 @@ final class PartFactory {
     long historyBytes = historyBytes();
     return new QuorumNetwork(
         changing == null ? settings : settings.withMembers(changing.members()),
+        config.ports().etcd().member(),
+        () -> tree.lastAppliedZxid() > 0,
         replicaLoop,
         new QuorumNetwork.Parts(
             changing,
@@ -154,7 +157,14 @@ final class PartFactory {
         config.ports().observerMasterPort() > 0
             ? config.ensemble().sockets().observerMasterSizeLimitBytes()
             : commitLogBytes;
-    return Math.max(windowBytes + commitLogBytes, 2L * config.limits().maxRecordBytes());
+    return Math.max(windowBytes + commitLogBytes, 2L * maxEntryBytes(config));
+  }
+
+  /** The longest transaction that this server's settings allow. */
+  private static int maxEntryBytes(ServerConfig config) {
+    Limits keys = config.ports().etcd().requestLimits();
+    return Math.max(
+        config.limits().maxRecordBytes(), keys.allowsLargeChanges() ? keys.txnBytes() : 0);
   }
 
   ReplicaLoop.Parts replicaParts(
@@ -249,12 +259,12 @@ final class PartFactory {
         config.ports().etcd().quotaBytes(),
         limits.growth().treeBytes(),
         () -> Math.min(stateBytes, memory.stateLimitBytes()),
-        config.ports().etcd().retention());
+        config.ports().etcd().retention(),
+        config.ports().etcd().requestLimits());
   }
 
   static StorageOptions storageOptions(ServerConfig config) {
     ServerConfig.Directories directories = config.directories();
-    ServerConfig.Limits limits = config.limits();
     return new StorageOptions(
         directories.dataDir(),
         directories.dataLogDir(),
@@ -263,7 +273,7 @@ final class PartFactory {
         config.snapshots().trustEmpty(),
         config.storage().forceSync(),
         config.storage().preAllocKiB() * 1024,
-        limits.maxRecordBytes(),
+        maxEntryBytes(config),
         Compression.valueOf(config.snapshots().compression().name()),
         config.storage().digestEnabled(),
         config.snapshots().serializeLastProcessedZxid());

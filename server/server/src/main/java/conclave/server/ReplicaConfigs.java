@@ -4,7 +4,6 @@ import conclave.consensus.ElectionSettings;
 import conclave.consensus.LeaderSettings;
 import conclave.consensus.Membership;
 import conclave.protocol.EnsembleMember;
-import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaConfig;
@@ -12,7 +11,6 @@ import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.LogOptions;
 import conclave.storage.recovery.Member;
-import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -90,32 +88,10 @@ final class ReplicaConfigs {
 
   static MembershipText membership(ServerConfig.Ensemble ensemble) {
     TreeMap<Long, EnsembleMember> members = new TreeMap<>();
-    ensemble
-        .servers()
-        .forEach(
-            (id, server) ->
-                members.put(
-                    id,
-                    new EnsembleMember(
-                        id, addresses(server), server.observer(), hostPort(server.client()))));
+    ensemble.servers().forEach((id, server) -> members.put(id, server.toMember()));
     TreeMap<Long, Long> groups = new TreeMap<>();
     ensemble.groups().forEach((group, ids) -> ids.forEach(id -> groups.put(id, group)));
     return new MembershipText(0, members, groups, new TreeMap<>(ensemble.weights()));
-  }
-
-  private static List<EnsembleMember.Address> addresses(ServerConfig.EnsembleServer server) {
-    return server.addresses().stream()
-        .map(at -> new EnsembleMember.Address(at.host(), at.quorumPort(), at.electionPort()))
-        .toList();
-  }
-
-  private static @Nullable HostPort hostPort(ServerConfig.@Nullable Listener client) {
-    if (client == null) {
-      return null;
-    }
-    // ZooKeeper's notation for a missing address.
-    String host = client.host();
-    return new HostPort(host == null ? "0.0.0.0" : host, client.port());
   }
 
   static LogOptions logOptions(ServerConfig.Storage storage) {

@@ -23,7 +23,7 @@ record ServerExposure(ServerStatus status, SharedTree tree, Supplier<ServerFacts
     boolean usesClientTls =
         config.ports().secureClient() != null
             || config.clientTls().portUnification()
-            || config.ports().etcd().tls();
+            || config.ports().etcd().usesTls();
     ServerConfig.QuorumSecurity members = config.ensemble().security();
     boolean sharesAuthority =
         usesClientTls

@@ -101,7 +101,8 @@ final class ServerHealth implements Health {
   }
 
   private @Nullable String whyNotServing() {
-    if (view.clientPort() < 0 && view.secureClientPort() < 0) {
+    boolean isForKeys = view.config().ports().etcd().member() != null;
+    if (view.clientPort() < 0 && view.secureClientPort() < 0 && !isForKeys) {
       return "the client port isn't open yet";
     }
     if (view.unsyncedAgeMs() >= syncLimitMs()) {

@@ -116,9 +116,17 @@ public final class ServerProcess implements FatalErrorHandler {
   static Optional<String> openEnsemblePorts(ServerConfig config) {
     ServerConfig.Ensemble ensemble = config.ensemble();
     ServerConfig.QuorumSecurity security = ensemble.security();
-    boolean isTlsRequired = security.sslQuorum() && !security.tls().portUnification();
+    boolean isTlsRequired =
+        security.sslQuorum()
+            && !security.tls().portUnification()
+            && security.tls().clientAuth() == ServerConfig.ClientAuth.NEED;
     if (!ensemble.isDistributed() || isTlsRequired || security.serverRequiresSasl()) {
       return Optional.empty();
+    }
+    if (config.ports().etcd().member() != null) {
+      return Optional.of(
+          "Any host that reaches the peer port can join the ensemble, and read and change all data. "
+              + "Protect it with a firewall, or with https:// and --peer-trusted-ca-file.");
     }
     ServerConfig.EnsembleServer self = ensemble.servers().get(config.directories().serverId());
     SortedSet<Integer> ports = new TreeSet<>();

@@ -1,5 +1,6 @@
 package conclave.admin;
 
+import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
@@ -10,6 +11,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,24 @@ public record EnsembleProbe(
 
   public EnsembleProbe(boolean commits, long serverId, @Nullable MembershipText config) {
     this(commits, serverId, config, false);
+  }
+
+  /** Probes a server that serves. Its port for etcd has no sessions, but has named the members. */
+  static EnsembleProbe of(MemberStatus server, ClientOptions options, int timeoutMs) {
+    EnsembleProbe known = server.identity().probe();
+    return known == null ? ask(server.address(), options, timeoutMs) : known;
+  }
+
+  /** Returns the members if the first listed server that answers does so on its port for etcd. */
+  public static Optional<MembershipText> membersAtEtcdPort(Target target, int timeoutMs) {
+    return Queries.first(
+            target.listed(),
+            at ->
+                Optional.of(
+                        MemberStatus.ask(at.host(), at.port(), target.options().tls(), timeoutMs))
+                    .filter(status -> status.problem() == null || status.refusesWrites()))
+        .map(status -> status.identity().probe())
+        .map(EnsembleProbe::config);
   }
 
   /** Opens a session with exactly this server, reads the configuration and closes the session. */

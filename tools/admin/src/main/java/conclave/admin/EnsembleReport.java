@@ -90,9 +90,7 @@ public record EnsembleReport(
   /** Opens a short session with the leader, or else with a follower. Blocks. */
   public static EnsembleProbe probe(List<MemberStatus> all, ClientOptions options, int timeoutMs) {
     MemberStatus member = toProbe(all);
-    return member == null
-        ? EnsembleProbe.NOTHING
-        : EnsembleProbe.ask(member.address(), options, timeoutMs);
+    return member == null ? EnsembleProbe.NOTHING : EnsembleProbe.of(member, options, timeoutMs);
   }
 
   /** Returns a report from four-letter words alone. */

@@ -27,6 +27,10 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
       return Optional.empty();
     }
     Optional<String> refusal = request();
+    if (refusal.isPresent() && !before.serving().containsKey(id)) {
+      return Optional.of(
+          "Server %d is down, or can't be reached from here. %s".formatted(id, refusal.get()));
+    }
     long beganNanos = System.nanoTime();
     while (refusal.isEmpty()) {
       boolean hasHandOverEnded = System.nanoTime() - beganNanos > MAX_HAND_OVER.toNanos();

@@ -1,5 +1,7 @@
 package conclave.admin;
 
+import conclave.protocol.MalformedRecordException;
+import conclave.protocol.MembershipText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param openPorts a clause for each port that is open although others need a login
  * @param attachedBackups null unless the server is a leader that reports them
  * @param leaderId null unless the server is a serving follower that reports it
+ * @param probe what a session would show; null unless a port for etcd has answered
  */
 public record MemberIdentity(
     @Nullable String ensembleId,
@@ -31,7 +34,8 @@ public record MemberIdentity(
     boolean awaitsSyncLimit,
     List<String> openPorts,
     @Nullable Integer attachedBackups,
-    @Nullable Long leaderId) {
+    @Nullable Long leaderId,
+    @Nullable EnsembleProbe probe) {
   static final MemberIdentity UNKNOWN = parse("");
 
   static MemberIdentity parse(String answer) {
@@ -58,7 +62,23 @@ public record MemberIdentity(
             .filter(id -> id.matches("\\d{1,18}"))
             .map(Long::valueOf)
             .findFirst()
-            .orElse(null));
+            .orElse(null),
+        probe(answer));
+  }
+
+  private static @Nullable EnsembleProbe probe(String answer) {
+    String id = value(answer, "Own id: ");
+    if (id == null) {
+      return null;
+    }
+    try {
+      return new EnsembleProbe(
+          true,
+          Long.parseLong(id),
+          MembershipText.parse(String.join("\n", values(answer, "Member: "))));
+    } catch (NumberFormatException | MalformedRecordException e) {
+      return null;
+    }
   }
 
   private static @Nullable String value(String answer, String key) {

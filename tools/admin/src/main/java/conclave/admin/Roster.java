@@ -71,7 +71,7 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
           at,
           status,
           status.problem() == null
-              ? EnsembleProbe.ask(status.address(), options, timeoutMs)
+              ? EnsembleProbe.of(status, options, timeoutMs)
               : EnsembleProbe.NOTHING);
     }
 

@@ -11,6 +11,7 @@ enum CommandGroups {
   SERVERS(
       "Run servers",
       "server",
+      "etcd",
       "container",
       "ensemble",
       "status",

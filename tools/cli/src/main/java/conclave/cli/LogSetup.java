@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
   static final String LEVEL_PROPERTY = "conclave.log.level";
+  private static final String FORMAT_PROPERTY = "conclave.log.format";
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
@@ -45,9 +46,15 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
+  /** Chooses level and format, unless their variables do. Call it before the first logger. */
+  static void choose(String level, boolean isJson) {
+    System.setProperty(LEVEL_PROPERTY, level);
+    System.setProperty(FORMAT_PROPERTY, isJson ? "json" : "text");
+  }
+
   /** Whether each event is logged as a JSON object. */
   static boolean isJson() {
-    return option("CONCLAVE_LOG_FORMAT", "conclave.log.format").equalsIgnoreCase("json");
+    return option("CONCLAVE_LOG_FORMAT", FORMAT_PROPERTY).equalsIgnoreCase("json");
   }
 
   private static String option(String variable, String property) {

@@ -100,6 +100,9 @@ public final class Main {
     if (first.equals("server") && isPlain(rest)) {
       return server(rest);
     }
+    if (first.equals("etcd")) {
+      return withoutParser(new EtcdCommand(rest));
+    }
     if (first.equals("container") && rest.length == 0) {
       return withoutParser(new ContainerCommand());
     }
@@ -270,6 +273,7 @@ public final class Main {
   private static Map<String, Supplier<Object>> commands() {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
     commands.put("server", ServerCommand::new);
+    commands.put("etcd", EtcdCommand::new);
     commands.put("container", ContainerCommand::new);
     commands.put("ensemble", EnsembleCommand::new);
     commands.put("init", InitCommand::new);

@@ -12,6 +12,8 @@ import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
+import conclave.server.config.EtcdListener;
+import conclave.server.config.EtcdMember;
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
@@ -286,8 +288,7 @@ final class ServerCommand implements Callable<Integer> {
     if (secure != null) {
       line(banner, "TLS", place(secure, server.secureClientPort()));
     }
-    ServerConfig.Listener etcd = config.ports().etcd().port();
-    if (etcd != null) {
+    for (EtcdListener etcd : config.ports().etcd().listeners()) {
       line(banner, "etcd", place(etcd, server.etcdClientPort()));
     }
     addOtherPorts(banner, config, server);
@@ -323,7 +324,10 @@ final class ServerCommand implements Callable<Integer> {
       StringBuilder banner, ServerConfig config, ConclaveServer server) {
     ServerConfig.Ensemble ensemble = config.ensemble();
     ServerConfig.EnsembleServer self = ensemble.servers().get(config.directories().serverId());
-    if (ensemble.isDistributed() && self != null) {
+    EtcdMember member = config.ports().etcd().member();
+    if (member != null && !member.peerListeners().isEmpty()) {
+      member.peerListeners().forEach(at -> addPort(banner, "members", at.host(), at.port()));
+    } else if (ensemble.isDistributed() && self != null) {
       for (ServerConfig.QuorumAddress at : self.addresses()) {
         String host = ensemble.sockets().listenOnAllIps() ? null : at.host();
         line(banner, "members", place(host, at.quorumPort()) + " and " + at.electionPort());
@@ -332,12 +336,9 @@ final class ServerCommand implements Callable<Integer> {
     }
     addPort(banner, "admin", config.adminServer().address(), server.adminPort());
     addPort(banner, "metrics", config.metrics().httpHost(), server.metricsPort());
-    ServerConfig.Listener etcdMetrics = config.ports().etcd().metricsPort();
-    addPort(
-        banner,
-        "metrics",
-        etcdMetrics == null ? null : etcdMetrics.host(),
-        server.etcdMetricsPort());
+    for (EtcdListener metrics : config.ports().etcd().metricsListeners()) {
+      line(banner, "metrics", place(metrics, server.etcdMetricsPort()));
+    }
     addPort(banner, "JMX", null, Integer.getInteger("com.sun.management.jmxremote.port", -1));
   }
 
@@ -367,6 +368,11 @@ final class ServerCommand implements Callable<Integer> {
     return slash > 0 && path.contains(":" + called.substring(0, slash) + ":")
         ? called.substring(slash + 1)
         : called;
+  }
+
+  private static String place(EtcdListener listener, int chosenPort) {
+    int port = listener.address().port();
+    return place(listener.address(), port == 0 ? chosenPort : port);
   }
 
   private static String place(ServerConfig.Listener listener, int port) {

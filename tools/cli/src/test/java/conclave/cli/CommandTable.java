@@ -22,7 +22,7 @@ final class CommandTable {
   static final Map<String, Set<Trait>> ROWS = new LinkedHashMap<>();
 
   static {
-    add("server, container, ensemble, simulate, bench, completion, generate-pages");
+    add("server, etcd, container, ensemble, simulate, bench, completion, generate-pages");
     add("log chop, log recover, backup reindex");
     add("history, log dump, log verify, backup list, backup verify", REPORTS);
     add("snapshot dump, snapshot summary, snapshot compare, snapshot verify", REPORTS);

@@ -2,6 +2,8 @@ package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.launch.LaunchException;
+import conclave.launch.etcd.EtcdStart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,9 +183,13 @@ class DocumentationTest {
   /** Parses a command without running it. Returns the error, or null if the arguments are valid. */
   private static String problem(CommandLine root, List<String> words) {
     try {
-      root.parseArgs(words.toArray(String[]::new));
+      if (words.get(0).equals("etcd")) {
+        new EtcdStart(words.subList(1, words.size()), Map.of(), Map.of());
+      } else {
+        root.parseArgs(words.toArray(String[]::new));
+      }
       return null;
-    } catch (CommandLine.ParameterException e) {
+    } catch (CommandLine.ParameterException | LaunchException e) {
       return e.getMessage();
     }
   }

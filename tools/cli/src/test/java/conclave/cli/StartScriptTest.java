@@ -218,6 +218,25 @@ class StartScriptTest {
   }
 
   @Test
+  void aMisspeltCollectorIsReported() throws Exception {
+    assertThat(call(Map.of("JVMFLAGS", "-Xmx1g -XX:+UseZgc"), "server").said())
+        .contains("Ignoring -XX:+UseZgc", "Using G1");
+  }
+
+  @Test
+  void aLinkNamedEtcdRunsThatCommandWithAServersFlags() throws Exception {
+    Path link = Files.createSymbolicLink(home.resolve("etcd"), home.resolve("bin/conclave"));
+    ProcessBuilder command = new ProcessBuilder(link.toString(), "--name", "a");
+    command
+        .environment()
+        .putAll(Map.of("JAVA_HOME", "" + home.resolve("jdk"), "CONCLAVE_ARCHIVE", "off"));
+
+    assertThat(command.start().inputReader().lines())
+        .contains("-XX:+ExitOnOutOfMemoryError")
+        .endsWith("conclave.cli.Main", "etcd", "--name", "a");
+  }
+
+  @Test
   void theRehearsalsProfilesDoNotDelayTheOptimizingCompiler() throws Exception {
     archive(25, Map.of());
 

@@ -8,6 +8,7 @@ import conclave.keyspace.ImportStep;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Lease;
 import conclave.keyspace.LeaseExpiry;
+import conclave.keyspace.Limits;
 import conclave.keyspace.Request;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
@@ -43,6 +44,7 @@ public final class KeyOrder {
   private final ReplicaState replica;
   private final KeyCalls keyCalls;
   private final IntPredicate allHave;
+  private final boolean isForKeys;
   private final Orderer orderer;
   private final LeaseExpiry expiry;
   private long nextTickMs;
@@ -64,8 +66,15 @@ public final class KeyOrder {
 
   /**
    * @param allHave whether all members have one of the {@link QuorumFeatures}
+   * @param isForKeys whether the ensemble was started as etcd, so that no member lacks keys
    */
-  public KeyOrder(ReplicaState replica, KeyCalls keyCalls, IntPredicate allHave, Orderer orderer) {
+  public KeyOrder(
+      ReplicaState replica,
+      KeyCalls keyCalls,
+      IntPredicate allHave,
+      boolean isForKeys,
+      Orderer orderer) {
+    this.isForKeys = isForKeys;
     this.replica = replica;
     this.keyCalls = keyCalls;
     this.allHave = allHave;
@@ -146,11 +155,15 @@ public final class KeyOrder {
   private LoggedTxn prepare(
       Request request, Caller caller, KeyCalls.@Nullable Pending own, long zxid) {
     // An advertisement can arrive after a restore has removed the keys. It must not create them.
-    boolean isOutdated = request.plain() instanceof Request.Advertise && !keys().areUsed();
+    boolean isOutdated =
+        request.plain() instanceof Request.Advertise && !keys().areUsed() && !isForKeys;
     if (isOutdated || !isSupported(request)) {
       return refusal(caller, zxid);
     }
-    ReplicatedKeys.Prepared prepared = keys().prepare(request, caller, zxid, replica.wallMs());
+    boolean mayBeLarge = keys().allowsLargeChanges() && allHave.test(QuorumFeatures.LARGE_CHANGES);
+    Limits limits = mayBeLarge ? keys().largeLimits() : keys().limits();
+    ReplicatedKeys.Prepared prepared =
+        keys().prepare(request, limits, caller, zxid, replica.wallMs());
     if (isHistoryTooLarge()) {
       nextTickMs = Math.min(nextTickMs, replica.nowMs());
     }

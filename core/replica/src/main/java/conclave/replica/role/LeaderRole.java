@@ -624,7 +624,14 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       context.pause.abort("this server leads, and has leaderServes=no");
     }
     context.sessions.monitorAll(context.state().sessions());
-    keys = new KeyOrder(context, context.keyCalls, leading::allHave, this::order);
+    boolean isForKeys = context.memberships.current().config().hasOnePeerPort();
+    keys =
+        new KeyOrder(
+            context,
+            context.keyCalls,
+            isForKeys ? feature -> true : this::allHave,
+            isForKeys,
+            this::order);
     expiry = new LeaderExpiry(context, contact, reports, keys, this::orderOwn);
     contact.begin();
     context.configuration(context.memberships.current().text());
@@ -741,6 +748,7 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       leading.flush(context.nowMs());
     }
     if (announcedFor != context.memberships.electorate()) {
+      figures.learners(leading.learners());
       announce();
     }
     // Learners first: their acknowledgements take longest.
@@ -780,5 +788,12 @@ final class LeaderRole extends ServingRole implements LeaderPort {
       tasks.removeFirst();
       head.action().run();
     }
+  }
+
+  /** Large changes must continue while a member is down. */
+  private boolean allHave(int feature) {
+    return feature == QuorumFeatures.LARGE_CHANGES
+        ? context.announcements.allMembersHave(feature)
+        : leading.allHave(feature);
   }
 }

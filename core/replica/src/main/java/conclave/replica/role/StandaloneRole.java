@@ -82,7 +82,7 @@ final class StandaloneRole extends Role {
   }
 
   private KeyOrder newKeys() {
-    return new KeyOrder(context, context.keyCalls, feature -> true, this::order);
+    return new KeyOrder(context, context.keyCalls, feature -> true, false, this::order);
   }
 
   @Override

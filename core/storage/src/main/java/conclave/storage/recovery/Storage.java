@@ -405,7 +405,7 @@ public final class Storage implements AutoCloseable {
       throws IOException {
     Path path = snapshotDirectory.resolve("conclave.received" + link + FileNames.UNFINISHED_SUFFIX);
     return new ReceivedSnapshot(
-        SnapshotIntake.beginAt(disk, path), zxid, config, notices, options.maxEntryBytes());
+        SnapshotIntake.beginAt(disk, path), zxid, config, notices, options.maxItemBytes());
   }
 
   /** What a member of an ensemble knows to be committed. */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyLoader {
   private final Disk disk;
   private final Path directory;
-  private final int maxEntryBytes;
+  private final int maxItemBytes;
   private final StateMachine state;
   private final long snapshotZxid;
   private final List<String> warnings;
@@ -47,7 +47,7 @@ final class KeyLoader {
   KeyLoader(Disk disk, StorageOptions options, StateMachine state, List<String> warnings) {
     this.disk = disk;
     this.directory = options.snapshotDirectory();
-    this.maxEntryBytes = options.maxEntryBytes();
+    this.maxItemBytes = options.maxItemBytes();
     this.state = state;
     this.snapshotZxid = state.lastAppliedZxid();
     this.warnings = warnings;
@@ -104,7 +104,7 @@ final class KeyLoader {
 
   private boolean load(Path path, long zxid) {
     try {
-      state.keys().restore(KeyFiles.read(disk, path, zxid, maxEntryBytes), zxid);
+      state.keys().restore(KeyFiles.read(disk, path, zxid, maxItemBytes), zxid);
       loaded = path;
       loadedZxid = zxid;
       return true;

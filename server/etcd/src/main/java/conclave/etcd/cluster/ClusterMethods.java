@@ -66,7 +66,7 @@ public final class ClusterMethods {
   }
 
   private void change(Keyspace keyspace, MemberChange change, ReplyStream replies) {
-    if (!keyspace.auth().isEnabled()) {
+    if (!keyspace.auth().isEnabled() && host.members().needRoot()) {
       replies.end(
           GrpcStatus.failedPrecondition(
               "changes of members need the user root, because they also affect ZooKeeper's clients: run \"etcdctl auth enable\", or use \"conclave member\""));

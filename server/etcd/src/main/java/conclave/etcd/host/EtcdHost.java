@@ -5,11 +5,13 @@ import conclave.replica.admission.Admission;
 import conclave.replica.admission.ConnectionThrottle;
 import conclave.replica.admission.ServerLimits;
 import conclave.state.ClientQuota;
+import io.netty.channel.ChannelHandler;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the port needs of its server beside the keys. Any thread may call it; nothing blocks.
@@ -18,6 +20,7 @@ import java.util.function.Supplier;
  * @param admission has the tenants of all ports
  * @param quotas returns the current quotas for clients
  * @param maxRequestBytes limits the large changes in progress
+ * @param words creates the handler for four-letter words; null if the port answers none
  */
 public record EtcdHost(
     Consumer<PrometheusText> metrics,
@@ -25,7 +28,20 @@ public record EtcdHost(
     Admission admission,
     Supplier<Map<String, ClientQuota>> quotas,
     long maxRequestBytes,
-    PortSecurity security) {
+    PortSecurity security,
+    @Nullable Supplier<ChannelHandler> words) {
+
+  /** A server whose port answers no four-letter words. */
+  public EtcdHost(
+      Consumer<PrometheusText> metrics,
+      Members members,
+      Admission admission,
+      Supplier<Map<String, ClientQuota>> quotas,
+      long maxRequestBytes,
+      PortSecurity security) {
+    this(metrics, members, admission, quotas, maxRequestBytes, security, null);
+  }
+
   /** A server without metrics and quotas, whose members are fixed. */
   public static EtcdHost none() {
     return new EtcdHost(
@@ -44,8 +60,13 @@ public record EtcdHost(
      * Completes when this server's list of members shows the change, or fails with an {@link
      * conclave.keyspace.UnavailableException}.
      *
-     * @param user has the role root
+     * @param user has the role root, if users are enabled
      */
     CompletionStage<MemberChange.Result> change(MemberChange change, String user);
+
+    /** Whether changes are refused while users are disabled, unlike in etcd. */
+    default boolean needRoot() {
+      return true;
+    }
   }
 }

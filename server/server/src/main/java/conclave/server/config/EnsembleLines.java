@@ -37,11 +37,12 @@ final class EnsembleLines {
     }
   }
 
-  static EnsembleLines read(SettingLookup options, boolean multiAddressEnabled) {
+  /** The settings that decide which lines are valid. */
+  record Rules(boolean multiAddressEnabled, boolean hasOnePeerPort) {}
+
+  static EnsembleLines read(SettingLookup options, Rules rules) {
     EnsembleLines lines = new EnsembleLines();
-    options
-        .inFileStarting("server.")
-        .forEach((id, line) -> lines.server(id, line, multiAddressEnabled));
+    options.inFileStarting("server.").forEach((id, line) -> lines.server(id, line, rules));
     Map<Long, Long> groupOfServer = new HashMap<>();
     options.inFileStarting("group").forEach((id, line) -> lines.group(id, line, groupOfServer));
     options.inFileStarting("weight").forEach(lines::weight);
@@ -49,27 +50,26 @@ final class EnsembleLines {
     return lines;
   }
 
-  private void server(String idText, Setting line, boolean multiAddressEnabled) {
+  private void server(String idText, Setting line, Rules rules) {
     Long id = number(idText);
     if (id == null) {
       line.refuse("use server.N with a number N");
       return;
     }
     try {
-      servers.put(id, parseServer(id, line.text(""), multiAddressEnabled));
+      servers.put(id, parseServer(id, line.text(""), rules));
     } catch (Malformed e) {
       line.refuse(String.valueOf(e.getMessage()));
     }
   }
 
-  private static EnsembleServer parseServer(long id, String text, boolean multiAddressEnabled)
-      throws Malformed {
+  private static EnsembleServer parseServer(long id, String text, Rules rules) throws Malformed {
     List<String> halves = splitDroppingEmptyTail(text, ';');
     if (halves.isEmpty() || halves.size() > 2) {
       throw new Malformed(SERVER_FORM);
     }
     List<String> addressTexts = splitDroppingEmptyTail(halves.get(0), '|');
-    if (addressTexts.size() > 1 && !multiAddressEnabled) {
+    if (addressTexts.size() > 1 && !rules.multiAddressEnabled()) {
       throw new Malformed("several addresses require multiAddress.enabled=true");
     }
     List<QuorumAddress> addresses = new ArrayList<>();
@@ -81,8 +81,10 @@ final class EnsembleLines {
       }
       QuorumAddress address =
           new QuorumAddress(parts.get(0), port(parts.get(1)), port(parts.get(2)));
-      if (address.quorumPort() == address.electionPort()) {
-        throw new Malformed("the quorum port and the election port must differ");
+      if (rules.hasOnePeerPort() != (address.quorumPort() == address.electionPort())) {
+        throw new Malformed(
+            "the quorum port and the election port must "
+                + (rules.hasOnePeerPort() ? "be equal with etcdName" : "differ"));
       }
       addresses.add(address);
       if (parts.size() == 4) {

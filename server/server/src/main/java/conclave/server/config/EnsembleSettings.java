@@ -34,13 +34,15 @@ final class EnsembleSettings {
     options.inFile("electionAlg").choice("3", Map.of("3", "3"), "use 3 (fast leader election)");
     boolean multiAddress = options.property("multiAddress.enabled").flag(false);
     Path dynamicFile = options.inFile("dynamicConfigFile").path();
-    EnsembleLines lines = EnsembleLines.read(options, multiAddress);
+    EnsembleLines.Rules rules =
+        new EnsembleLines.Rules(multiAddress, EtcdSettings.hasName(options));
+    EnsembleLines lines = EnsembleLines.read(options, rules);
     if (dynamicFile != null) {
       if (!lines.servers.isEmpty() || !lines.groups.isEmpty() || !lines.weights.isEmpty()) {
         options.problem(
             "with dynamicConfigFile, all server, group and weight lines belong in " + dynamicFile);
       }
-      lines = dynamicLines(dynamicFile, multiAddress);
+      lines = dynamicLines(dynamicFile, rules);
     }
     Directories directories =
         new Directories(
@@ -79,7 +81,7 @@ final class EnsembleSettings {
     return options.property("observer.syncEnabled").flag(inFile);
   }
 
-  private EnsembleLines dynamicLines(Path dynamicFile, boolean multiAddress) {
+  private EnsembleLines dynamicLines(Path dynamicFile, EnsembleLines.Rules rules) {
     String name = String.valueOf(dynamicFile.getFileName());
     String text;
     try {
@@ -92,7 +94,7 @@ final class EnsembleSettings {
     if (dynamic.inFile("version").isGiven()) {
       dynamic.inFile("version").refuse("remove it; the file's name contains the version");
     }
-    EnsembleLines lines = EnsembleLines.read(dynamic, multiAddress);
+    EnsembleLines lines = EnsembleLines.read(dynamic, rules);
     options.problems().addAll(dynamic.problems());
     options.warnings().addAll(dynamic.warnings());
     for (PropertiesText.Entry entry : dynamic.unknown()) {

@@ -38,6 +38,7 @@ public final class Environment {
   private final Map<String, Variable> settings = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
   private long defaultId = ZooCfg.NO_SERVER_ID;
+  private long id = ZooCfg.NO_SERVER_ID;
 
   /**
    * @param variables with the machine's name as {@code HOSTNAME}
@@ -131,7 +132,19 @@ public final class Environment {
     copy.warnings.addAll(warnings);
     copy.settings.putAll(settings);
     copy.defaultId = id;
+    copy.id = this.id;
     return copy;
+  }
+
+  /** Returns a copy with the id that the caller is about to write into {@code myid}. */
+  public Environment withId(long newId) {
+    Environment copy = withDefaultId(defaultId);
+    copy.id = newId;
+    return copy;
+  }
+
+  long id() {
+    return id;
   }
 
   long defaultId() {

@@ -19,7 +19,7 @@ final class PublicAuthorities {
 
   static List<String> warnings(Ports ports, Tls clients, Ensemble ensemble, AdminServer admin) {
     List<String> warnings = new ArrayList<>();
-    boolean isEtcdSecure = ports.etcd().port() != null && ports.etcd().tls();
+    boolean isEtcdSecure = ports.etcd().usesTls();
     if (ports.secureClient() != null || clients.portUnification() || isEtcdSecure) {
       add(warnings, clients, clients.clientAuth(), "ssl.", "as a client");
     }

@@ -1,13 +1,17 @@
 package conclave.server.config;
 
 import conclave.keyspace.Retention;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.HostPort;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +76,15 @@ public record ServerConfig(
             ensemble.sockets(),
             ensemble.security(),
             ensemble.oraclePath());
+    return with(others, warnings);
+  }
+
+  /** A copy with other warnings. */
+  public ServerConfig withWarnings(List<String> others) {
+    return with(ensemble, others);
+  }
+
+  private ServerConfig with(Ensemble others, List<String> otherWarnings) {
     return new ServerConfig(
         file,
         ports,
@@ -92,7 +105,7 @@ public record ServerConfig(
         metrics,
         others,
         extraProperties,
-        warnings);
+        otherWarnings);
   }
 
   /**
@@ -122,28 +135,37 @@ public record ServerConfig(
   /**
    * The API for clients of etcd.
    *
-   * @param port null for none
-   * @param metricsPort for probes and metrics, without TLS; null for none
-   * @param tls whether the port accepts only TLS
-   * @param advertisedUrl where clients reach the port; null to derive it
+   * @param port the first port for clients; null for none
+   * @param metricsListeners for probes and metrics
+   * @param tls whether {@code port} accepts only TLS
+   * @param advertisedUrl where clients reach this server, separated by commas; null to derive it
    * @param quotaBytes memory for the keys of the ensemble, while this server leads
    * @param maxStreams calls in progress on one connection
    * @param maxWatchers watchers of one connection
    * @param progressIntervalMs the time without events after which watchers are notified of progress
    * @param retention of the history, while this server leads
+   * @param certificateUsers whether a client's certificate names its user
+   * @param member null unless this server is started as etcd
    */
   public record Etcd(
       @Nullable Listener port,
-      @Nullable Listener metricsPort,
       boolean tls,
+      List<EtcdListener> otherListeners,
+      List<EtcdListener> metricsListeners,
       @Nullable String advertisedUrl,
       long quotaBytes,
       int maxStreams,
       int maxWatchers,
       int progressIntervalMs,
-      Retention retention) {
+      Retention retention,
+      int maxTxnOps,
+      int maxRequestBytes,
+      boolean certificateUsers,
+      @Nullable EtcdMember member) {
+    /** etcd's default. */
+    public static final int DEFAULT_REQUEST_BYTES = 1_572_864;
 
-    /** Without a port for probes and metrics. */
+    /** With one port, and the defaults of the other settings. */
     public Etcd(
         @Nullable Listener port,
         boolean tls,
@@ -162,6 +184,57 @@ public record ServerConfig(
           maxWatchers,
           progressIntervalMs,
           Retention.DEFAULT);
+    }
+
+    /** With one port of each kind, and etcd's limits for requests. */
+    public Etcd(
+        @Nullable Listener port,
+        @Nullable Listener metricsPort,
+        boolean tls,
+        @Nullable String advertisedUrl,
+        long quotaBytes,
+        int maxStreams,
+        int maxWatchers,
+        int progressIntervalMs,
+        Retention retention) {
+      this(
+          port,
+          tls,
+          List.of(),
+          metricsPort == null ? List.of() : List.of(new EtcdListener(metricsPort, false)),
+          advertisedUrl,
+          quotaBytes,
+          maxStreams,
+          maxWatchers,
+          progressIntervalMs,
+          retention,
+          conclave.keyspace.Limits.DEFAULT.operations(),
+          DEFAULT_REQUEST_BYTES,
+          true,
+          null);
+    }
+
+    /** All ports for clients. */
+    public List<EtcdListener> listeners() {
+      return port == null
+          ? List.of()
+          : Stream.concat(Stream.of(new EtcdListener(port, tls)), otherListeners.stream()).toList();
+    }
+
+    /** The first port for probes and metrics; null for none. */
+    public @Nullable Listener metricsPort() {
+      return metricsListeners.isEmpty() ? null : metricsListeners.get(0).address();
+    }
+
+    /** Whether a port for clients or for metrics has TLS. */
+    public boolean usesTls() {
+      return Stream.concat(listeners().stream(), metricsListeners.stream())
+          .anyMatch(EtcdListener::tls);
+    }
+
+    /** The limits for requests, without a quota. */
+    public conclave.keyspace.Limits requestLimits() {
+      return conclave.keyspace.Limits.forRequests(maxTxnOps, maxRequestBytes);
     }
   }
 
@@ -678,7 +751,21 @@ public record ServerConfig(
 
   /** One {@code server.N} line. */
   public record EnsembleServer(
-      long id, List<QuorumAddress> addresses, boolean observer, @Nullable Listener client) {}
+      long id, List<QuorumAddress> addresses, boolean observer, @Nullable Listener client) {
+
+    /** The same line as the protocols have it. */
+    public EnsembleMember toMember() {
+      return new EnsembleMember(
+          id,
+          addresses.stream()
+              .map(at -> new EnsembleMember.Address(at.host(), at.quorumPort(), at.electionPort()))
+              .toList(),
+          observer,
+          client == null
+              ? null
+              : new HostPort(Objects.requireNonNullElse(client.host(), "0.0.0.0"), client.port()));
+    }
+  }
 
   /** An address of a server for the other servers. */
   public record QuorumAddress(String host, int quorumPort, int electionPort) {}

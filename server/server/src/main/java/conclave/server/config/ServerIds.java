@@ -18,6 +18,9 @@ public final class ServerIds {
   /** Returns the id from the file, else from {@code CONCLAVE_MY_ID}, else by the host name. */
   static long find(
       long inFile, Collection<ServerConfig.EnsembleServer> servers, SettingLookup options) {
+    if (options.environment().id() != ZooCfg.NO_SERVER_ID) {
+      return options.environment().id();
+    }
     Map<String, String> variables = options.environment().variables();
     String given = variables.getOrDefault(Environment.MY_ID, "").strip();
     if (given.isEmpty()) {

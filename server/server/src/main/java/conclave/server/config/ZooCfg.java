@@ -291,7 +291,8 @@ public final class ZooCfg {
         options.problem("server." + serverId + ": unknown host " + host);
       }
     }
-    if (client == null && secure == null && options.problems().size() == before) {
+    boolean hasClients = client != null || secure != null || EtcdSettings.hasName(options);
+    if (!hasClients && options.problems().size() == before) {
       options.problem(
           "neither clientPort nor secureClientPort is set, so clients could not connect");
     }

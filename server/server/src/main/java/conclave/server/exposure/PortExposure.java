@@ -6,6 +6,8 @@ import static conclave.server.exposure.Finding.Level.WARNING;
 
 import conclave.protocol.HostPort;
 import conclave.server.config.ConsoleSettings;
+import conclave.server.config.EtcdListener;
+import conclave.server.config.EtcdMember;
 import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.ClientAuth;
@@ -51,13 +53,19 @@ final class PortExposure {
     ServerFacts.Bound bound = facts.bound();
     add("clientPort", host(ports.client()), bound.client(), plainClients());
     add("secureClientPort", host(ports.secureClient()), bound.secureClient(), secureClients());
-    add("etcdClientPort", host(ports.etcd().port()), bound.etcd(), etcd());
+    add("etcdClientPort", host(ports.etcd().port()), bound.etcd(), etcd(ports.etcd().tls()));
+    for (EtcdListener other : ports.etcd().otherListeners()) {
+      add("etcdClientUrls", other.address().host(), other.address().port(), etcd(other.tls()));
+    }
     addPortsForMembers();
     add("admin.serverPort", config.adminServer().address(), bound.admin(), adminServer());
     Listener console = ports.console().port();
     add("console.port", host(console), console == null ? -1 : console.port(), console());
     Access metrics = Access.closed("reads metrics");
-    add("etcdMetricsPort", host(ports.etcd().metricsPort()), bound.etcdMetrics(), metrics);
+    for (EtcdListener each : ports.etcd().metricsListeners()) {
+      int port = each.address().port() == 0 ? bound.etcdMetrics() : each.address().port();
+      add("etcdMetricsPort", each.address().host(), port, metrics);
+    }
     add("metricsProvider.httpPort", config.metrics().httpHost(), bound.metrics(), metrics);
     addJmx();
     return findings;
@@ -129,21 +137,23 @@ final class PortExposure {
     return protection.keys() || facts.hasEtcdUsers();
   }
 
-  private boolean etcdNeedsCertificate() {
-    return config.ports().etcd().tls() && needsOwnCertificate(config.clientTls());
+  private boolean etcdNeedsCertificate(boolean tls) {
+    return tls && needsOwnCertificate(config.clientTls());
   }
 
   boolean isEtcdOpen() {
-    return facts.bound().etcd() >= 0 && !checksEtcdUsers() && !etcdNeedsCertificate();
+    ServerConfig.Etcd etcd = config.ports().etcd();
+    boolean allHaveTls = etcd.tls() && etcd.otherListeners().stream().allMatch(EtcdListener::tls);
+    return facts.bound().etcd() >= 0 && !checksEtcdUsers() && !etcdNeedsCertificate(allHaveTls);
   }
 
-  private Access etcd() {
+  private Access etcd(boolean tls) {
     // Without a certificate, no client could enable the users while protect.keys is set.
     String cure =
-        config.ports().etcd().tls()
+        tls
             ? "set protect.keys=true, or run \"etcdctl auth enable\""
             : "add etcd's user root, and run \"etcdctl auth enable\"";
-    if (etcdNeedsCertificate()) {
+    if (etcdNeedsCertificate(tls)) {
       return checksEtcdUsers()
           ? NEEDS_CERTIFICATE
           : new Access(WARNING, "nothing, but every certificate controls all keys and users", cure);
@@ -151,7 +161,7 @@ final class PortExposure {
     if (!checksEtcdUsers()) {
       return new Access(EXPOSED, "reads and changes all keys and users of etcd", cure);
     }
-    return config.ports().etcd().tls()
+    return tls
         ? Access.closed("reads members and metrics; keys need a user")
         : new Access(
             WARNING, "reads members and metrics; passwords aren't encrypted", "set sslEtcd=true");
@@ -164,6 +174,11 @@ final class PortExposure {
       return;
     }
     Access access = members(ensemble.security());
+    EtcdMember member = config.ports().etcd().member();
+    if (member != null && !member.peerListeners().isEmpty()) {
+      member.peerListeners().forEach(at -> add("etcdPeerUrls", at.host(), at.port(), access));
+      return;
+    }
     for (ServerConfig.QuorumAddress address : self.addresses()) {
       String host = ensemble.sockets().listenOnAllIps() ? null : address.host();
       add("quorum port", host, address.quorumPort(), access);

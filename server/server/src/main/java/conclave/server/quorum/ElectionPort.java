@@ -111,7 +111,6 @@ final class ElectionPort {
 
   void accepted(Channel channel) {
     ElectionConnection connection = new ElectionConnection(this, context, channel);
-    context.secure(channel);
     channel.pipeline().addLast(connection);
     Channel displaced =
         unidentified.add(

@@ -210,6 +210,10 @@ public final class QuorumDialer implements AutoCloseable {
       channel.writeAndFlush(Unpooled.wrappedBuffer(out.array(), 0, out.length()));
     }
 
+    void send(byte[] bytes) {
+      channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
+    }
+
     @Override
     public void close() {
       channel.close();

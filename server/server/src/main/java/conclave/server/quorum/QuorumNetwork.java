@@ -12,6 +12,7 @@ import conclave.server.admin.Recorder;
 import conclave.server.admin.RefusalLog;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
+import conclave.server.config.EtcdMember;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.loop.MembershipFiles;
 import conclave.server.loop.OutgoingSnapshot;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
@@ -57,6 +59,10 @@ public final class QuorumNetwork implements Peers {
 
   private final ElectionPort election;
   private final QuorumPort quorum;
+
+  /** Null if the two have a port each. Otherwise it has the {@link #quorumListeners}. */
+  private final @Nullable PeerPort shared;
+
   private final List<PortBinding> electionListeners;
   private final List<PortBinding> quorumListeners;
 
@@ -85,6 +91,19 @@ public final class QuorumNetwork implements Peers {
    * @param loop the replica's event loop, which its owner closes
    */
   public QuorumNetwork(QuorumSettings settings, EventLoop loop, Parts parts) {
+    this(settings, null, () -> false, loop, parts);
+  }
+
+  /**
+   * @param member null unless this server is started as etcd
+   * @param hasData for {@link MemberQuery}; is called on the event loop
+   */
+  public QuorumNetwork(
+      QuorumSettings settings,
+      @Nullable EtcdMember member,
+      BooleanSupplier hasData,
+      EventLoop loop,
+      Parts parts) {
     if (!settings.members().containsKey(settings.sid())) {
       throw new IllegalArgumentException(
           "no server." + settings.sid() + " among " + settings.members().keySet());
@@ -110,16 +129,35 @@ public final class QuorumNetwork implements Peers {
             election::isAtConfiguredAddress);
     int tries = settings.sockets().electionPortBindRetry();
     String origin = settings.ownLine();
-    this.electionListeners =
-        listeners(settings.electionAddresses(settings.sid()), election::accepted, tries, origin);
-    this.quorumListeners =
-        listeners(settings.quorumAddresses(settings.sid()), quorum::accepted, tries, origin);
+    List<HostPort> own = settings.quorumAddresses(settings.sid());
+    if (member == null) {
+      this.shared = null;
+      this.electionListeners =
+          listeners(settings.electionAddresses(settings.sid()), election::accepted, tries, origin);
+      this.quorumListeners = listeners(own, quorum::accepted, tries, origin);
+    } else {
+      List<HostPort> given =
+          member.peerListeners().stream()
+              .map(at -> new HostPort(String.valueOf(at.host()), at.port()))
+              .toList();
+      this.shared = new PeerPort(context, election, quorum, member.clusterToken(), hasData);
+      this.electionListeners = List.of();
+      this.quorumListeners =
+          given.isEmpty()
+              ? listeners(own, shared::accepted, tries, origin)
+              : listeners(given, shared::accepted, tries, "Check --listen-peer-urls");
+    }
   }
 
   private List<PortBinding> listeners(
       List<HostPort> addresses, Consumer<Channel> accepted, int tries, String origin) {
     boolean everywhere = settings.sockets().listenOnAllIps();
-    ServerBootstrap acceptor = context.acceptor(accepted);
+    ServerBootstrap acceptor =
+        context.acceptor(
+            channel -> {
+              context.secure(channel);
+              accepted.accept(channel);
+            });
     return addresses.stream()
         .map(address -> everywhere ? new HostPort("", address.port()) : address)
         .distinct()
@@ -129,12 +167,12 @@ public final class QuorumNetwork implements Peers {
 
   /**
    * Listens on the addresses in {@link #settings}. Closes an old address only after a new one is
-   * open. A server that has been removed keeps its addresses.
+   * open. A server that has been removed keeps its addresses, and so does one with one peer port.
    */
   private void listenWhereConfigured() {
     List<HostPort> elections = settings.electionAddresses(settings.sid());
     List<HostPort> quorums = settings.quorumAddresses(settings.sid());
-    if (elections.isEmpty()) {
+    if (elections.isEmpty() || shared != null) {
       return;
     }
     // The two ports may have been swapped.
@@ -338,6 +376,9 @@ public final class QuorumNetwork implements Peers {
               hostObservers(false);
               election.close();
               quorum.close();
+              if (shared != null) {
+                shared.close();
+              }
             })
         .awaitUninterruptibly(1, TimeUnit.SECONDS);
     context.hosts().close();

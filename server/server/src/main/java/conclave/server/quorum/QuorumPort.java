@@ -100,7 +100,6 @@ final class QuorumPort {
     if (displaced != null) {
       refuse(displaced, "too many connections that have not identified themselves");
     }
-    context.secure(channel);
     SaslAcceptance acceptance = context.security().newAcceptance(channel);
     if (acceptance != null) {
       channel

@@ -99,7 +99,7 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
         client == null || Hosts.isWildcard(client.host())
             ? member.addresses().get(0).host()
             : client.host();
-    return client != null && options.tls() == null
+    return client != null && (options.tls() == null || member.hasOnePeerPort())
         ? List.of(new HostPort(host, client.port()))
         : listed().stream().map(at -> new HostPort(host, at.port())).distinct().toList();
   }

@@ -90,7 +90,7 @@ public final class EtcdImport {
       return " Users are enabled, perhaps by this import. Add --auth digest:root:PASSWORD.";
     }
     if (failure.is(Refusal.REQUEST_TOO_LARGE)) {
-      return " Restore a stopped server with --config instead.";
+      return " Raise etcdMaxRequestBytes on all servers, or restore a stopped server with --config.";
     }
     return failure.kind() == KeyException.Kind.UNAVAILABLE
         ? " Check that this is etcdClientPort of Conclave 0.3.0 or later, and repeat the command."

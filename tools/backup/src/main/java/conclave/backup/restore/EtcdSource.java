@@ -8,19 +8,30 @@ import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
 import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
+import conclave.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
  * A snapshot of etcd, which has a single moment and no znodes.
  *
  * @param maxKeyBytes the largest key with its value that the server can read from its files
+ * @param maxRequestBytes the largest one that clients can write
  */
-public record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
+public record EtcdSource(Path file, long maxKeyBytes, int maxRequestBytes)
+    implements RestoreSource {
+  private static final int MAX_NAMED_KEYS = 10;
+
+  /** For a server with the default limit for requests. */
+  public EtcdSource(Path file, long maxKeyBytes) {
+    this(file, maxKeyBytes, ServerConfig.Etcd.DEFAULT_REQUEST_BYTES);
+  }
+
   @Override
   public Loaded load(Moment moment) throws HistoryException {
     if (!(moment instanceof Moment.Latest) && !moment.equals(new Moment.AtZxid(0))) {
@@ -30,7 +41,7 @@ public record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
     EtcdSnapshotReader.Contents contents = read();
     Keyspace keys = contents.keyspace();
     for (KeyValue kv : keys.keyList()) {
-      long bytes = (long) kv.key().length + kv.value().length;
+      long bytes = bytesOf(kv);
       if (bytes > maxKeyBytes) {
         throw new HistoryException(
             Kind.REFUSED,
@@ -49,10 +60,35 @@ public record EtcdSource(Path file, long maxKeyBytes) implements RestoreSource {
                 keys.auth().roles().size(),
                 keys.auth().isEnabled() ? "enabled" : "disabled"));
     notes.add(
-        "Memory: %s MiB of etcdQuotaBackendBytes, which is a quarter of the heap by default"
+        "Memory: %s MiB of the quota for keys (etcdQuotaBackendBytes)"
             .formatted((keys.sizeBytes() >> 20) + 1));
+    notes.addAll(largeKeys(keys));
     notes.addAll(contents.warnings());
     return Loaded.ofKeys(keys, notes.toArray(String[]::new));
+  }
+
+  private static long bytesOf(KeyValue kv) {
+    return (long) kv.key().length + kv.value().length;
+  }
+
+  private List<String> largeKeys(Keyspace keys) {
+    List<KeyValue> large =
+        keys.keyList().stream()
+            .filter(kv -> bytesOf(kv) > maxRequestBytes)
+            .sorted(Comparator.comparingLong(EtcdSource::bytesOf).reversed())
+            .toList();
+    if (large.isEmpty()) {
+      return List.of();
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Keys above %d bytes: %d. To import them by --into or to write them again, raise etcdMaxRequestBytes (--max-request-bytes), to at most 15 MiB:"
+            .formatted(maxRequestBytes, large.size()));
+    large.stream()
+        .limit(MAX_NAMED_KEYS)
+        .forEach(
+            kv -> lines.add("  \"%s\": %d bytes".formatted(KeyText.of(kv.key()), bytesOf(kv))));
+    return lines;
   }
 
   @Override

@@ -9,6 +9,8 @@ import conclave.protocol.Zxid;
 import conclave.server.loop.Tokens;
 import conclave.state.NewEnsemble;
 import conclave.state.StateMachine;
+import java.util.List;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -48,6 +50,13 @@ public record RestoreToken(
         epoch + epochMargin,
         NewEnsemble.revisionAfter(revision, revisionMargin),
         nowMs);
+  }
+
+  /** Returns a token whose ensemble id follows from its other fields and a text. */
+  public RestoreToken withIdOf(String ensemble) {
+    String all = List.of(digest, epoch, revision, ensemble).toString();
+    long id = UUID.nameUUIDFromBytes(all.getBytes(UTF_8)).getMostSignificantBits() | 1;
+    return new RestoreToken(branch, zxid, digest, id, epoch, revision, timeMs);
   }
 
   private static void checkMargin(String option, long margin, long most) throws HistoryException {

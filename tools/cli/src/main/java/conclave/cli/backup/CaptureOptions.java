@@ -2,6 +2,7 @@ package conclave.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.EnsembleProbe;
 import conclave.admin.connection.Hosts;
 import conclave.admin.connection.Target;
 import conclave.backup.capture.DirectorySource;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Parameters;
 /** The arguments that {@code create} and {@code follow} share. */
 final class CaptureOptions {
   private static final int SESSION_TIMEOUT_MS = 10_000;
+  private static final int WORD_TIMEOUT_MS = 2_000;
 
   @Parameters(
       index = "0",
@@ -188,6 +191,10 @@ final class CaptureOptions {
   }
 
   private static MembershipText members(Target target) throws IOException {
+    Optional<MembershipText> known = EnsembleProbe.membersAtEtcdPort(target, WORD_TIMEOUT_MS);
+    if (known.isPresent()) {
+      return known.get();
+    }
     try (ConclaveClient client = TargetOptions.connect(target)) {
       byte[] text = client.getConfig().join().orThrow().data();
       return MembershipText.parse(text == null ? "" : new String(text, UTF_8));

@@ -69,7 +69,7 @@ public final class ConfigFiles {
     }
   }
 
-  private static Map<String, String> systemProperties() {
+  static Map<String, String> systemProperties() {
     return System.getProperties().stringPropertyNames().stream()
         .collect(Collectors.toMap(name -> name, System::getProperty));
   }

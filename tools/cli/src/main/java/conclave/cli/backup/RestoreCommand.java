@@ -23,6 +23,9 @@ import conclave.cli.common.TargetOptions;
 import conclave.cli.common.VisibleText;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.history.HistoryException;
+import conclave.keyspace.Limits;
+import conclave.launch.LaunchException;
+import conclave.launch.etcd.EtcdStart;
 import conclave.protocol.Zxid;
 import conclave.server.ServerFiles;
 import conclave.server.ShellWords;
@@ -63,7 +66,8 @@ import picocli.CommandLine.Spec;
     footer = {
       "  conclave restore /backup/zk --to \"10m ago\" --config zoo.cfg",
       "  conclave restore tree.snapshot --config zoo.cfg",
-      "  conclave restore etcd.db --into zk1:2379"
+      "  conclave restore etcd.db --into zk1:2379",
+      "  conclave restore etcd.db --data-dir /var/lib/etcd"
     })
 public final class RestoreCommand implements Callable<Integer> {
   /** The options whose effect a token contains. */
@@ -132,7 +136,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Nullable Long epochMargin;
 
   @Option(
-      names = "--revision-margin",
+      names = {"--revision-margin", "--bump-revision"},
       paramLabel = "N",
       description =
           "Added to the highest revision of etcd's keys. Default: 1000000000; without --into, also 1000000 for each second since the backup's end.")
@@ -142,6 +146,8 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--dry-run",
       description = "Read the backup and print the plan, but write nothing. Needs no --config.")
   boolean dryRun;
+
+  @Mixin EtcdMemberOptions etcdMember = new EtcdMemberOptions();
 
   @Mixin ArchiveOptions repository = new ArchiveOptions();
   @Spec @Nullable CommandSpec spec;
@@ -164,15 +170,22 @@ public final class RestoreCommand implements Callable<Integer> {
     if (into != null || ensemble.typedServers() != null) {
       return importInto(into);
     }
-    if (configFile == null && !dryRun) {
-      throw new CommandFailure(ExitCode.USAGE, "Name the server's configuration with --config.");
+    EtcdStart.RestoredMember member = etcdMember.member();
+    if (member != null && configFile != null) {
+      throw new CommandFailure(ExitCode.USAGE, "Remove --config, or the flags of etcd.");
+    }
+    if (member == null && configFile == null && !dryRun) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "Name the server's configuration with --config. For \"conclave etcd\", use --data-dir.");
     }
     RestoreToken given = givenToken();
     if (given != null) {
       repository.branch = given.branch();
     }
     Moment moment = given == null ? MomentOption.past(to) : new Moment.AtZxid(given.zxid());
-    ServerConfig config = configFile == null ? null : ConfigFiles.load(configFile);
+    ServerConfig config =
+        member != null ? member.config() : configFile == null ? null : ConfigFiles.load(configFile);
     EmptyDirectories target =
         config == null ? null : new EmptyDirectories(new RealDisk(), ServerFiles.options(config));
     try {
@@ -186,7 +199,14 @@ public final class RestoreCommand implements Callable<Integer> {
                   List.of(config.directories().dataDir(), config.directories().dataLogDir()));
       RestoreSource source = source(config);
       Loaded data = source.load(moment);
-      RestoreToken token = given != null ? given : choose(source, data, leftovers);
+      // Runbooks for etcd run the same command on each member, and pass on no token.
+      boolean isRepeatable = member != null && source instanceof EtcdSource;
+      RestoreToken token =
+          given != null
+              ? given
+              : member != null && isRepeatable
+                  ? derive(data, member)
+                  : choose(source, data, leftovers);
       StateMachine state = token.apply(data);
       String place = target == null ? "" : " into " + target.options().dataDir().toAbsolutePath();
       print("Restoring " + location + place);
@@ -198,9 +218,9 @@ public final class RestoreCommand implements Callable<Integer> {
       if (dryRun || target == null || config == null) {
         print("Nothing was written.");
       } else {
-        target.fill(state);
+        fill(target, state, member);
         if (printsNextSteps) {
-          printNextSteps(config, token);
+          printNextSteps(config, token, isRepeatable);
         }
       }
       return ExitCode.DONE;
@@ -212,6 +232,34 @@ public final class RestoreCommand implements Callable<Integer> {
           "The server's files can't be written: " + Failures.reason(e) + ".",
           e);
     }
+  }
+
+  private static void fill(
+      EmptyDirectories target, StateMachine state, EtcdStart.@Nullable RestoredMember member)
+      throws IOException, CommandFailure {
+    if (member == null) {
+      target.fill(state);
+      return;
+    }
+    try {
+      member.begin();
+      target.fill(state);
+      member.finish();
+    } catch (LaunchException e) {
+      throw EtcdMemberOptions.failure(e);
+    }
+  }
+
+  private RestoreToken derive(Loaded data, EtcdStart.RestoredMember member)
+      throws HistoryException {
+    // For etcdutl, 0 is the default.
+    boolean hasMargin = revisionMargin != null && revisionMargin != 0;
+    return RestoreToken.choose(
+            data,
+            requireNonNullElse(epochMargin, NewEnsemble.EPOCH_MARGIN),
+            hasMargin ? Objects.requireNonNull(revisionMargin) : NewEnsemble.REVISION_MARGIN,
+            0)
+        .withIdOf(member.ensemble());
   }
 
   private RestoreToken choose(RestoreSource source, Loaded data, Leftovers leftovers)
@@ -264,7 +312,13 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     if (EtcdSnapshotReader.recognises(Path.of(location))) {
       return new EtcdSource(
-          Path.of(location), config == null ? Long.MAX_VALUE : config.limits().maxRecordBytes());
+          Path.of(location),
+          config == null
+              ? Long.MAX_VALUE
+              : Math.max(config.limits().maxRecordBytes(), Limits.MAX_TXN_BYTES),
+          config == null
+              ? ServerConfig.Etcd.DEFAULT_REQUEST_BYTES
+              : config.ports().etcd().maxRequestBytes());
     }
     return new SnapshotSource(Path.of(location));
   }
@@ -312,7 +366,8 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void printNextSteps(ServerConfig config, RestoreToken token) throws IOException {
+  private void printNextSteps(ServerConfig config, RestoreToken token, boolean isRepeatable)
+      throws IOException {
     Path dataDir = config.directories().dataDir();
     Path files = dataDir.resolve("version-2");
     String owner = Files.getOwner(dataDir).getName();
@@ -324,10 +379,11 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     if (config.ensemble().servers().size() < 2) {
       print("Restored. Start the server.");
-    } else if (tokenText != null) {
+    } else if (tokenText != null || isRepeatable) {
       print("Restored. Start the servers when all members are restored.");
     } else {
-      print("Restored. Run this on every other member, and then start all servers:");
+      String own = configFile == null ? " with its own name, URL and directories" : "";
+      print("Restored. Run this on every other member" + own + ", and then start all servers:");
       print("  " + commandWith(token));
     }
   }

@@ -13,6 +13,7 @@ import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.server.auth.CommandTls;
 import conclave.server.auth.TlsException;
+import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
 import java.util.Collection;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the members that are running. It sends four-letter words, which need no login. */
@@ -55,7 +57,8 @@ final class MemberFinder {
 
   private static @Nullable TlsOptions tlsOfServer(ServerConfig config) throws CommandFailure {
     ServerConfig.Tls own = config.clientTls();
-    if (config.ports().secureClient() == null || own.connectingTrustStore().location() == null) {
+    boolean hasTls = config.ports().secureClient() != null || config.ports().etcd().usesTls();
+    if (!hasTls || own.connectingTrustStore().location() == null) {
       return null;
     }
     try {
@@ -107,11 +110,21 @@ final class MemberFinder {
     if (client != null && !Hosts.isWildcard(client.host())) {
       return List.of(client);
     }
-    ServerConfig.Listener plain = config.ports().client();
-    ServerConfig.Listener own =
-        plain != null ? plain : Objects.requireNonNull(config.ports().secureClient());
-    int port = client != null ? client.port() : own.port();
-    return member.addresses().stream().map(at -> new HostPort(at.host(), port)).toList();
+    ServerConfig.Ports ports = config.ports();
+    // A member that is started as etcd answers the words on etcd's ports.
+    Stream<ServerConfig.Listener> own =
+        Stream.concat(
+            Stream.of(ports.client(), ports.secureClient()).filter(Objects::nonNull).limit(1),
+            ports.etcd().member() == null
+                ? Stream.of()
+                : ports.etcd().listeners().stream().map(EtcdListener::address));
+    List<Integer> numbers =
+        client != null
+            ? List.of(client.port())
+            : own.map(ServerConfig.Listener::port).distinct().toList();
+    return member.addresses().stream()
+        .flatMap(at -> numbers.stream().map(port -> new HostPort(at.host(), port)))
+        .toList();
   }
 
   /** Returns the members whose election port is open. They run, whatever their client port does. */

@@ -1,0 +1,111 @@
+package conclave.server;
+
+import conclave.server.admin.DaemonThreads;
+import conclave.server.admin.FourLetterWords;
+import conclave.server.admin.Report;
+import conclave.server.admin.ServerView;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Answers the four-letter words of {@code conclave status} on etcd's port, for a server that may
+ * have no other port for clients. Thread-safe.
+ */
+final class EtcdPortWords implements AutoCloseable {
+  private static final Set<String> WORDS = Set.of("srvr", "mntr", "ensm");
+  private static final int MAX_THREADS = 8;
+
+  private final FourLetterWords words;
+  private final ServerView view;
+  private final Supplier<String> members;
+
+  /** The answers read files, and a disk may hang. */
+  private final ExecutorService threads =
+      new ThreadPoolExecutor(
+          0,
+          MAX_THREADS,
+          10,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          DaemonThreads.named("conclave-etcd-words"));
+
+  /**
+   * @param members returns the lines of {@code ensm} that replace a session with the server
+   */
+  EtcdPortWords(FourLetterWords words, ServerView view, Supplier<String> members) {
+    this.words = words;
+    this.view = view;
+    this.members = members;
+  }
+
+  ChannelHandler newHandler() {
+    return new Detector();
+  }
+
+  private void answer(String word, ChannelHandlerContext context) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    try {
+      words
+          .answer(word, view)
+          .capture()
+          .apply(new Report.Retention())
+          .forEachRemaining(text::writeBytes);
+      if (word.equals("ensm")) {
+        text.writeBytes(members.get().getBytes(StandardCharsets.UTF_8));
+      }
+    } finally {
+      // From here, the answer bypasses HTTP's encoder.
+      context
+          .writeAndFlush(Unpooled.wrappedBuffer(text.toByteArray()))
+          .addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+  }
+
+  private final class Detector extends ByteToMessageDecoder {
+    private boolean isAnswered;
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+      if (isAnswered) {
+        in.skipBytes(in.readableBytes());
+        return;
+      }
+      if (in.readableBytes() < Integer.BYTES) {
+        return;
+      }
+      // Tools recognise a port for etcd by its refusal of a word that more text follows.
+      String word =
+          in.toString(in.readerIndex(), Math.min(in.readableBytes(), 6), StandardCharsets.US_ASCII)
+              .strip();
+      if (!WORDS.contains(word)) {
+        context.pipeline().remove(this);
+        return;
+      }
+      isAnswered = true;
+      try {
+        threads.execute(() -> answer(word, context));
+      } catch (RejectedExecutionException busy) {
+        context.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package conclave.server.config;
+
+import conclave.protocol.HostPort;
+import conclave.server.config.ServerConfig.Listener;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A URL as etcd's settings have them: a scheme, a host and a port. */
+public record EtcdUrl(boolean tls, String host, int port) {
+  public static final String FORM = "http://HOST:PORT or https://HOST:PORT";
+
+  private static final Pattern URL =
+      Pattern.compile("(?i)(https?)://(?:([\\w.-]*)|\\[([\\w:.%]+)\\]):(\\d{1,5})");
+
+  /** Returns null if the text has another form. A missing host stands for all addresses. */
+  public static @Nullable EtcdUrl parse(String text) {
+    Matcher parts = URL.matcher(text.strip());
+    if (!parts.matches() || Integer.parseInt(parts.group(4)) > 65_535) {
+      return null;
+    }
+    String host = parts.group(2) == null ? parts.group(3) : parts.group(2);
+    return new EtcdUrl(
+        parts.group(1).toLowerCase(Locale.ROOT).equals("https"),
+        host.isEmpty() ? "0.0.0.0" : host,
+        Integer.parseInt(parts.group(4)));
+  }
+
+  public HostPort address() {
+    return new HostPort(host, port);
+  }
+
+  EtcdListener listener() {
+    return new EtcdListener(new Listener(host, port), tls);
+  }
+
+  @Override
+  public String toString() {
+    return (tls ? "https://" : "http://") + address();
+  }
+}

@@ -1,0 +1,142 @@
+package conclave.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.Await;
+import conclave.harness.ChildProcess;
+import conclave.harness.FreePorts;
+import conclave.harness.Jvm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs etcd 3.5 or {@code conclave etcd} by the same commands. In these, {@code {NAME}} stands for
+ * a free port, and {@code DIR} for the test's directory.
+ */
+final class EtcdHosts implements AutoCloseable {
+  private static final Pattern PORT = Pattern.compile("\\{([\\w.:]+)}");
+
+  enum Program {
+    ETCD,
+    CONCLAVE
+  }
+
+  private final Path dir;
+  private final Map<String, Integer> ports = new HashMap<>();
+  private final List<ChildProcess> started = new ArrayList<>();
+
+  EtcdHosts(Path dir) {
+    this.dir = dir;
+  }
+
+  /** Returns the path of a program that {@code .ci/install-etcd} installs. */
+  static String tool(String name) {
+    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+    Path installed = Path.of(home, ".cache/conclave/etcd/bin", name);
+    assertThat(installed).as("run .ci/install-etcd").isExecutable();
+    return installed.toString();
+  }
+
+  String expand(String text) {
+    Matcher port = PORT.matcher(text.replace("DIR", dir.toString()));
+    return port.replaceAll(
+        name -> "" + ports.computeIfAbsent(name.group(1), unused -> FreePorts.next()));
+  }
+
+  /** Words such as {@code A=b} are variables. */
+  private ProcessBuilder command(List<String> program, String words) {
+    ProcessBuilder command = new ProcessBuilder(new ArrayList<>(program)).directory(dir.toFile());
+    command
+        .environment()
+        .keySet()
+        .removeIf(name -> name.matches("(?i)ETCD.*|NOTIFY_SOCKET|.*_proxy"));
+    for (String word : words.strip().split("\\s+")) {
+      String[] parts = word.split("=", 2);
+      if (word.matches("[A-Z_0-9]+=.*")) {
+        command.environment().put(parts[0], expand(parts[1]));
+      } else if (!word.isEmpty()) {
+        command.command().add(expand(word));
+      }
+    }
+    return command;
+  }
+
+  private static List<String> conclave() {
+    List<String> command = Jvm.shortLived("-Xmx512m");
+    command.addAll(List.of("-cp", Target.CONCLAVE.classPath(), "conclave.cli.Main"));
+    return command;
+  }
+
+  ChildProcess start(Program program, String words) throws IOException {
+    return start(
+        program == Program.ETCD
+            ? command(List.of(tool("etcd")), words)
+            : command(conclave(), "etcd " + words));
+  }
+
+  ChildProcess start(ProcessBuilder command) throws IOException {
+    ChildProcess process = new ChildProcess(dir.resolve("process-" + started.size() + ".log"));
+    started.add(process);
+    process.start(command);
+    return process;
+  }
+
+  private ChildProcess attempt(String program, String words) throws IOException {
+    List<String> command =
+        program.equals("conclave")
+            ? conclave()
+            : List.of(program.matches("etcd...") ? tool(program) : program);
+    ChildProcess process = new ChildProcess(Files.createTempFile(dir, "command", ".log"));
+    process.start(command(command, words));
+    return process;
+  }
+
+  /** Runs a command that must succeed, and returns its output. */
+  String run(String program, String words) throws IOException {
+    try (ChildProcess process = attempt(program, words)) {
+      assertThat(process.awaitEnd()).as(() -> words + "\n" + process.log()).isZero();
+      return process.log();
+    }
+  }
+
+  /** Runs a command that must fail, and returns its output. */
+  String fail(String program, String words) throws IOException {
+    try (ChildProcess process = attempt(program, words)) {
+      assertThat(process.awaitEnd()).as(() -> words + "\n" + process.log()).isNotZero();
+      return process.log();
+    }
+  }
+
+  /** Repeats a command until it succeeds, and returns its output. */
+  String await(String program, String words) throws Exception {
+    StringBuilder output = new StringBuilder();
+    try {
+      Await.until(
+          words,
+          90_000,
+          () -> {
+            try (ChildProcess process = attempt(program, words)) {
+              int code = process.awaitEnd();
+              output.replace(0, output.length(), process.log());
+              return code == 0;
+            }
+          });
+    } catch (Exception | AssertionError e) {
+      started.forEach(process -> output.append(process.tail(25)));
+      throw new AssertionError(words + "\n" + output, e);
+    }
+    return output.toString();
+  }
+
+  @Override
+  public void close() {
+    started.forEach(ChildProcess::close);
+  }
+}

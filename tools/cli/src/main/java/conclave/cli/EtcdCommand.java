@@ -1,0 +1,86 @@
+package conclave.cli;
+
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.VisibleText;
+import conclave.etcd.cluster.ServerMethods;
+import conclave.launch.LaunchException;
+import conclave.launch.etcd.EtcdStart;
+import conclave.launch.etcd.FlagPage;
+import conclave.server.ConclaveServer;
+import conclave.server.ExitCode;
+import conclave.server.Supervisor;
+import conclave.server.SystemdNotice;
+import conclave.server.Version;
+import conclave.server.admin.Assessment;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+
+/** Runs a server by etcd's flags. They follow Go's rules, so picocli doesn't parse them. */
+@Command(
+    name = "etcd",
+    header = "Run a server by etcd's flags",
+    description = EtcdCommand.DESCRIPTION,
+    footer = {
+      "  conclave etcd --data-dir /var/lib/etcd",
+      "  conclave etcd --config-file etcd.yaml --print-config"
+    })
+final class EtcdCommand implements Callable<Integer> {
+  static final String DESCRIPTION =
+      "Takes etcd's flags, ETCD_* variables and YAML file, with etcd's defaults.";
+
+  private final List<String> words;
+
+  EtcdCommand(String... words) {
+    this.words = List.of(words);
+  }
+
+  @Override
+  public Integer call() throws CommandFailure {
+    if (has("h") || has("help")) {
+      System.out.print(
+          "Usage: conclave etcd [FLAG...]\n"
+              + DESCRIPTION
+              + "\nSee docs/etcd/starting.md.\n\n"
+              + FlagPage.text().replace("`", ""));
+      return ExitCode.OK;
+    }
+    if (has("version")) {
+      System.out.println("etcd Version: " + ServerMethods.VERSION);
+      System.out.println("Conclave Version: " + Version.number());
+      return ExitCode.OK;
+    }
+    try {
+      EtcdStart start = new EtcdStart(words, System.getenv(), ServerCommand.systemProperties());
+      if (start.printsConfig()) {
+        System.out.print(start.configText());
+        start.warnings().forEach(warning -> System.err.println(VisibleText.of(warning)));
+        return ExitCode.OK;
+      }
+      LogSetup.choose(start.logLevel(), start.logsJson());
+      return ServerCommand.runConfigured(start.prepare(), new Systemd());
+    } catch (LaunchException e) {
+      throw new CommandFailure(e.exitCode(), e.text(), e);
+    }
+  }
+
+  private boolean has(String flag) {
+    return words.contains("-" + flag) || words.contains("--" + flag);
+  }
+
+  /** As in etcd, a member is ready when it has a leader. */
+  private static final class Systemd implements Supervisor {
+    @Override
+    public Assessment assessment() {
+      return Assessment.NONE;
+    }
+
+    @Override
+    public void started(ConclaveServer server, Runnable stop) {
+      String socket = System.getenv("NOTIFY_SOCKET");
+      if (socket != null && !socket.isEmpty()) {
+        SystemdNotice.sendWhen(server.view()::isServing, socket);
+      }
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package conclave.launch.etcd;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import conclave.launch.LaunchException;
+import conclave.server.ExitCode;
+import conclave.server.ShellWords;
+import conclave.storage.RealDisk;
+import conclave.storage.WholeFile;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code --data-dir} of a member. Beside the data, it has {@code myid} and a {@code zoo.cfg}
+ * with the translated flags and the current members.
+ *
+ * @param logPath the {@code --wal-dir}, or the same directory
+ */
+record MemberDirectory(Path path, Path logPath) {
+  private static final String HEADER =
+      "# Each start of \"conclave etcd\" writes this file. Change the flags instead.\n";
+
+  static MemberDirectory of(Arguments arguments) {
+    Path given = arguments.path("data-dir");
+    Path path = given == null ? Path.of(arguments.text("name") + ".etcd").toAbsolutePath() : given;
+    return new MemberDirectory(path, Objects.requireNonNullElse(arguments.path("wal-dir"), path));
+  }
+
+  Path configFile() {
+    return path.resolve("zoo.cfg");
+  }
+
+  /**
+   * Refuses etcd's data, which clients would take for deleted.
+   *
+   * @param flags of this member, for the command that imports the data
+   */
+  void checkNotOfEtcd(List<String> flags) throws LaunchException {
+    Path member = path.endsWith("member") ? path : path.resolve("member");
+    boolean isOfEtcd = Files.exists(member.resolve("snap")) || Files.exists(member.resolve("wal"));
+    if (isOfEtcd && hasData()) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          "%s has Conclave's data, and etcd has run there, too. To keep Conclave's, move %s away. To import etcd's, move all other files away."
+              .formatted(path, member));
+    }
+    if (isOfEtcd) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          """
+          %s has the data of etcd, which Conclave doesn't read or change. Import it:
+            1. Stop etcd's clients, and save ONE snapshot for all members:
+               etcdctl snapshot save etcd.db
+               If etcd no longer runs, copy %s of its last leader, which may lack its last writes.
+            2. On each member:
+               mv %s %s
+               conclave restore etcd.db %s
+          See docs/etcd/moving.md.\
+          """
+              .formatted(
+                  path,
+                  member.resolve("snap/db"),
+                  ShellWords.quoted(member),
+                  ShellWords.quoted(member.resolveSibling("member.etcd")),
+                  String.join(" ", flags.stream().map(ShellWords::quoted).toList())));
+    }
+    if (names(logPath).anyMatch(name -> name.endsWith(".wal"))) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          logPath + " has the log of etcd. Move its files away, or choose another --wal-dir.");
+    }
+  }
+
+  private Stream<String> names(Path directory) throws LaunchException {
+    if (!Files.isDirectory(directory)) {
+      return Stream.of();
+    }
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> String.valueOf(file.getFileName())).toList().stream();
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  /** Returns an empty text for a missing file. */
+  private String read(Path file) throws LaunchException {
+    try {
+      return Files.exists(file) ? Files.readString(file, ISO_8859_1) : "";
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  private LaunchException unusable(Exception cause) {
+    return new LaunchException(
+        ExitCode.DATA_DIRECTORY, "%s can't be used: %s.".formatted(path, cause), cause);
+  }
+
+  /** Returns null as long as the server has neither data nor given a promise to a leader. */
+  @Nullable Place storedPlace() throws LaunchException {
+    Properties stored = new Properties();
+    try {
+      stored.load(new StringReader(read(configFile())));
+    } catch (IOException | IllegalArgumentException e) {
+      throw unusable(e);
+    }
+    boolean hasData = hasData();
+    if (!stored.containsKey("etcdName") && (hasData || Files.exists(configFile()))) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          "%s belongs to a server that wasn't started as etcd, or lacks its zoo.cfg. Start it by \"conclave server\", or move it away and restore from it."
+              .formatted(path));
+    }
+    if (!hasData) {
+      return null;
+    }
+    checkHasLog(Path.of(stored.getProperty("dataLogDir", path.toString())));
+    Map<String, String> members = new TreeMap<>();
+    stored.stringPropertyNames().stream()
+        .filter(key -> key.startsWith("server.") || key.equals("dynamicConfigFile"))
+        .forEach(key -> members.put(key, stored.getProperty(key)));
+    return new Place(storedId(), stored.getProperty("etcdClusterToken", ""), members);
+  }
+
+  /** A start without its log would count as a loss of data. */
+  private void checkHasLog(Path lastLogPath) throws LaunchException {
+    if (!hasLog(logPath) && hasLog(lastLogPath)) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY,
+          "This member's log is in %s. Start it with --wal-dir=%1$s, or move the files version-2/log.* and version-2/conclave.synced to %s."
+              .formatted(lastLogPath, logPath));
+    }
+  }
+
+  private boolean hasLog(Path directory) throws LaunchException {
+    return names(directory.resolve("version-2")).anyMatch(name -> name.startsWith("log."));
+  }
+
+  /** Whether the last configuration that this member has stored doesn't contain it. */
+  boolean isRemoved(Place place) throws LaunchException {
+    String dynamic = place.members().get("dynamicConfigFile");
+    if (dynamic == null) {
+      return false;
+    }
+    String lines = read(path.resolve(dynamic)) + "\n" + read(path.resolve("zoo.cfg.dynamic.next"));
+    return !lines.isBlank()
+        && lines.lines().noneMatch(line -> line.startsWith("server." + place.id() + "="));
+  }
+
+  private long storedId() throws LaunchException {
+    Path file = path.resolve("myid");
+    String text = read(file).strip();
+    if (!text.matches("\\d{1,18}")) {
+      throw new LaunchException(
+          ExitCode.DATA_DIRECTORY, file + " must contain this member's id, as a decimal number.");
+    }
+    return Long.parseLong(text);
+  }
+
+  private boolean hasData() throws LaunchException {
+    Path files = path.resolve("version-2");
+    return Stream.concat(names(files), names(logPath.resolve("version-2")))
+            .anyMatch(name -> name.matches("(log|snapshot)\\.[1-9a-f].*"))
+        || !read(files.resolve("acceptedEpoch")).strip().matches("0?");
+  }
+
+  /** Writes the files that differ. */
+  void write(long id, Settings settings) throws LaunchException {
+    create();
+    write(path.resolve("myid"), id + "\n");
+    write(configFile(), HEADER + settings.text());
+  }
+
+  /** As in etcd, only the owner can read a new directory. */
+  void create() throws LaunchException {
+    try {
+      for (Path directory : List.of(path, logPath)) {
+        if (!Files.isDirectory(directory)) {
+          Files.createDirectories(directory);
+          Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        }
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
+  private void write(Path file, String text) throws LaunchException {
+    try {
+      if (!read(file).equals(text)) {
+        WholeFile.replace(new RealDisk(), file, text.getBytes(ISO_8859_1));
+      }
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package conclave.launch.etcd;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+
+/** Translates the flags for TLS. */
+final class TlsTranslation {
+  private static final List<String> VERSIONS = List.of("TLS1.2", "TLS1.3");
+
+  /** In Go, these can't be chosen. */
+  private static final List<String> SUITES_OF_TLS_13 =
+      List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
+
+  private final Arguments arguments;
+  private final Settings settings;
+
+  TlsTranslation(Arguments arguments, Settings settings) {
+    this.arguments = arguments;
+    this.settings = settings;
+  }
+
+  void addForClients() {
+    add("ssl.", "");
+    settings.set("client.certReload", true);
+    settings.set("etcdCertificateUsers", arguments.isOn("client-cert-auth"));
+  }
+
+  void addForPeers() {
+    settings.set("sslQuorum", true);
+    add("ssl.quorum.", "peer-");
+    settings.set("sslQuorumReloadCertFiles", true);
+    if (arguments.isGiven("peer-client-cert-file") || arguments.isGiven("peer-client-key-file")) {
+      addKeyStore("ssl.quorum.client.", "peer-client-");
+    }
+    if (arguments.isOn("peer-skip-client-san-verification")) {
+      settings.set("ssl.quorum.clientHostnameVerification", false);
+    }
+  }
+
+  void checkUnusedForClients() {
+    warnIfUnused("", "--listen-client-urls");
+  }
+
+  void checkUnusedForPeers() {
+    warnIfUnused("peer-", "--listen-peer-urls");
+  }
+
+  /** As in etcd, the scheme decides. */
+  private void warnIfUnused(String flags, String urls) {
+    if (arguments.isGiven(flags + "cert-file") || needsCertificates(flags)) {
+      arguments.warn(
+          "%s has no https:// URL, so its connections are neither encrypted nor checked, despite the flags for TLS"
+              .formatted(urls));
+    }
+  }
+
+  private boolean needsCertificates(String flags) {
+    return arguments.isOn(flags + "client-cert-auth")
+        || arguments.isGiven(flags + "trusted-ca-file");
+  }
+
+  private void add(String keys, String flags) {
+    addKeyStore(keys, flags);
+    if (arguments.isGiven(flags + "trusted-ca-file")) {
+      addFile(keys + "trustStore.location", flags + "trusted-ca-file");
+      settings.set(keys + "trustStore.type", "PEM");
+    }
+    settings.set(keys + "clientAuth", needsCertificates(flags) ? "need" : "none");
+    settings.set(keys + "enabledProtocols", protocols(), "tls-min-version");
+    if (arguments.isGiven("cipher-suites")) {
+      settings.set(keys + "ciphersuites", String.join(",", cipherSuites()), "cipher-suites");
+    }
+  }
+
+  private void addKeyStore(String keys, String flags) {
+    addFile(keys + "keyStore.location", flags + "key-file");
+    addFile(keys + "keyStore.certificate", flags + "cert-file");
+    settings.set(keys + "keyStore.type", "PEM");
+  }
+
+  private void addFile(String key, String flag) {
+    Path file = arguments.path(flag);
+    if (file == null) {
+      arguments.problem("--" + flag + " is missing: a URL has https://");
+    } else if (!Files.isReadable(file)) {
+      arguments.refuse(flag, "the file doesn't exist, or this user can't read it");
+    } else {
+      settings.set(key, file, flag);
+    }
+  }
+
+  private String protocols() {
+    int least = version("tls-min-version");
+    int most = version("tls-max-version");
+    if (least > most) {
+      arguments.refuse("tls-min-version", "it exceeds --tls-max-version");
+    }
+    return String.join(",", VERSIONS.subList(least, Math.max(least, most) + 1))
+        .replace("TLS", "TLSv");
+  }
+
+  private int version(String flag) {
+    int index = VERSIONS.indexOf(arguments.text(flag));
+    if (index < 0) {
+      arguments.refuse(flag, "use TLS1.2 or TLS1.3");
+    }
+    return Math.max(0, index);
+  }
+
+  /** Lists for hardening have suites that newer JVMs lack. Fewer suites weaken nothing. */
+  private List<String> cipherSuites() {
+    List<String> supported = supportedSuites();
+    List<String> suites = new ArrayList<>();
+    for (String name : arguments.list("cipher-suites")) {
+      String suite = name.replaceFirst("POLY1305$", "POLY1305_SHA256");
+      if (supported.contains(suite)) {
+        suites.add(suite);
+      } else {
+        arguments.warn("This JVM lacks the cipher suite " + name + " of --cipher-suites");
+      }
+    }
+    if (suites.isEmpty()) {
+      arguments.refuse("cipher-suites", "this JVM supports none of them");
+    }
+    suites.addAll(SUITES_OF_TLS_13);
+    return suites.stream().filter(supported::contains).distinct().toList();
+  }
+
+  private static List<String> supportedSuites() {
+    try {
+      return List.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
+    } catch (NoSuchAlgorithmException e) {
+      return List.of();
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package conclave.launch.etcd;
+
+import conclave.launch.LaunchException;
+import conclave.protocol.FileText;
+import conclave.server.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+
+/** Reads etcd's configuration file. */
+final class YamlFile {
+  private static final String CLIENTS = "client-transport-security";
+  private static final String PEERS = "peer-transport-security";
+
+  private YamlFile() {}
+
+  /** Returns the values by the names of their flags. */
+  static Map<String, String> read(String file) throws LaunchException {
+    Object root = load(file);
+    Map<String, String> values = new LinkedHashMap<>();
+    if (root instanceof Map<?, ?> top) {
+      top.forEach((key, value) -> add(values, String.valueOf(key), value));
+    } else if (root != null) {
+      throw new LaunchException(ExitCode.BAD_INVOCATION, file + " must be a map of etcd's flags.");
+    }
+    return values;
+  }
+
+  private static @Nullable Object load(String file) throws LaunchException {
+    String problem;
+    try {
+      LoadSettings settings =
+          LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
+      return new Load(settings).loadFromString(FileText.decode(Files.readAllBytes(Path.of(file))));
+    } catch (NoSuchFileException e) {
+      problem = " doesn't exist";
+    } catch (IOException | InvalidPathException e) {
+      problem = " can't be read: " + e;
+    } catch (MarkedYamlEngineException e) {
+      String line =
+          e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1) + ",").orElse("");
+      problem = line + " is not YAML: " + e.getProblem();
+    } catch (YamlEngineException e) {
+      problem = " is not YAML: " + e.getMessage();
+    }
+    throw new LaunchException(ExitCode.BAD_INVOCATION, file + problem + ".");
+  }
+
+  private static void add(Map<String, String> values, String name, @Nullable Object value) {
+    if (value instanceof Map<?, ?> inner) {
+      inner.forEach((key, each) -> add(values, flagOf(name, String.valueOf(key)), each));
+    } else if (value instanceof List<?> list) {
+      values.put(
+          name,
+          list.stream()
+              .filter(Objects::nonNull)
+              .map(String::valueOf)
+              .collect(Collectors.joining(",")));
+    } else if (value != null) {
+      values.put(name, value.toString());
+    }
+  }
+
+  /** Returns the flag for a key of an inner map. */
+  private static String flagOf(String map, String key) {
+    return switch (map) {
+      case CLIENTS -> key.startsWith("allowed-") ? "client-cert-allowed-hostname" : key;
+      case PEERS -> (key.startsWith("allowed-") ? "peer-cert-" : "peer-") + key;
+      case "discovery-config" -> key.startsWith("discovery-") ? key : "discovery-" + key;
+      default -> map + "." + key;
+    };
+  }
+}

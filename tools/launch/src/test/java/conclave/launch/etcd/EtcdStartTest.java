@@ -1,0 +1,261 @@
+package conclave.launch.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import conclave.launch.LaunchException;
+import conclave.server.config.ServerConfig;
+import conclave.server.config.ZooCfg;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EtcdStartTest {
+  private static final String THREE = "a=http://h1:2380,b=http://h2:2380,c=http://h3:2380";
+
+  @TempDir Path dir;
+
+  private EtcdStart start(String words, Map<String, String> variables) throws LaunchException {
+    List<String> all = new ArrayList<>(List.of("--data-dir", dir.resolve("data").toString()));
+    Stream.of(words.replace("DIR", dir.toString()).split(" "))
+        .filter(word -> !word.isEmpty())
+        .forEach(all::add);
+    return new EtcdStart(all, variables, Map.of());
+  }
+
+  private String config(String words) throws LaunchException {
+    return start(words, Map.of()).configText();
+  }
+
+  @Test
+  void withoutFlagsOnlyEtcdsPortsAreOpenAndNothingIsCompacted() throws Exception {
+    ServerConfig config = start("", Map.of()).prepare();
+
+    assertThat(config.ports().client()).isNull();
+    assertThat(config.ports().console().port()).isNull();
+    assertThat(config.adminServer().enabled()).isFalse();
+    assertThat(config.ports().etcd().port())
+        .isEqualTo(new ServerConfig.Listener("localhost", 2379));
+    assertThat(config.ports().etcd().retention()).hasToString("All[]");
+    assertThat(config.ensemble().isDistributed()).isTrue();
+    assertThat(config.warnings()).isEmpty();
+  }
+
+  @Test
+  void aStartWithoutTheLogIsRefusedBeforeItCountsAsALoss() throws Exception {
+    start("--wal-dir DIR/wal", Map.of()).prepare();
+    Files.createDirectories(dir.resolve("data/version-2"));
+    Files.writeString(dir.resolve("data/version-2/acceptedEpoch"), "1");
+    Files.createFile(
+        Files.createDirectories(dir.resolve("wal/version-2")).resolve("log.100000001"));
+
+    assertThatThrownBy(start("", Map.of())::prepare)
+        .hasMessageContaining("--wal-dir=" + dir.resolve("wal"));
+    assertThat(start("--wal-dir DIR/wal", Map.of()).prepare().ensemble().isDistributed()).isTrue();
+  }
+
+  @Test
+  void theDataOfBothProgramsInOneDirectoryIsNamed() throws Exception {
+    Files.createDirectories(dir.resolve("data/member/wal"));
+    Files.createFile(
+        Files.createDirectories(dir.resolve("data/version-2")).resolve("log.100000001"));
+
+    assertThatThrownBy(start("", Map.of())::prepare).hasMessageContaining("has Conclave's data");
+  }
+
+  @Test
+  void thePrintedFileIsTheSameConfiguration() throws Exception {
+    String words =
+        "--name x --max-txn-ops 500 --wal-dir DIR/wal --listen-zookeeper-url http://:2181";
+    Path printed = Files.writeString(dir.resolve("zoo.cfg"), config(words));
+    assertThat(dir.resolve("data")).doesNotExist();
+
+    ServerConfig started = start(words, Map.of()).prepare();
+
+    assertThat(ZooCfg.load(printed, Map.of()))
+        .usingRecursiveComparison()
+        .comparingOnlyFields("ports", "directories", "limits", "ensemble")
+        .withEqualsForType(Path::equals, Path.class)
+        .isEqualTo(started);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -name=x                                           | etcdName=x
+          -name x --name y                                  | etcdName=y
+          --unsafe-no-fsync                                 | forceSync=no
+          --unsafe-no-fsync=T                               | forceSync=no
+          --experimental-watch-progress-notify-interval=1m5s | etcdProgressNotifyInterval=65000
+          --max-concurrent-streams=4294967295               | etcdMaxConcurrentStreams=2147483647
+          --election-timeout=20000                          | syncLimit=21
+          --listen-client-urls=http://[::1]:1,http://:2     | etcdClientUrls=http://[::1]:1,http://0.0.0.0:2
+          --initial-advertise-peer-urls=http://h:1          | server.1=h:1:1:participant
+          --listen-console-url=http://localhost:2180        | clientPortAddress=127.0.0.1
+          --proxy=off --auto-tls=false --discovery=         | etcdName=default
+          """)
+  void flagsFollowGosRules(String words, String line) throws Exception {
+    assertThat(config(words).lines()).contains(line);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          --listen-client-url=http://h:1          | did you mean listen-client-urls?
+          --client-cert-auth true                 | is not a flag
+          --client-cert-auth=maybe                | use true or false
+          --name                                  | --name needs a value
+          --max-txn-ops=many                      | --max-txn-ops=many is not allowed
+          --auto-compaction-retention=1d          | --auto-compaction-retention=1d is not allowed
+          --listen-client-urls=unix://socket      | Unix sockets
+          --listen-client-urls=https://h:1        | --cert-file is missing
+          --listen-client-urls=https://h:1 --cert-file=DIR/no | can't read it
+          --initial-cluster=a=http://h:1          | no member with the --name default
+          --initial-cluster=default=https://h:1   | use the scheme of this member's URL
+          --initial-cluster=default=http://h:1,a=http://H:1 | the same URL
+          --initial-cluster=default=http://h:1 --initial-advertise-peer-urls=http://h:2 | has http://h:1 for default
+          --initial-cluster-state=old             | use existing, new
+          """)
+  void mistakesNameTheirFlag(String words, String message) {
+    assertThatThrownBy(() -> config(words))
+        .isInstanceOfSatisfying(LaunchException.class, e -> assertThat(e.exitCode()).isEqualTo(2))
+        .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--peer-cert-allowed-cn=etcd",
+        "--client-cert-allowed-hostname=a",
+        "--client-crl-file=a",
+        "--peer-auto-tls",
+        "--auth-token=jwt,priv-key=secret",
+        "--auth-token-ttl=60",
+        "--host-whitelist=a",
+        "--discovery-srv=example.com",
+        "--force-new-cluster"
+      })
+  void aProtectionIsNeverIgnored(String flag) {
+    assertThatThrownBy(() -> config(flag))
+        .hasMessageContaining(flag.split("=")[0] + " is not supported: ")
+        .message()
+        .doesNotContain("secret");
+  }
+
+  @Test
+  void variablesCountUnlessEmptyAndConflictWithFlags() throws Exception {
+    Map<String, String> variables =
+        Map.of(
+            "ETCD_NAME",
+            "x",
+            "ETCD_WAL_DIR",
+            "",
+            "ETCD_PORT",
+            "tcp://a:1",
+            "ETCD_METRICS",
+            "basic");
+    EtcdStart start = start("", variables);
+
+    assertThat(start.configText()).contains("etcdName=x\n").doesNotContain("dataLogDir");
+    assertThat(String.join("\n", start.warnings())).contains("ETCD_PORT", "no effect", "metrics");
+    assertThatThrownBy(() -> start("--name x", variables))
+        .hasMessage("ETCD_NAME conflicts with --name; remove one");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16"})
+  void aFileReplacesFlagsAndVariables(String encoding) throws Exception {
+    Path pem = Files.createFile(dir.resolve("a.pem"));
+    String yaml =
+        """
+        name: 'filed'
+        data-dir: DIR/filed
+        wal-dir:
+        listen-client-urls: https://localhost:2379
+        watch-progress-notify-interval: 5000000000
+        auto-compaction-retention: "1"
+        log-outputs: [stderr]
+        tls-min-version: TLS1.3
+        client-transport-security:
+          cert-file: PEM
+          key-file: PEM
+          trusted-ca-file: PEM
+          auto-tls: no
+        peer-transport-security:
+          allowed-cn:
+        """
+            .replace("PEM", pem.toString())
+            .replace("DIR", dir.toString());
+    Path file =
+        Files.writeString(
+            dir.resolve("etcd.yaml"), yaml.replace("\n", "\r\n"), Charset.forName(encoding));
+
+    String text =
+        start("--name flag", Map.of("ETCD_CONFIG_FILE", file.toString(), "ETCD_MAX_TXN_OPS", "9"))
+            .configText();
+
+    assertThat(text.lines())
+        .contains(
+            "etcdName=filed",
+            "etcdMaxTxnOps=128",
+            "etcdProgressNotifyInterval=5000",
+            "ssl.enabledProtocols=TLSv1.3",
+            "ssl.clientAuth=need",
+            "etcdCertificateUsers=false");
+  }
+
+  @Test
+  void theOrderOfTheMembersDoesNotMatter() throws Exception {
+    assertThat(
+            config(
+                "--name b --initial-cluster c=http://h3:2380,a=http://h1:2380,b=http://h2:2380,"))
+        .isEqualTo(config("--name b --initial-cluster " + THREE))
+        .contains("myid in dataDir contains 2.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member/snap/db", "member/wal/0.wal"})
+  void etcdsDirectoryStaysAsItIs(String file) throws Exception {
+    Path data = dir.resolve("data");
+    Files.createDirectories(data.resolve(file).getParent());
+    Files.createFile(data.resolve(file));
+    List<Path> before = files(data);
+
+    assertThatThrownBy(() -> start("--name a --initial-cluster " + THREE, Map.of()).prepare())
+        .hasMessageContainingAll("etcdctl snapshot save", "conclave restore etcd.db", THREE);
+    assertThatThrownBy(() -> start("", Map.of()).forRestore()).hasMessageContaining("data of etcd");
+    assertThat(files(data)).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"zoo.cfg", "version-2/log.1"})
+  void anotherServersDirectoryIsRefused(String file) throws Exception {
+    Path other = dir.resolve("data").resolve(file);
+    Files.createDirectories(other.getParent());
+    Files.writeString(other, "clientPort=2181\n");
+
+    assertThatThrownBy(() -> start("", Map.of()).prepare())
+        .hasMessageContaining("wasn't started as etcd");
+    assertThat(other).hasContent("clientPort=2181");
+  }
+
+  private static List<Path> files(Path directory) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.sorted().toList();
+    }
+  }
+}

@@ -1,0 +1,15 @@
+package conclave.launch.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class FlagPageTest {
+  @Test
+  void theManualHasTheTable() throws IOException {
+    assertThat(Files.readString(Path.of("../../docs/etcd/flags.md"))).endsWith(FlagPage.text());
+  }
+}
