@@ -1,5 +1,6 @@
 # From the root of the sources: docker build -f deploy/image/Dockerfile -t conclave .
-# build.sh makes the same image without an engine. It reads the last stage, so keep each of its instructions on one line.
+# With --target etcd, it builds the variant that replaces etcd's images.
+# build.sh makes the same images without an engine. It reads their stages, so keep each instruction there on one line.
 FROM debian:13-slim AS build
 RUN apt-get update \
  && mkdir -p /usr/share/man/man1 \
@@ -8,10 +9,26 @@ RUN apt-get update \
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -pl deploy/packaging -am package
+
+FROM build AS etcd-files
+RUN apt-get install -y --no-install-recommends etcd-client \
+ && bash deploy/image/rootfs.sh --etcd packaging/target/conclave-*/conclave-* /rootfs
+
+FROM scratch AS etcd
+COPY --from=etcd-files /rootfs /
+LABEL org.opencontainers.image.title=conclave-etcd org.opencontainers.image.licenses=Apache-2.0
+ENV PATH=/usr/local/bin:/opt/conclave/bin:/opt/java/bin:/usr/bin JAVA_HOME=/opt/java LANG=C.UTF-8
+# As root, like etcd's own image, whose volumes belong to root. Any other uid works, too.
+WORKDIR /var/lib/etcd
+EXPOSE 2379/tcp 2380/tcp
+ENTRYPOINT ["/docker-entrypoint.sh"]
+CMD ["/opt/bitnami/scripts/etcd/run.sh"]
+
+FROM build AS files
 RUN bash deploy/image/rootfs.sh packaging/target/conclave-*/conclave-* /rootfs
 
 FROM scratch
-COPY --from=build /rootfs /
+COPY --from=files /rootfs /
 LABEL org.opencontainers.image.title=conclave org.opencontainers.image.licenses=Apache-2.0
 ENV PATH=/usr/local/bin:/opt/conclave/bin:/opt/java/bin:/usr/bin JAVA_HOME=/opt/java LANG=C.UTF-8
 # The uid of the official image and of Confluent's, and the group of Bitnami's and of OpenShift.

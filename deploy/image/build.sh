@@ -2,8 +2,15 @@
 # Builds the Dockerfile's image without an engine, as an OCI image layout. Needs umoci, and what rootfs.sh needs.
 set -euo pipefail
 
+variant=()
+stage='FROM scratch'
+if [ "${1:-}" = --etcd ]; then
+  variant=(--etcd)
+  stage='FROM scratch AS etcd'
+  shift
+fi
 if [ $# -lt 2 ] || [ $# -gt 3 ]; then
-  echo "Usage: ${0##*/} UNPACKED-ARCHIVE LAYOUT-DIRECTORY [TAG]" >&2
+  echo "Usage: ${0##*/} [--etcd] UNPACKED-ARCHIVE LAYOUT-DIRECTORY [TAG]" >&2
   exit 2
 fi
 if ! command -v umoci >/dev/null; then
@@ -30,9 +37,9 @@ while read -r -a words; do
   for word in "${words[@]:1}"; do
     options+=("--config.$field=${word//[][\",]/}")
   done
-done < <(sed -n '/^FROM scratch/,$p' "$here/Dockerfile")
+done < <(sed -n "/^$stage\$/,/^FROM/p" "$here/Dockerfile")
 
-bash "$here/rootfs.sh" "$1" "$work/root"
+bash "$here/rootfs.sh" "${variant[@]}" "$1" "$work/root"
 tar -C "$work/root" --sort=name --owner=0 --group=0 --numeric-owner -cf "$work/layer.tar" .
 [ -f "$2/oci-layout" ] || umoci init --layout "$2"
 umoci new --image "$image"

@@ -4,11 +4,17 @@
 set -euo pipefail
 umask 022
 
+arguments=("$@")
+is_for_etcd=
+if [ "${1:-}" = --etcd ]; then
+  is_for_etcd=yes
+  shift
+fi
 if [ $# -ne 2 ] || [ ! -d "$1/lib" ] || [ -e "$2" ]; then
-  echo "Usage: ${0##*/} UNPACKED-ARCHIVE NEW-DIRECTORY" >&2
+  echo "Usage: ${0##*/} [--etcd] UNPACKED-ARCHIVE NEW-DIRECTORY" >&2
   exit 2
 fi
-[ "$EUID" -eq 0 ] || exec unshare --map-root-user bash "$0" "$@"
+[ "$EUID" -eq 0 ] || exec unshare --map-root-user bash "$0" "${arguments[@]}"
 # Without JAVA_HOME, the newest long-term JDK of this machine.
 if [ -z "${JAVA_HOME:-}" ]; then
   for major in 17 21 25 29; do
@@ -20,9 +26,10 @@ if [ -z "${JAVA_HOME:-}" ]; then
   done
 fi
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH:/usr/sbin
-for program in jlink jar objcopy busybox curl nc.openbsd tini dpkg-query chroot; do
+for program in jlink jar objcopy busybox curl nc.openbsd tini dpkg-query chroot ${is_for_etcd:+etcdctl}; do
   if ! command -v "$program" >/dev/null; then
-    echo "$program is missing: apt-get install default-jdk-headless binutils busybox curl netcat-openbsd tini" >&2
+    echo "$program is missing: apt-get install default-jdk-headless binutils busybox curl netcat-openbsd tini" \
+      ${is_for_etcd:+etcd-client} >&2
     exit 2
   fi
 done
@@ -75,6 +82,16 @@ add_conclave() {
   link /run.sh /opt/bitnami/scripts/zookeeper/run.sh /etc/confluent/docker/run
 }
 
+add_etcd() {
+  install -d -m 777 "$root"/{bitnami/etcd,var/etcd,var/lib/etcd}
+  install -D -t "$root/opt/bitnami/scripts/etcd" "$here"/etcd/{run,healthcheck}.sh
+  install "$here/etcd/etcdutl.sh" "$root/usr/local/bin/etcdutl"
+  link /docker-entrypoint.sh /opt/bitnami/scripts/etcd/entrypoint.sh
+  link /opt/conclave/bin/conclave {/usr/local,/opt/bitnami/etcd}/bin/etcd
+  link /usr/bin/etcdctl {/usr/local,/opt/bitnami/etcd}/bin/etcdctl
+  link /usr/local/bin/etcdutl /opt/bitnami/etcd/bin/etcdutl
+}
+
 # Netty and Snappy would unpack their native libraries into /tmp, which may be read-only.
 add_java() {
   local machine
@@ -92,7 +109,7 @@ add_java() {
 
 add_system() {
   local file
-  for file in bash busybox curl nc.openbsd tini; do
+  for file in bash busybox curl nc.openbsd tini ${is_for_etcd:+etcdctl}; do
     copied+=("$(command -v "$file")")
     install "${copied[-1]}" "$root/usr/bin"
   done
@@ -147,6 +164,7 @@ add_class_archives() {
 
 add_folders
 add_conclave
+[ -z "$is_for_etcd" ] || add_etcd
 add_java
 add_system
 add_package_records

@@ -44,8 +44,7 @@ final class Container extends ChildProcess {
     this.bundle = bundle;
   }
 
-  void start(Spec spec, Path hosts) throws Exception {
-    BuiltImage image = BuiltImage.get();
+  void start(BuiltImage image, Spec spec, Path hosts) throws Exception {
     List<Object> mounts = new ArrayList<>(list(image.config(), "mounts"));
     mounts.removeIf(mount -> !text(mount, "destination").matches("/(proc|dev|sys).*"));
     mounts.add(bind("/etc/hosts", hosts));

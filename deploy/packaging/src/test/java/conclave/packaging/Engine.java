@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -26,11 +27,20 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
   private final Map<String, String> addresses = new TreeMap<>();
   private Path home;
   private NetworkNamespace hub;
+  private final Callable<BuiltImage> image;
+
+  Engine() {
+    this(BuiltImage::get);
+  }
+
+  Engine(Callable<BuiltImage> image) {
+    this.image = image;
+  }
 
   @Override
   public void beforeEach(ExtensionContext test) throws Exception {
     assumeTrue(System.getProperty("user.name").equals("root"), "runc needs root");
-    BuiltImage.get();
+    image.call();
     home = Files.createTempDirectory("conclave-containers");
     hub = new NetworkNamespace();
     hub.ip(
@@ -57,7 +67,7 @@ final class Engine implements BeforeEachCallback, AfterEachCallback {
     container.network.ip(
         "address add 10.52.0.%d/24 dev eth0".formatted(number), "link set eth0 up");
     publish(spec.host(), "10.52.0." + number);
-    container.start(spec, home.resolve("hosts"));
+    container.start(image.call(), spec, home.resolve("hosts"));
     return container;
   }
 
