@@ -109,10 +109,7 @@ final class EtcdMembers {
   private KeyspaceService.Member member(ServerConfig.EnsembleServer server) {
     long id = id(server.id());
     Advertisement known = server.id() == ownId() ? own() : advertisementOf(server);
-    String scheme =
-        config.member() != null && status.config().ensemble().security().sslQuorum()
-            ? "https://"
-            : "http://";
+    String scheme = peerScheme(status.config());
     return new KeyspaceService.Member(
         id,
         known == null ? "" : known.name().isEmpty() ? "server." + server.id() : known.name(),
@@ -121,6 +118,13 @@ final class EtcdMembers {
             .toList(),
         known == null ? List.of() : known.clientUrls(),
         server.observer() && !Advertisement.awaitsVote(tree.keyspace(), id));
+  }
+
+  /** Only members that are started as etcd show TLS in their peer URLs. */
+  static String peerScheme(ServerConfig config) {
+    boolean hasTls =
+        config.ports().etcd().member() != null && config.ensemble().security().sslQuorum();
+    return hasTls ? "https://" : "http://";
   }
 
   /**

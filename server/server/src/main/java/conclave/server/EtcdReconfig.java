@@ -59,7 +59,7 @@ final class EtcdReconfig implements EtcdHost.Members {
       return CompletableFuture.completedStage(
           new Refused("this leader has leaderServes=no: send the command to another member"));
     }
-    String scheme = status.config().ensemble().security().sslQuorum() ? "https://" : "http://";
+    String scheme = EtcdMembers.peerScheme(status.config());
     if (current.hasOnePeerPort()
         && !peerUrls(change).stream().allMatch(url -> url.strip().startsWith(scheme))) {
       return CompletableFuture.completedStage(

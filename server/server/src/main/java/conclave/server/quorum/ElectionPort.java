@@ -112,20 +112,16 @@ final class ElectionPort {
   void accepted(Channel channel) {
     ElectionConnection connection = new ElectionConnection(this, context, channel);
     channel.pipeline().addLast(connection);
-    Channel displaced =
-        unidentified.add(
-            channel, context.settings().greetingTimeoutMs(), () -> timeOut(connection));
-    if (displaced != null) {
-      String why = "too many connections that have not identified themselves";
-      context.refusals().refused(why, displaced.remoteAddress());
-      displaced.close();
-    }
+    unidentified.add(
+        channel,
+        context.settings().greetingTimeoutMs(),
+        why -> timeOut(connection, why),
+        context::refuse);
   }
 
-  private void timeOut(ElectionConnection connection) {
+  private static void timeOut(ElectionConnection connection, String why) {
     if (!connection.acceptUnauthenticated()) {
-      int timeoutMs = context.settings().greetingTimeoutMs();
-      connection.refuse("it did not identify itself within " + timeoutMs + " ms");
+      connection.refuse(why);
     }
   }
 

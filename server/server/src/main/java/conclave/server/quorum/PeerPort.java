@@ -40,22 +40,7 @@ final class PeerPort {
 
   void accepted(Channel channel) {
     channel.pipeline().addLast(new Dispatcher());
-    int timeoutMs = context.settings().greetingTimeoutMs();
-    Channel displaced =
-        unidentified.add(
-            channel,
-            timeoutMs,
-            () -> refuse(channel, "it did not identify itself within " + timeoutMs + " ms"));
-    if (displaced != null) {
-      refuse(displaced, "too many connections that have not identified themselves");
-    }
-  }
-
-  private void refuse(Channel channel, String why) {
-    if (channel.isOpen()) {
-      context.refusals().refused(why, channel.remoteAddress());
-      channel.close();
-    }
+    unidentified.add(channel, context.settings().greetingTimeoutMs(), context::refuse);
   }
 
   void close() {
@@ -88,7 +73,7 @@ final class PeerPort {
       } else if (in.toString(in.readerIndex(), 4, StandardCharsets.US_ASCII)
           .matches("GET |POST|PRI ")) {
         isAnswered = true;
-        refuse(
+        context.refuse(
             channel,
             "it speaks HTTP. Clients need a client URL, and etcd can't be a member of this ensemble");
       } else {

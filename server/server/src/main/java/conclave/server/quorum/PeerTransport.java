@@ -72,6 +72,14 @@ record PeerTransport(
     reports.accept(event);
   }
 
+  /** Closes an incoming connection, and logs the reason. */
+  void refuse(Channel channel, String why) {
+    if (channel.isOpen()) {
+      refusals.refused(why, channel.remoteAddress());
+      channel.close();
+    }
+  }
+
   /** Prepares an incoming connection. */
   void secure(Channel channel) {
     security.accepted(

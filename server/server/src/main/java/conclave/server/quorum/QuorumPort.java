@@ -91,15 +91,7 @@ final class QuorumPort {
 
   void accepted(Channel channel) {
     PeerLink link = new PeerLink(this, context, nextLink++, false);
-    int timeoutMs = context.settings().greetingTimeoutMs();
-    Channel displaced =
-        unidentified.add(
-            channel,
-            timeoutMs,
-            () -> refuse(channel, "it did not identify itself within " + timeoutMs + " ms"));
-    if (displaced != null) {
-      refuse(displaced, "too many connections that have not identified themselves");
-    }
+    unidentified.add(channel, context.settings().greetingTimeoutMs(), QuorumPort::refuse);
     SaslAcceptance acceptance = context.security().newAcceptance(channel);
     if (acceptance != null) {
       channel

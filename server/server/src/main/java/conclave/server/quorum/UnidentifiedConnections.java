@@ -7,7 +7,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Incoming connections that haven't identified themselves. Their number is limited, in total and
@@ -25,25 +26,36 @@ final class UnidentifiedConnections {
   /**
    * Adds a connection until it ends or is {@linkplain #remove removed}.
    *
-   * @param late called if it is still here after {@code timeoutMs}
-   * @return the connection that must be closed for it, or null
+   * @param refuse closes a connection that is late or displaced, and gets the reason
    */
-  @Nullable Channel add(Channel channel, int timeoutMs, Runnable late) {
+  void add(Channel channel, int timeoutMs, BiConsumer<Channel, String> refuse) {
+    add(channel, timeoutMs, why -> refuse.accept(channel, why), refuse);
+  }
+
+  /**
+   * Like {@link #add(Channel, int, BiConsumer)}.
+   *
+   * @param late called instead of {@code refuse} if it is still here after {@code timeoutMs}
+   */
+  void add(
+      Channel channel, int timeoutMs, Consumer<String> late, BiConsumer<Channel, String> refuse) {
     PeerTransport.afterUnlessClosed(
         channel,
         timeoutMs,
         () -> {
           if (channels.containsKey(channel)) {
-            late.run();
+            late.accept("it did not identify itself within " + timeoutMs + " ms");
           }
         });
     channel.closeFuture().addListener(closed -> remove(channel));
     InetAddress address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
     channels.put(channel, address);
-    if (counts.merge(address, 1, Integer::sum) > MOST_OF_ONE_ADDRESS) {
-      return removeOldest(address);
+    boolean hasTooMany = counts.merge(address, 1, Integer::sum) > MOST_OF_ONE_ADDRESS;
+    if (hasTooMany || channels.size() > MOST) {
+      Channel oldest = oldest(hasTooMany ? address : busiest());
+      remove(oldest);
+      refuse.accept(oldest, "too many connections that have not identified themselves");
     }
-    return channels.size() > MOST ? removeOldest(busiest()) : null;
   }
 
   /** Removes a connection that has identified itself or ended; may be called twice. */
@@ -62,14 +74,11 @@ final class UnidentifiedConnections {
     return counts.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
   }
 
-  private @Nullable Channel removeOldest(InetAddress address) {
-    for (Map.Entry<Channel, InetAddress> entry : channels.entrySet()) {
-      if (entry.getValue().equals(address)) {
-        Channel oldest = entry.getKey();
-        remove(oldest);
-        return oldest;
-      }
-    }
-    return null;
+  private Channel oldest(InetAddress address) {
+    return channels.entrySet().stream()
+        .filter(entry -> entry.getValue().equals(address))
+        .findFirst()
+        .orElseThrow()
+        .getKey();
   }
 }
