@@ -504,4 +504,14 @@ public final class Keyspace {
         ? this
         : new Keyspace(revision, keys, leases, history, cluster, auth, next, false);
   }
+
+  /** Returns the keys from this one on, in ascending order, as a view. */
+  public List<KeyValue> keysFrom(byte[] first) {
+    return new KeyRange(first, new byte[] {0}).in(keys.tree());
+  }
+
+  /** Returns what a key counts towards {@link #sizeBytes()}. */
+  public static long sizeBytes(KeyValue kv) {
+    return Keys.sizeBytes(kv);
+  }
 }

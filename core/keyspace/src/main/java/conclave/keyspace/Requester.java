@@ -15,4 +15,7 @@ public interface Requester {
 
   /** The change has waited for its tenant's turn. Called before it is answered. */
   default void waited(long ms) {}
+
+  /** The change has become this transaction. Called before it is answered. */
+  default void committed(long zxid) {}
 }

@@ -142,6 +142,19 @@ public interface Host extends Epochs.Store {
   /** A silent session is being closed. */
   default void sessionExpired(long sessionId) {}
 
+  /** A transaction has ended a session of any member. */
+  default void sessionEnded(LoggedTxn txn, boolean isExpiry, int timeoutMs) {}
+
+  /**
+   * A transaction has ended a lease.
+   *
+   * @param before the keys before it
+   */
+  default void leaseEnded(LoggedTxn txn, boolean isExpiry, long lease, Keyspace before) {}
+
+  /** A role of a member has ended for this reason. {@link #roleChanged} follows. */
+  default void roleEnded(String why) {}
+
   /** The content of /zookeeper/config has changed. */
   default void configurationChanged(String text) {}
 }

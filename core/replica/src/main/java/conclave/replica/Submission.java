@@ -28,6 +28,7 @@ public final class Submission implements Delivery, ClientRequest {
   private @Nullable LoggedTxn txn;
   private long zxid;
   private long waitedMs;
+  private long queuedNanos;
   private int events;
   private int removedDescendants;
 
@@ -150,6 +151,16 @@ public final class Submission implements Delivery, ClientRequest {
   /** How long the request has waited for its turn, before it was ordered. */
   public long waitedMs() {
     return waitedMs;
+  }
+
+  /** The request has waited this long in its session, before it was submitted. */
+  public void queued(long nanos) {
+    queuedNanos = nanos;
+  }
+
+  /** How long the request has waited in its session and for its turn. */
+  public long turnNanos() {
+    return queuedNanos + waitedMs * 1_000_000;
   }
 
   public void fired(int count) {

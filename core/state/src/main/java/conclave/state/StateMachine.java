@@ -576,7 +576,19 @@ public final class StateMachine {
   }
 
   public Subtrees subtrees() {
-    return new Subtrees(tree.root());
+    return new Subtrees(Paths.ROOT, tree.root());
+  }
+
+  /** Returns the children of a znode with their sizes; null if it doesn't exist. */
+  public @Nullable Subtrees subtrees(String path) {
+    Znode node = tree.find(path);
+    return node == null ? null : new Subtrees(path, node);
+  }
+
+  /** Returns the size of the subtree at a path; null if it doesn't exist. */
+  public Subtrees.@Nullable Size sizeOf(String path) {
+    Znode node = tree.find(path);
+    return node == null ? null : Subtrees.Size.of(path, node);
   }
 
   /** The number of distinct ACLs, without the open one. */

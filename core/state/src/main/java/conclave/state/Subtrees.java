@@ -6,30 +6,36 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The children of the root, each of which usually belongs to one application. Their sizes are read
- * without a lock, so that a root with many children doesn't delay writes.
+ * The children of a znode, with their descendants. Their sizes are read without a lock, so that a
+ * znode with many children doesn't delay writes.
  */
 public final class Subtrees {
-
   /**
    * @param znodes including the one at {@code path}
    * @param bytes approximate memory, without ACLs
    */
-  public record Size(String path, int znodes, long bytes) {}
+  public record Size(String path, int znodes, long bytes, int children) {
+    static Size of(String path, Znode top) {
+      return new Size(path, 1 + top.descendants(), top.subtreeBytes(), top.childCount());
+    }
+  }
 
   /** Longer names are abbreviated or left out of metrics, which repeat them on many lines. */
   public static final int MAX_NAME_LENGTH = 255;
 
   private final @Nullable Znode[] slots;
 
-  Subtrees(Znode root) {
-    Branch branch = root.branch;
+  private final String prefix;
+
+  Subtrees(String path, Znode parent) {
+    prefix = path.endsWith("/") ? path : path + "/";
+    Branch branch = parent.branch;
     slots = branch == null ? new Znode[0] : branch.copyOfSlots();
   }
 
-  private static String label(Znode top) {
+  private String label(Znode top) {
     String name = top.name();
-    return "/"
+    return prefix
         + (name.length() <= MAX_NAME_LENGTH
             ? name
             : name.substring(0, MAX_NAME_LENGTH) + "..." + Integer.toHexString(top.hash));
@@ -37,12 +43,18 @@ public final class Subtrees {
 
   /** Returns the subtrees that occupy the most memory, the largest first; any thread. */
   public List<Size> largest(int most) {
+    return largest(most, true);
+  }
+
+  /** As {@link #largest(int)}, with or without the znodes that have no children. */
+  public List<Size> largest(int most, boolean hasLeaves) {
     Comparator<Size> byBytes = Comparator.comparingLong(Size::bytes);
     PriorityQueue<Size> largest = new PriorityQueue<>(byBytes);
     for (Znode top : slots) {
       if (top != null
+          && (hasLeaves || top.childCount() > 0)
           && (largest.size() < most || top.subtreeBytes() > largest.element().bytes())) {
-        largest.add(new Size(label(top), 1 + top.descendants(), top.subtreeBytes()));
+        largest.add(Size.of(label(top), top));
         if (largest.size() > most) {
           largest.remove();
         }

@@ -10,6 +10,7 @@ import conclave.etcd.json.Gateway;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.http.PageThread;
+import conclave.http.Routes;
 import conclave.keyspace.KeyspaceService;
 import conclave.replica.admission.Budget;
 import io.netty.bootstrap.ServerBootstrap;
@@ -106,7 +107,9 @@ public final class EtcdServer implements AutoCloseable {
             .channel(channelType)
             // Finds clients that have disappeared while nothing is sent to them.
             .childOption(ChannelOption.SO_KEEPALIVE, true);
-    this.site = new PageStream.Site(new Gateway(methods, metricsThread).routes(), limits(options));
+    Routes routes = new Gateway(methods, metricsThread).routes();
+    host.pages().accept(routes);
+    this.site = new PageStream.Site(routes, limits(options));
     listen(address, tls);
   }
 

@@ -74,6 +74,7 @@ public final class ConclaveServer implements AutoCloseable {
   private final HttpPorts http = new HttpPorts();
   private final ServerStatus status;
   private final SharedTree tree;
+  private final ServerActivity activity;
   private @Nullable OracleFile oracle;
   private @Nullable MovingClientPort movingClientPort;
   private boolean closed;
@@ -186,12 +187,17 @@ public final class ConclaveServer implements AutoCloseable {
                 audit,
                 parts.clock()));
 
+    AdminAccess access =
+        new AdminAccess(
+            tree, identities, config.security().protection(), config.features().skipAcl(), audit);
+    this.activity = new ServerActivity(status, access, loops);
     startReplica(member.recovered());
     try {
       joinEnsemble(config.ensemble(), parts.clock());
-      openHttpPorts(config, words, parts);
+      openHttpPorts(config, words, access, parts);
       openClientPorts(config, changing);
       schedulePeriodicTasks(config.purge(), snapshots);
+      activity.start();
       if (audit != null) {
         audit.started();
       }
@@ -224,7 +230,7 @@ public final class ConclaveServer implements AutoCloseable {
           () -> snapshots.betweenSnapshots(status::checkDisks));
     }
     loops.every(HungDisk.PERIOD, "Check for a hung disk", new HungDisk(status)::check);
-    SlowedTenants slowed = new SlowedTenants(status::tenants);
+    SlowedTenants slowed = new SlowedTenants(status::tenants, status.metrics().activity());
     loops.every(SlowedTenants.PERIOD, "Check for slowed clients", slowed::check);
   }
 
@@ -257,11 +263,10 @@ public final class ConclaveServer implements AutoCloseable {
     oracle = oraclePath == null ? null : OracleFile.open(oraclePath, replica, clock);
   }
 
-  private void openHttpPorts(ServerConfig config, FourLetterWords words, ReplicaLoop.Parts parts)
+  private void openHttpPorts(
+      ServerConfig config, FourLetterWords words, AdminAccess access, ReplicaLoop.Parts parts)
       throws IOException {
-    AdminAccess access =
-        new AdminAccess(
-            tree, identities, config.security().protection(), config.features().skipAcl(), audit);
+
     http.openAdmin(
         config,
         loops,
@@ -270,7 +275,8 @@ public final class ConclaveServer implements AutoCloseable {
         access,
         new AdminProbes(status.health(), status),
         new AdminSnapshot(config.adminServer(), access, replica, parts),
-        new AdminRestore(config, access, replica, parts));
+        new AdminRestore(config, access, replica, parts),
+        activity.pages());
     status.boundAdmin(http.adminPort());
     http.openMetrics(config, loops, status);
   }
@@ -296,7 +302,8 @@ public final class ConclaveServer implements AutoCloseable {
             tree,
             status,
             identities,
-            audit));
+            audit,
+            activity.pages()));
   }
 
   private void openClientPorts(ServerConfig config, @Nullable DynamicConfiguration changing)
@@ -413,6 +420,7 @@ public final class ConclaveServer implements AutoCloseable {
     if (etcd != null) {
       etcd.close();
     }
+    activity.close();
     if (movingClientPort != null) {
       movingClientPort.stop();
     }

@@ -7,6 +7,7 @@ import conclave.http.HttpPort;
 import conclave.keyspace.KeyspaceService;
 import conclave.protocol.HostPort;
 import conclave.replica.admission.MemoryBudget;
+import conclave.server.activity.ActivityInbox;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.RefusalLog;
@@ -16,6 +17,7 @@ import conclave.server.auth.HandshakeFailure;
 import conclave.server.auth.Identities;
 import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
+import conclave.server.http.ActivityPages;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.ReplicatedKeyspace;
 import conclave.server.loop.SharedTree;
@@ -73,11 +75,12 @@ final class EtcdPort implements AutoCloseable {
       SharedTree tree,
       ServerStatus status,
       Identities identities,
-      @Nullable AuditLog audit)
+      @Nullable AuditLog audit,
+      ActivityPages pages)
       throws BindException {
     ServerConfig.Etcd settings = config.ports().etcd();
     members = new EtcdMembers(settings, listener, replica, tree, status);
-    this.tls = tls == null ? null : reportingFailures(tls);
+    this.tls = tls == null ? null : reportingFailures(tls, status.metrics().activity());
     words =
         settings.member() == null
             ? null
@@ -104,7 +107,9 @@ final class EtcdPort implements AutoCloseable {
               eventLoops,
               epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class,
               admission(
-                  status.environment().maxFileDescriptors(), 1 + settings.otherListeners().size()),
+                  status.environment().maxFileDescriptors(),
+                  1 + settings.otherListeners().size(),
+                  status.metrics().activity()),
               new EtcdHost(
                   metrics::write,
                   reconfig,
@@ -112,7 +117,13 @@ final class EtcdPort implements AutoCloseable {
                   tree::clientQuotas,
                   config.limits().clientMemory().requestBytes(),
                   EtcdSecurity.of(config, identities, audit),
-                  words == null ? null : words::newHandler));
+                  words == null ? null : words::newHandler,
+                  new EtcdCallProbe(status.metrics()),
+                  routes -> {
+                    if (settings.member() != null) {
+                      pages.addToEtcdPort(routes);
+                    }
+                  }));
     } catch (IOException e) {
       shutDown();
       throw bindFailure(address, e);
@@ -164,12 +175,13 @@ final class EtcdPort implements AutoCloseable {
    *
    * @param maxFileDescriptors negative if unknown
    */
-  private static EtcdServer.Admission admission(long maxFileDescriptors, int ports) {
+  private static EtcdServer.Admission admission(
+      long maxFileDescriptors, int ports, ActivityInbox activity) {
     long max = maxFileDescriptors < 0 ? Long.MAX_VALUE : maxFileDescriptors / 2 / ports;
     String reason =
         "etcdClientPort has %d connections, half of the limit for open files (ulimit -n)"
             .formatted(max);
-    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime);
+    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime, activity);
     return (client, connections) -> {
       if (connections > max) {
         refusals.refused(reason, client);
@@ -178,8 +190,8 @@ final class EtcdPort implements AutoCloseable {
     };
   }
 
-  private static EtcdServer.TlsHandlers reportingFailures(ClientTls tls) {
-    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime);
+  private static EtcdServer.TlsHandlers reportingFailures(ClientTls tls, ActivityInbox activity) {
+    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime, activity);
     return (allocator, client) -> {
       SslHandler handler = tls.newHandler(allocator, client);
       handler

@@ -4,6 +4,7 @@ import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.Report;
 import conclave.server.admin.ServerView;
+import conclave.server.http.ActivityPages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -65,7 +66,8 @@ final class EtcdPortWords implements AutoCloseable {
           .apply(new Report.Retention())
           .forEachRemaining(text::writeBytes);
       if (word.equals("ensm")) {
-        text.writeBytes(members.get().getBytes(StandardCharsets.UTF_8));
+        String more = members.get() + "Commands: " + ActivityPages.ETCD_PATH + "\n";
+        text.writeBytes(more.getBytes(StandardCharsets.UTF_8));
       }
     } finally {
       // From here, the answer bypasses HTTP's encoder.

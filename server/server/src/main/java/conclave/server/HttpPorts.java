@@ -8,6 +8,7 @@ import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
 import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
+import conclave.server.http.ActivityPages;
 import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminCommands;
 import conclave.server.http.AdminProbes;
@@ -89,7 +90,8 @@ final class HttpPorts implements AutoCloseable {
       AdminAccess access,
       AdminProbes probes,
       AdminSnapshot snapshot,
-      AdminRestore restore)
+      AdminRestore restore,
+      ActivityPages activity)
       throws IOException {
     ServerConfig.AdminServer settings = config.adminServer();
     if (!settings.enabled()) {
@@ -99,7 +101,7 @@ final class HttpPorts implements AutoCloseable {
     HttpLimits limits = HttpLimits.DEFAULT.withIdleTimeoutMs(settings.idleTimeoutMs());
     HttpPort.Options options = new HttpPort.Options(limits, encryption(config));
     AdminSite site =
-        new AdminSite(settings.commandUrl(), access, commands, probes, snapshot, restore);
+        new AdminSite(settings.commandUrl(), access, commands, probes, snapshot, restore, activity);
     closers.push(site::close);
     try {
       adminPort =

@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.server.activity.Event;
 import conclave.server.admin.Counter;
 import conclave.server.admin.LogRate;
 import conclave.server.admin.Recorder;
@@ -16,6 +17,7 @@ final class LoggedNotices implements Notices {
   private final LogRate quotas;
 
   private final LogRate limits;
+  private final LongSupplier nanos;
 
   /**
    * Used only under its own lock, because recovery, the replica and a restore report from different
@@ -31,6 +33,7 @@ final class LoggedNotices implements Notices {
    */
   LoggedNotices(LongSupplier nanos, Recorder recorder) {
     this.recorder = recorder;
+    this.nanos = nanos;
     this.quotas = new LogRate(nanos);
     this.limits = new LogRate(nanos);
     this.digests = new LogRate(nanos);
@@ -48,6 +51,10 @@ final class LoggedNotices implements Notices {
           hard ? "hard" : "soft",
           limit,
           LogRate.andMore(others));
+      list(
+          others,
+          "The %s quota of %s for %s is exceeded at %s"
+              .formatted(hard ? "hard" : "soft", limit, what, prefix));
     }
   }
 
@@ -62,6 +69,10 @@ final class LoggedNotices implements Notices {
           wouldBe,
           limit,
           others == 0 ? "" : "." + LogRate.andMore(others));
+      list(
+          others,
+          "Refused a request of session 0x%x: the limit is %s for %s"
+              .formatted(sessionId, limit, what));
     }
   }
 
@@ -80,5 +91,9 @@ final class LoggedNotices implements Notices {
           Long.toHexString(expected),
           LogRate.andMore(others));
     }
+  }
+
+  private void list(long others, String text) {
+    recorder.activity().happened(Event.at(Event.Kind.LIMIT, nanos.getAsLong(), 1 + others, text));
   }
 }

@@ -3,6 +3,7 @@ package conclave.server;
 import conclave.keyspace.Limits;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.MemoryBudget;
+import conclave.server.activity.ActivityInbox;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerMetrics;
@@ -59,7 +60,9 @@ final class PartFactory {
     this.memory = new MemoryBudget(config.limits().clientMemory().sharedBytes());
     this.stateConfig = stateConfig(config, memory);
     this.metrics =
-        new ServerMetrics(config.metrics().provider() == ServerConfig.MetricsProvider.PROMETHEUS);
+        new ServerMetrics(
+            config.metrics().provider() == ServerConfig.MetricsProvider.PROMETHEUS,
+            new ActivityInbox(config.metrics().slowRequestMs()));
     this.notices = new LoggedNotices(clock::nanos, metrics.newRecorder());
   }
 

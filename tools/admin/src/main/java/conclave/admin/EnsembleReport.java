@@ -2,6 +2,7 @@ package conclave.admin;
 
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.text.Table;
 import conclave.client.ClientOptions;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
@@ -176,29 +177,10 @@ public record EnsembleReport(
 
   /** Returns a table of the servers, followed by a summary sentence. */
   public String table() {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(COLUMNS);
-    for (MemberStatus server : servers.subList(0, listed)) {
-      rows.add(row(server));
-    }
-    int[] widths = new int[COLUMNS.size()];
-    for (List<String> row : rows) {
-      // Rows with a problem have no columns, so they don't affect the widths.
-      for (int i = 0; i < row.size() && (row.size() > 2 || i == 0); i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
-    StringBuilder out = new StringBuilder();
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < row.size(); i++) {
-        line.append(row.get(i))
-            .append(" ".repeat(Math.max(0, widths[i] - row.get(i).length()) + 2));
-      }
-      out.append(line.toString().stripTrailing()).append('\n');
-    }
+    Table table = new Table(COLUMNS);
+    servers.subList(0, listed).forEach(server -> table.add(row(server)));
     String step = NextStep.of(servers);
-    return out
+    return table.text()
         + "\n"
         + backups()
         + identities().text()

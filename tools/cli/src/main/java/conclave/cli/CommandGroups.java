@@ -19,6 +19,7 @@ enum CommandGroups {
       "console",
       "member",
       "failover"),
+  CAUSES("Find causes", "top", "du", "report"),
   SECURITY("Secure an ensemble", "init", "cert"),
   ZNODES(
       "Read and write znodes and keys",

@@ -1,5 +1,8 @@
 package conclave.cli;
 
+import conclave.cli.activity.DuCommand;
+import conclave.cli.activity.ReportCommand;
+import conclave.cli.activity.TopCommand;
 import conclave.cli.backup.BackupCommand;
 import conclave.cli.backup.RestoreCommand;
 import conclave.cli.common.CommandFailure;
@@ -280,6 +283,9 @@ public final class Main {
     commands.put("cert", CertCommand::new);
     commands.put("status", StatusCommand::new);
     commands.put("health", HealthCommand::new);
+    commands.put("top", TopCommand::new);
+    commands.put("du", DuCommand::new);
+    commands.put("report", ReportCommand::new);
     commands.put("console", ConsoleCommand::new);
     commands.put("member", MemberCommand::new);
     commands.put("failover", FailoverCommand::new);

@@ -6,6 +6,7 @@ import conclave.admin.security.SecurityReport;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.Repetition;
 import conclave.cli.common.StandardOutput;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
@@ -51,7 +52,6 @@ import picocli.CommandLine.Parameters;
       "  conclave status --json zk1:2181,zk2:2181,zk3:2181 | jq .leader"
     })
 final class StatusCommand implements Callable<Integer> {
-  private static final String CLEAR = "\u001b[H\u001b[2J";
 
   @Parameters(
       arity = "0..*",
@@ -89,18 +89,16 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
-    long intervalMs = Timeouts.ms("--watch", interval);
+    Repetition repetition = new Repetition(Timeouts.ms("--watch", interval), json);
     Target target = connection.target(String.join(",", hosts));
     TargetOptions.listed(target);
     PrintStream out = StandardOutput.open(false);
     while (true) {
       Answer answer = security ? askSecurity(target, timeoutMs) : askStatus(target, timeoutMs);
-      if (intervalMs > 0 && !json) {
-        System.out.print(CLEAR);
-      }
+      repetition.clearScreen();
       out.println(json ? answer.json() : VisibleText.of(answer.text()).stripTrailing());
       out.flush();
-      if (intervalMs == 0 || !pause(intervalMs)) {
+      if (!repetition.awaitNext()) {
         return answer.exitCode();
       }
     }
@@ -129,15 +127,5 @@ final class StatusCommand implements Callable<Integer> {
           case OK, WARNING -> ExitCode.DONE;
         };
     return new Answer(report.text(), Json.line(report.fields()), exitCode);
-  }
-
-  private static boolean pause(long ms) {
-    try {
-      Thread.sleep(ms);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 }

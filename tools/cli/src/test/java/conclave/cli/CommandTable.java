@@ -24,7 +24,9 @@ final class CommandTable {
   static {
     add("server, etcd, container, ensemble, simulate, bench, completion, generate-pages");
     add("log chop, log recover, backup reindex");
-    add("history, log dump, log verify, backup list, backup verify", REPORTS);
+    add("report", CONNECTS);
+    add("top, du, history", CONNECTS, REPORTS);
+    add("log dump, log verify, backup list, backup verify", REPORTS);
     add("snapshot dump, snapshot summary, snapshot compare, snapshot verify", REPORTS);
     add("purge, backup prune", REPORTS, DESTROYS);
     add("reset-member, cert renew", DESTROYS);

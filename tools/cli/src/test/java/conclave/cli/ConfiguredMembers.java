@@ -8,6 +8,8 @@ import conclave.replica.Serving;
 import conclave.server.ConclaveServer;
 import conclave.server.config.ZooCfg;
 import conclave.server.loop.FatalErrorHandler;
+import conclave.storage.Disk;
+import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,10 +83,14 @@ final class ConfiguredMembers implements AutoCloseable {
   }
 
   void start(int... ids) throws Exception {
-    FatalErrorHandler recorded = (code, what, cause) -> failures.add(cause);
     for (int id : ids) {
-      running.put(id, ConclaveServer.start(ZooCfg.load(config(id), Map.of()), recorded));
+      start(id, new RealDisk());
     }
+  }
+
+  void start(int id, Disk disk) throws Exception {
+    FatalErrorHandler recorded = (code, what, cause) -> failures.add(cause);
+    running.put(id, ConclaveServer.start(ZooCfg.load(config(id), Map.of()), recorded, disk));
   }
 
   /** Starts these servers, and waits until all running ones serve. */

@@ -25,7 +25,9 @@ public final class CallTicket implements Waiter, Requester {
   private long sinceNanos;
   private int messageBytes;
   private volatile long waitedMs;
+  private volatile long zxid;
   private volatile boolean hasEnded;
+  private long turnNanos;
 
   CallTicket(CallAdmission admission, CallAccount account) {
     this.admission = admission;
@@ -120,6 +122,7 @@ public final class CallTicket implements Waiter, Requester {
     owner.callsOverQuota--;
 
     tenant().waitedForQuota(nowNanos - sinceNanos);
+    turnNanos += nowNanos - sinceNanos;
     count(nowNanos);
   }
 
@@ -148,6 +151,7 @@ public final class CallTicket implements Waiter, Requester {
   public void executed() {
     if (waitedMs > 0) {
       tenant().waited(waitedMs * 1_000_000);
+      turnNanos += waitedMs * 1_000_000;
       waitedMs = 0;
     }
   }
@@ -165,5 +169,20 @@ public final class CallTicket implements Waiter, Requester {
   @Override
   public void waited(long ms) {
     waitedMs = ms;
+  }
+
+  @Override
+  public void committed(long txnZxid) {
+    zxid = txnZxid;
+  }
+
+  /** The call's last transaction; 0 without one. */
+  public long zxid() {
+    return zxid;
+  }
+
+  /** How long the call has waited for its quota and its turn. */
+  public long turnNanos() {
+    return turnNanos;
   }
 }

@@ -192,6 +192,7 @@ public final class KeyCalls {
       done.call.answer().completeExceptionally(refusalOf(done.call.request()));
       return;
     }
+    done.call.requester().committed(txn.zxid());
     Reply reply = done.reply;
     if (reply == null) {
       reply =

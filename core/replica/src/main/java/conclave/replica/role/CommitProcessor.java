@@ -1,7 +1,9 @@
 package conclave.replica.role;
 
 import conclave.consensus.Proposal;
+import conclave.keyspace.Change;
 import conclave.keyspace.DivergedException;
+import conclave.keyspace.Effect;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Request;
@@ -17,6 +19,7 @@ import conclave.replica.tracking.SessionTable;
 import conclave.state.EventSink;
 import conclave.state.KeeperReplies;
 import conclave.state.Outcome;
+import conclave.state.ReplicatedKeys;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchEvent;
 import conclave.state.Watcher;
@@ -128,7 +131,10 @@ final class CommitProcessor {
   }
 
   private void apply(LoggedTxn txn, @Nullable Submission submission) {
-    Keyspace before = keyCalls.isOwn(txn) ? replica.state().keys().keyspace() : null;
+    Keyspace before = replica.state().keys().keyspace();
+    long id = txn.header().clientId();
+    Integer endedTimeoutMs =
+        txn.txn() instanceof Txn.CloseSession ? replica.state().sessionTimeoutMs(id) : null;
     events.count = 0;
     Outcome outcome;
     try {
@@ -138,10 +144,12 @@ final class CommitProcessor {
       replica.keysDiverged();
       return;
     }
-    if (before != null) {
+    if (keyCalls.isOwn(txn)) {
       keyCalls.applied(txn, before);
     }
-    long id = txn.header().clientId();
+    if (replica.state().keys().keyspace().leaseCount() < before.leaseCount()) {
+      reportLease(txn, before);
+    }
     Request request = submission == null ? null : submission.request();
     replica.host.applied(id, request, txn.txn(), outcome.error());
     Client client = submission != null && submission.hasClient() ? submission.client() : null;
@@ -149,6 +157,10 @@ final class CommitProcessor {
     if (txn.txn() instanceof Txn.CreateSession create) {
       session = sessions.created(id, create.timeoutMs(), client);
     } else if (txn.txn() instanceof Txn.CloseSession) {
+      if (endedTimeoutMs != null) {
+        // The leader, also ZooKeeper's, ends a silent session with the cxid 0.
+        replica.host.sessionEnded(txn, client == null && txn.header().cxid() == 0, endedTimeoutMs);
+      }
       sessions.closed(id, client);
     } else if (SessionMove.isIn(txn)) {
       sessions.moveApplied(id, txn.zxid());
@@ -160,6 +172,13 @@ final class CommitProcessor {
       submission.fired(events.count);
       sessions.replies.answer(
           submission, KeeperReplies.outcomeOf(submission.request(), txn.txn(), outcome), session);
+    }
+  }
+
+  private void reportLease(LoggedTxn txn, Keyspace before) {
+    Change change = ReplicatedKeys.changeIn(txn.txn());
+    if (change != null && change.effect() instanceof Effect.Revoke revoke) {
+      replica.host.leaseEnded(txn, txn.header().clientId() == 0, revoke.lease(), before);
     }
   }
 

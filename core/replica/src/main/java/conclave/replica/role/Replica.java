@@ -231,6 +231,7 @@ public final class Replica implements PeerListener {
 
   private void lookForLeader(String why) {
     logEnd(role.view().role(), Character.toUpperCase(why.charAt(0)) + why.substring(1));
+    context.host.roleEnded(why);
     boolean wasObserving = role.view().role() == RoleView.Kind.OBSERVING;
     elected = null;
     role.close();

@@ -80,6 +80,9 @@ public interface ClientLink {
   /** The last reply has answered this multi-read. */
   default void read(Request.MultiRead multi) {}
 
+  /** The reply to a read was sent, or its first piece. */
+  default void served(Request read, long receivedNanos) {}
+
   /** A write has an outcome, also if the client has disconnected meanwhile. */
   default void completed(Submission submission) {}
 

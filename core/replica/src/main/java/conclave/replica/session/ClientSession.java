@@ -162,6 +162,11 @@ public class ClientSession implements Client, Waiter {
     return session != null;
   }
 
+  /** For how long the client has sent nothing that extends its session. */
+  public long silentMs() {
+    return session == null ? 0 : loop.nowNanos() / 1_000_000 - session.heardMs();
+  }
+
   /** The negotiated session timeout. */
   public int timeoutMs() {
     return handshake.timeoutMs();

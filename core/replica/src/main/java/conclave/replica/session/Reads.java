@@ -91,6 +91,7 @@ final class Reads {
       session.link().read(multi);
     }
     session.replied(false, request.op(), xid, loop.lastAppliedZxid(), receivedNanos);
+    session.link().served(request, receivedNanos);
     return true;
   }
 

@@ -282,6 +282,7 @@ final class RequestQueue {
   void submit(int xid, Request request, int bytes, long receivedNanos) {
     Caller caller = new Caller(session.sessionId(), xid, session.ids());
     Submission submission = new Submission(session, caller, request, receivedNanos, bytes);
+    submission.queued(loop.nowNanos() - receivedNanos);
     if (request.usesExtension()
         && request.parts().stream().anyMatch(Request.RemoveRecursive.class::isInstance)) {
       int descendants = loop.look(tree -> tree.descendantsRemovedBy(request));

@@ -55,6 +55,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   private final long copies;
   private final MethodMetrics metrics;
   private final @Nullable CallAudit audit;
+  private final CallProbe probe;
   private final long startNanos = System.nanoTime();
   private @Nullable CallHandler<Q> handler;
   private String user = "";
@@ -97,6 +98,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
         new RequestMemory(memory, method.isStreaming() || RpcMethods.isUrgent(method));
     this.metrics = methods.metrics().of(method);
     this.audit = methods.newAudit(method.path(), accounts.address());
+    this.probe = new CallProbe(methods.observer(), this, methods.isTimed(method), startNanos);
     metrics.started.increment();
   }
 
@@ -124,6 +126,14 @@ public abstract class Call<Q extends Message> implements ReplyStream {
 
   protected final CallTicket ticket() {
     return Objects.requireNonNull(ticket, "the call isn't open");
+  }
+
+  final @Nullable CallTicket openTicket() {
+    return ticket;
+  }
+
+  final CallProbe probe() {
+    return probe;
   }
 
   protected final RequestMemory requestMemory() {
@@ -206,6 +216,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
       endForLackOfMemory();
       return;
     }
+    probe.received(request);
     requestBytes = bytes;
     isHandlerReady = false;
     if (RpcMethods.isUrgent(method)) {
@@ -254,7 +265,12 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     long bytes = requestBytes;
     isInReplica = true;
     countInReplica(bytes);
-    return answer.whenCompleteAsync((reply, failure) -> onExecuted(bytes), eventLoop());
+    return answer.whenCompleteAsync(
+        (reply, failure) -> {
+          probe.executed(request, reply);
+          onExecuted(bytes);
+        },
+        eventLoop());
   }
 
   private CompletionStage<Reply> executeLater(Request request, long patienceMs) {
@@ -308,6 +324,16 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   }
 
   // --- replies
+
+  @Override
+  public final void resumed() {
+    probe.resumed();
+  }
+
+  @Override
+  public final void sentEvents(List<byte[]> keys, long bytes) {
+    probe.sentEvents(keys, bytes);
+  }
 
   @Override
   public final void markExecuted() {
@@ -368,6 +394,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   }
 
   final void countSent(int bytes) {
+    probe.sent(bytes);
     metrics.sentBytes.add(bytes);
     ticket().account().sent(bytes);
   }
@@ -468,7 +495,9 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   }
 
   private void countEnd(GrpcStatus status) {
-    metrics.countEnd(status, System.nanoTime() - startNanos, isExecuted);
+    long nowNanos = System.nanoTime();
+    metrics.countEnd(status, nowNanos - startNanos, isExecuted);
+    probe.ended(status, nowNanos);
     if (audit != null) {
       audit.ended(user, status);
     }

@@ -129,7 +129,13 @@ final class CallAudit {
   }
 
   private String operation() {
-    return Character.toLowerCase(method.charAt(0)) + method.substring(1);
+    return operationOf(method);
+  }
+
+  /** Returns a method's name as logs and lists show it, for example {@code deleteRange}. */
+  static String operationOf(String path) {
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    return Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 
   private Map<String, String> details(Request change) {

@@ -133,9 +133,11 @@ final class ReplyQueue {
     call.countSent(piece.length);
     isPieceInFlight = true;
     deadlineNanos += PIECE_NANOS;
+    long writtenNanos = System.nanoTime();
     call.writePiece(piece)
         .addListener(
             sent -> {
+              call.probe().waitedForSocket(System.nanoTime() - writtenNanos);
               pieceMemory.release(reservedBytes);
               if (sent.isSuccess()) {
                 isPieceInFlight = false;

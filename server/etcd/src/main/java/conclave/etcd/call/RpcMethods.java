@@ -8,6 +8,7 @@ import conclave.etcd.cluster.HealthMethods;
 import conclave.etcd.cluster.HealthPages;
 import conclave.etcd.cluster.ServerMethods;
 import conclave.etcd.cluster.SnapshotMethods;
+import conclave.etcd.host.CallObserver;
 import conclave.etcd.host.EtcdHost;
 import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.host.PortSecurity;
@@ -31,6 +32,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.net.InetAddress;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -121,6 +123,8 @@ public final class RpcMethods {
   private final KeyspaceService service;
   private final EtcdOptions options;
   private final PortSecurity security;
+  private final CallObserver observer;
+  private final Set<String> timedPaths = new HashSet<>();
   private final PortMetrics metrics;
   private final PortAdmission admission;
   private final Budget memory;
@@ -140,6 +144,7 @@ public final class RpcMethods {
     this.service = service;
     this.options = options;
     this.security = host.security();
+    this.observer = host.observer();
     this.memory = new Budget(options.maxBytes());
     this.pieceMemory = new Budget(options.maxBytes() / 2, memory);
     this.watcherMemory = new WatcherMemory(memory, options.maxBytes(), service::roomBytes);
@@ -160,6 +165,7 @@ public final class RpcMethods {
 
   private void add(List<RpcMethod<?>> methods) {
     methods.forEach(method -> byPath.put(method.path(), method));
+    methods.stream().map(RpcMethod::path).filter(CallProbe::isTimed).forEach(timedPaths::add);
   }
 
   private WatchStream watch(ReplyStream replies) {
@@ -241,6 +247,14 @@ public final class RpcMethods {
     }
     // A certificate can name a user that doesn't exist.
     return auth.password(user) == null ? Refusal.PERMISSION_DENIED : null;
+  }
+
+  CallObserver observer() {
+    return observer;
+  }
+
+  boolean isTimed(RpcMethod<?> method) {
+    return timedPaths.contains(method.path());
   }
 
   boolean hasLeader() {

@@ -1,6 +1,7 @@
 package conclave.etcd.host;
 
 import conclave.http.PrometheusText;
+import conclave.http.Routes;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.ConnectionThrottle;
 import conclave.replica.admission.ServerLimits;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param quotas returns the current quotas for clients
  * @param maxRequestBytes limits the large changes in progress
  * @param words creates the handler for four-letter words; null if the port answers none
+ * @param pages adds the server's own pages to the port
  */
 public record EtcdHost(
     Consumer<PrometheusText> metrics,
@@ -29,9 +31,11 @@ public record EtcdHost(
     Supplier<Map<String, ClientQuota>> quotas,
     long maxRequestBytes,
     PortSecurity security,
-    @Nullable Supplier<ChannelHandler> words) {
+    @Nullable Supplier<ChannelHandler> words,
+    CallObserver observer,
+    Consumer<Routes> pages) {
 
-  /** A server whose port answers no four-letter words. */
+  /** A server whose port answers only etcd's requests. */
   public EtcdHost(
       Consumer<PrometheusText> metrics,
       Members members,
@@ -39,7 +43,16 @@ public record EtcdHost(
       Supplier<Map<String, ClientQuota>> quotas,
       long maxRequestBytes,
       PortSecurity security) {
-    this(metrics, members, admission, quotas, maxRequestBytes, security, null);
+    this(
+        metrics,
+        members,
+        admission,
+        quotas,
+        maxRequestBytes,
+        security,
+        null,
+        CallObserver.NONE,
+        routes -> {});
   }
 
   /** A server without metrics and quotas, whose members are fixed. */

@@ -5,6 +5,7 @@ import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,12 @@ public interface ReplyStream {
    */
   CompletionStage<Reply> execute(Request request);
 
+  /** What the call has awaited has arrived. */
+  default void resumed() {}
+
+  /** Counts events of these keys towards the server's traffic. */
+  default void sentEvents(List<byte[]> keys, long bytes) {}
+
   /** Sends the only message of a reply, and ends the call. */
   default void reply(Message reply) {
     send(reply);
@@ -94,6 +101,7 @@ public interface ReplyStream {
   }
 
   private <T> void finish(T value, @Nullable Throwable failure, Consumer<T> next) {
+    resumed();
     if (failure == null) {
       next.accept(value);
     } else {

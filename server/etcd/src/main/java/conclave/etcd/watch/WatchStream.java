@@ -17,6 +17,7 @@ import conclave.keyspace.EventBatch;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
+import conclave.keyspace.MappedList;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Request;
 import conclave.keyspace.UnavailableException;
@@ -339,6 +340,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
               || events.get(to).revision() == events.get(to - 1).revision())) {
         bytes += messages.get(to++).getSerializedSize();
       }
+      replies.sentEvents(new MappedList<>(events.subList(from, to), TranslatedEvent::key), bytes);
       watcher.isActive = true;
       if (watcher.hasFragments && bytes >= options.maxMessageBytes()) {
         sendFragments(response, messages.subList(from, to));

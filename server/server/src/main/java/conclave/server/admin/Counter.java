@@ -58,6 +58,7 @@ public enum Counter implements Metric {
   TLS_HANDSHAKE_EXCEEDED("TLS handshakes over the limit"),
   UNRECOVERABLE_ERROR_COUNT,
   UNSUCCESSFUL_HANDSHAKE("failed TLS handshakes"),
+  SLOW_REQUESTS("requests and calls that took slowRequestMs or longer"),
   WATCH_BYTES("bytes of watch events"),
 
   // Listed among the gauges, as in ZooKeeper.

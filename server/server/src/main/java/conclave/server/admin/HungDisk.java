@@ -1,5 +1,7 @@
 package conclave.server.admin;
 
+import conclave.server.activity.Event;
+import conclave.server.activity.Span;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,14 @@ public final class HungDisk {
 
   public void check() {
     long ageMs = view.unsyncedAgeMs();
+    if (ageMs >= AFTER_MS) {
+      long nowNanos = System.nanoTime();
+      view.metrics()
+          .activity()
+          .happened(
+              Event.lasting(
+                  Event.Kind.HUNG_DISK, new Span(nowNanos - ageMs * 1_000_000, nowNanos), ""));
+    }
     if (ageMs < AFTER_MS) {
       if (isReported) {
         LOG.info("The disk completes writes again.");

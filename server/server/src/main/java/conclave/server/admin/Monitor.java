@@ -118,6 +118,7 @@ public final class Monitor {
     sink.gauge(Gauge.AVG_LATENCY, latency.average());
     sink.gauge(Gauge.MAX_LATENCY, latency.max());
     sink.gauge(Gauge.MIN_LATENCY, latency.min());
+    metrics.recentLatencies().read(view.uptimeMs()).forEach(sink::gauge);
     counterAsGauge(Counter.PACKETS_RECEIVED);
     counterAsGauge(Counter.PACKETS_SENT);
     sink.gauge(Gauge.NUM_ALIVE_CONNECTIONS, view.admission().connections());

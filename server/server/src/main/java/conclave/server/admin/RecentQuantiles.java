@@ -1,8 +1,10 @@
 package conclave.server.admin;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -13,17 +15,26 @@ import java.util.function.LongSupplier;
  */
 public final class RecentQuantiles {
   private static final long WINDOW_MS = 600_000;
-  private static final long STEP_MS = 60_000;
+  private static final int STEPS = 10;
 
   /** The histogram of each summary from the start to a moment. */
   private record Sample(long atMs, Map<String, long[]> buckets) {}
 
   private final ServerMetrics metrics;
   private final LongSupplier monotonicMs;
+  private final List<Summary> summaries;
+  private final long windowMs;
   private final Deque<Sample> samples = new ArrayDeque<>();
   private Sample now;
 
   public RecentQuantiles(ServerMetrics metrics, LongSupplier monotonicMs) {
+    this(metrics, monotonicMs, List.of(Summary.values()), WINDOW_MS);
+  }
+
+  RecentQuantiles(
+      ServerMetrics metrics, LongSupplier monotonicMs, List<Summary> summaries, long windowMs) {
+    this.summaries = summaries;
+    this.windowMs = windowMs;
     this.metrics = metrics;
     this.monotonicMs = monotonicMs;
     this.now = new Sample(monotonicMs.getAsLong(), Map.of());
@@ -33,18 +44,18 @@ public final class RecentQuantiles {
   /** Includes all measurements up to now. */
   public void update() {
     Map<String, long[]> buckets = new HashMap<>();
-    for (Summary summary : Summary.values()) {
+    for (Summary summary : summaries) {
       long[] counts = metrics.buckets(summary);
       if (Buckets.sum(counts) > 0) {
         buckets.put(summary.key(), counts);
       }
     }
     now = new Sample(monotonicMs.getAsLong(), buckets);
-    if (now.atMs() - samples.getLast().atMs() >= STEP_MS) {
+    if (now.atMs() - samples.getLast().atMs() >= windowMs / STEPS) {
       samples.add(now);
     }
     // Keeps the oldest sample until the next one is old enough to start the window.
-    while (samples.size() > 1 && now.atMs() - second().atMs() >= WINDOW_MS) {
+    while (samples.size() > 1 && now.atMs() - second().atMs() >= windowMs) {
       samples.remove();
     }
   }
@@ -59,16 +70,22 @@ public final class RecentQuantiles {
    * @param fraction 0.5 for the median
    */
   public double of(String key, double fraction) {
-    long[] counts = now.buckets().get(key);
-    if (counts == null) {
-      return Double.NaN;
+    return of(List.of(key), fraction);
+  }
+
+  /** As {@link #of(String, double)}, for the values of several summaries together. */
+  double of(List<String> keys, double fraction) {
+    long[] recent = new long[Buckets.COUNT];
+    for (String key : keys) {
+      long[] counts = now.buckets().getOrDefault(key, new long[Buckets.COUNT]);
+      long[] before = samples.element().buckets().get(key);
+      // Fewer values than before mean that the statistics were reset.
+      long[] own =
+          before == null || Buckets.sum(before) > Buckets.sum(counts)
+              ? counts
+              : Buckets.minus(counts, before);
+      Arrays.setAll(recent, i -> recent[i] + own[i]);
     }
-    long[] before = samples.element().buckets().get(key);
-    // Fewer values than before mean that the statistics were reset.
-    long[] recent =
-        before == null || Buckets.sum(before) > Buckets.sum(counts)
-            ? counts
-            : Buckets.minus(counts, before);
     return Buckets.sum(recent) == 0 ? Double.NaN : Buckets.quantile(recent, fraction);
   }
 }

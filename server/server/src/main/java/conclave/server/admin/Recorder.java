@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.server.activity.ActivityInbox;
 import java.util.Map;
 
 /**
@@ -66,6 +67,11 @@ public final class Recorder {
   /** The figures that all threads share. */
   public ReplicationMetrics replication() {
     return metrics.replication();
+  }
+
+  /** Where this thread reports to the lists of activity. */
+  public ActivityInbox activity() {
+    return metrics.activity();
   }
 
   /** Records the latency of a read. */

@@ -1,5 +1,7 @@
 package conclave.server.admin;
 
+import conclave.server.activity.ActivityInbox;
+import conclave.server.config.ServerConfig;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,6 +16,8 @@ public final class ServerMetrics {
   private final AtomicInteger generation = new AtomicInteger();
   private final ReplicationMetrics replication = new ReplicationMetrics();
   private final boolean allPercentiles;
+  private final ActivityInbox activity;
+  private final RecentLatencies recentLatencies = new RecentLatencies(this);
 
   public ServerMetrics() {
     this(false);
@@ -24,6 +28,11 @@ public final class ServerMetrics {
    *     for which {@code mntr} shows it; takes 5 KB for each thread and measurement
    */
   public ServerMetrics(boolean allPercentiles) {
+    this(allPercentiles, new ActivityInbox(ServerConfig.Metrics.DEFAULT_SLOW_REQUEST_MS));
+  }
+
+  public ServerMetrics(boolean allPercentiles, ActivityInbox activity) {
+    this.activity = activity;
     this.allPercentiles = allPercentiles;
   }
 
@@ -36,6 +45,14 @@ public final class ServerMetrics {
 
   public ReplicationMetrics replication() {
     return replication;
+  }
+
+  public ActivityInbox activity() {
+    return activity;
+  }
+
+  RecentLatencies recentLatencies() {
+    return recentLatencies;
   }
 
   /** Resets everything that {@code srst} resets. */

@@ -1,6 +1,8 @@
 package conclave.server.admin;
 
 import conclave.replica.admission.TenantUsage;
+import conclave.server.activity.ActivityInbox;
+import conclave.server.activity.Event;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,11 +26,13 @@ public final class SlowedTenants {
   private static final int PERIODS_TO_REPEAT = 6;
 
   private final Supplier<Map<String, TenantUsage>> tenants;
+  private final ActivityInbox activity;
   private Map<String, TenantUsage> before = Map.of();
   private String logged = "";
   private int periodsSinceLogged;
 
-  public SlowedTenants(Supplier<Map<String, TenantUsage>> tenants) {
+  public SlowedTenants(Supplier<Map<String, TenantUsage>> tenants, ActivityInbox activity) {
+    this.activity = activity;
     this.tenants = tenants;
   }
 
@@ -55,6 +59,10 @@ public final class SlowedTenants {
     logged = name;
     periodsSinceLogged = 0;
     long total = recent.values().stream().mapToLong(TenantUsage::cost).sum();
+    String cause =
+        use.quotaMs() > use.waitedMs() ? "by its quota" : "so that other clients get their turns";
+    activity.happened(
+        Event.at(Event.Kind.LIMIT, System.nanoTime(), 1, "Client " + name + " is slowed " + cause));
     LOG.info(
         "Client {} is slowed: it caused {} % of the load of the last {} s, and its requests waited"
             + " {} ms for their turn and {} ms because of its quota. Operations: {}, received bytes:"

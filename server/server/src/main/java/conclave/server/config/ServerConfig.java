@@ -708,9 +708,23 @@ public record ServerConfig(
       boolean restoreEnabled,
       int rateLimiterIntervalMs) {}
 
-  /** The interfaces that provide metrics besides {@code mntr}. */
+  /**
+   * The interfaces that provide metrics besides {@code mntr}.
+   *
+   * @param slowRequestMs from when a request or a sync is listed as slow
+   */
   public record Metrics(
-      MetricsProvider provider, String httpHost, int httpPort, boolean exportJvmInfo) {}
+      MetricsProvider provider,
+      String httpHost,
+      int httpPort,
+      boolean exportJvmInfo,
+      int slowRequestMs) {
+    public static final int DEFAULT_SLOW_REQUEST_MS = 100;
+
+    public Metrics(MetricsProvider provider, String httpHost, int httpPort, boolean exportJvmInfo) {
+      this(provider, httpHost, httpPort, exportJvmInfo, DEFAULT_SLOW_REQUEST_MS);
+    }
+  }
 
   /** ZooKeeper's three metrics providers. */
   public enum MetricsProvider {

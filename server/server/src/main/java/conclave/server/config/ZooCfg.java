@@ -595,7 +595,10 @@ public final class ZooCfg {
             provider,
             (hasPort ? known(host) : host).text("0.0.0.0"),
             (hasPort ? port : port.lenient()).integer(7000, 0, 65535),
-            options.inFile("metricsProvider.exportJvmInfo").lenient().flag(true));
+            options.inFile("metricsProvider.exportJvmInfo").lenient().flag(true),
+            options
+                .inFile("slowRequestMs")
+                .integer(Metrics.DEFAULT_SLOW_REQUEST_MS, 1, Integer.MAX_VALUE));
     // Other settings of metricsProvider. belong to the provider and never become properties.
     options.inFileStarting("metricsProvider.");
     return metrics;

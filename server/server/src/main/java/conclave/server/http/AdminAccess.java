@@ -7,6 +7,7 @@ import conclave.keyspace.Auth;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
+import conclave.server.activity.Api;
 import conclave.server.admin.AuditLog;
 import conclave.server.auth.Identities;
 import conclave.server.config.Protection;
@@ -14,9 +15,11 @@ import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
 import conclave.state.Administrators;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +102,33 @@ public record AdminAccess(
             command,
             "Not authorized: etcd's users are enabled. Send Authorization: digest user:password"
                 + " of the super user, or of an etcd user with the role root");
+  }
+
+  /**
+   * Returns what a client may see of the lists of activity. Where a setting {@code protect.*} or
+   * etcd's users protect data, that needs an administrator of those data.
+   *
+   * @param etcdUser whom the client's certificate names on etcd's port; otherwise empty
+   */
+  Viewer viewer(RequestHead request, String etcdUser) {
+    List<Id> ids = Objects.requireNonNullElse(provenIds(request), connectionIds(request));
+    Auth auth = tree.look(state -> state.keys().keyspace().auth());
+    boolean isAdministrator = tree.look(state -> state.isAdministrator(ids));
+    Set<Api> apis = EnumSet.noneOf(Api.class);
+    if (isAdministrator
+        || !(protection.root() || protection.subtrees() || protection.coversSnapshots())) {
+      apis.add(Api.ZNODES);
+    }
+    if (AclRules.isSuper(ids)
+        || (auth.isEnabled()
+            ? auth.isAdmin(etcdUser) || isEtcdRoot(auth, request)
+            : !protection.keys() && (isAdministrator || !protection.commands()))) {
+      apis.add(Api.KEYS);
+    }
+    // The console asks for visitors that have fewer rights than it has.
+    List<Id> reader =
+        request.parameters().containsKey("anonymous") ? List.of() : isAdministrator ? null : ids;
+    return new Viewer(apis, skipAcl ? null : reader, tree, identities.schemes());
   }
 
   /** Checks only the first few headers, because each takes a hash of the password. */

@@ -189,6 +189,7 @@ public final class AdminCommands {
         "watches_by_path",
         "wchp");
     always((m, p) -> zabState(m), "zabstate");
+    names.addAll(ActivityPages.NAMES);
     names.add("snapshot");
     names.add("restore");
   }

@@ -31,6 +31,7 @@ public final class AdminSite implements AutoCloseable {
   private final AdminProbes probes;
   private final AdminSnapshot snapshot;
   private final AdminRestore restore;
+  private final ActivityPages activity;
 
   /**
    * @param commandUrl {@code admin.commandURL}
@@ -41,7 +42,9 @@ public final class AdminSite implements AutoCloseable {
       AdminCommands commands,
       AdminProbes probes,
       AdminSnapshot snapshot,
-      AdminRestore restore) {
+      AdminRestore restore,
+      ActivityPages activity) {
+    this.activity = activity;
     this.commandUrl = commandUrl;
     this.access = access;
     this.commands = commands;
@@ -57,6 +60,7 @@ public final class AdminSite implements AutoCloseable {
         .add(Routes.GET, command(AdminSnapshot.NAMES::contains), snapshots.running(snapshot::show))
         .add(Routes.READ, command(String::isEmpty), small.running(this::listing))
         .add(Routes.READ, AdminProbes::isProbe, probes::serve)
+        .add(Routes.READ, command(ActivityPages.NAMES::contains), activity::serve)
         .add(Routes.READ, command(commands::isListing), exchange -> run(exchange, listings))
         .add(Routes.READ, command(name -> true), exchange -> run(exchange, small));
   }

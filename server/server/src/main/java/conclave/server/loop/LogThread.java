@@ -1,6 +1,9 @@
 package conclave.server.loop;
 
 import conclave.protocol.LoggedTxn;
+import conclave.server.activity.ActivityInbox;
+import conclave.server.activity.Event;
+import conclave.server.activity.Span;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
@@ -106,7 +109,13 @@ final class LogThread implements Executor {
   /** Replica only. */
   void flush() {
     if (!unflushed.isEmpty()) {
-      queue.add(new Flushed(unflushed, clock.monotonicMs()));
+      long nowNanos = clock.nanos();
+      Object last = unflushed.get(unflushed.size() - 1);
+      recorder
+          .activity()
+          .proposals()
+          .passed(last instanceof Entry entry ? entry.zxid() : ((LoggedTxn) last).zxid(), nowNanos);
+      queue.add(new Flushed(unflushed, nowNanos / 1_000_000));
       unflushed = new ArrayList<>();
     }
   }
@@ -235,6 +244,12 @@ final class LogThread implements Executor {
     log.sync();
     long tookNanos = clock.nanos() - beganNanos;
     recorder.replication().logSyncs().record(tookNanos);
+    ActivityInbox activity = recorder.activity();
+    activity.syncs().passed(lastZxid, beganNanos + tookNanos);
+    if (activity.isSlow(tookNanos)) {
+      activity.happened(
+          Event.lasting(Event.Kind.SLOW_DISK, new Span(beganNanos, beganNanos + tookNanos), ""));
+    }
     long tookMs = TimeUnit.NANOSECONDS.toMillis(tookNanos);
     if (tookMs > options.slowSyncMs()) {
       recorder.count(Counter.FSYNC_THRESHOLD_EXCEED_COUNT);

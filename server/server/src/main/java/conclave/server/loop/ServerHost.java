@@ -37,6 +37,7 @@ final class ServerHost implements Host {
   private final LogThread log;
   private final ReplicaMetrics figures;
   private final EnsembleMetrics ensembleFigures;
+  private final ReplicaProbe probe;
   private final ReplacementListener listener;
   private final DiskLog diskLog;
   private long appendedZxid;
@@ -60,6 +61,7 @@ final class ServerHost implements Host {
     this.log = log;
     this.figures = figures;
     this.ensembleFigures = new EnsembleMetrics(parts.metrics().newRecorder(), parts.clock());
+    this.probe = new ReplicaProbe(parts.metrics().activity(), parts.clock());
     this.listener = listener;
     this.diskLog = new StoredTransactions(storage, parts.snapshotSizeFactor());
   }
@@ -284,6 +286,7 @@ final class ServerHost implements Host {
   @Override
   public void roleChanged(RoleView role) {
     ensembleFigures.changed(role);
+    probe.roleChanged(role);
     if (role.role() != RoleView.Kind.STANDALONE) {
       LOG.info(
           "{}{}{}{}",
@@ -318,6 +321,21 @@ final class ServerHost implements Host {
   @Override
   public void sessionExpired(long sessionId) {
     figures.expired(1);
+  }
+
+  @Override
+  public void sessionEnded(LoggedTxn txn, boolean isExpiry, int timeoutMs) {
+    probe.sessionEnded(txn, isExpiry, timeoutMs);
+  }
+
+  @Override
+  public void leaseEnded(LoggedTxn txn, boolean isExpiry, long lease, Keyspace before) {
+    probe.leaseEnded(txn, isExpiry, lease, before);
+  }
+
+  @Override
+  public void roleEnded(String why) {
+    probe.roleEnded(why);
   }
 
   @Override

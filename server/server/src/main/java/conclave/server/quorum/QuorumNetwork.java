@@ -116,7 +116,7 @@ public final class QuorumNetwork implements Peers {
             () -> this.settings,
             new HostResolver(),
             new Security(settings.security(), settings.hosts()),
-            new RefusalLog(LOG, parts.nanos()),
+            new RefusalLog(LOG, parts.nanos(), parts.recorder().activity()),
             parts.nanos(),
             parts.random(),
             event -> reports.accept(event));

@@ -14,6 +14,7 @@ import conclave.replica.admission.Work;
 import conclave.replica.session.ClientLink;
 import conclave.replica.session.ClientSession;
 import conclave.replica.session.ReadAhead;
+import conclave.server.activity.Origin;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.ConnectionStats;
 import conclave.server.admin.ConnectionView;
@@ -74,6 +75,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private final ClientSession session;
   private final Authentication authentication;
   private final ReadAhead readAhead;
+  private final ConnectionProbe probe;
 
   /** When the unfinished frame began, or reading resumed. */
   private long frameSinceNanos;
@@ -87,6 +89,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private boolean isTls;
   private boolean isAnsweringWord;
   private int lastReplyBytes;
+
+  /** The rest of a reply that leaves in pieces. */
+  private int unsentPieceBytes;
 
   /** Bytes of unfinished frames, requests and identities, as counted in {@link #occupiedBytes}. */
   private long inputBytes;
@@ -106,12 +111,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     List<Id> ids = identities.ofAddress(address);
     this.address = ids.get(0).id();
     this.session = new ClientSession(loop, this, ids, identities.mayAct(ids));
+    this.probe = new ConnectionProbe(loop, session, identities, channel.remoteAddress());
     this.readAhead = new ReadAhead(session, MAX_READ_AHEAD_BYTES);
     this.authentication = new Authentication(server, loop.recorder(), this, session);
   }
 
   ClientSession session() {
     return session;
+  }
+
+  /** The client as the lists of activity name it; any thread. */
+  Origin origin() {
+    return probe.origin();
   }
 
   // --- bytes in
@@ -313,12 +324,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void sendReply(byte[] frame, int length) {
-    beginPieces(length);
+    countReply(length);
     output.write(frame, length);
   }
 
   @Override
   public void beginPieces(int frameBytes) {
+    unsentPieceBytes = frameBytes;
+    countReply(frameBytes);
+  }
+
+  private void countReply(int frameBytes) {
     lastReplyBytes = frameBytes - Integer.BYTES;
     loop.recorder().responseSize(lastReplyBytes);
     countPacket();
@@ -326,12 +342,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void sendPiece(byte[] piece, int length) {
+    unsentPieceBytes -= length;
     output.writePiece(piece, length);
+    if (unsentPieceBytes == 0) {
+      probe.piecesSent();
+    }
   }
 
   @Override
   public void sendEvent(WatchEvent event, byte[] frame) {
     loop.recorder().count(Counter.WATCH_BYTES, frame.length);
+    probe.sentEvent(event, frame.length);
     send(frame, frame.length);
   }
 
@@ -356,6 +377,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+    probe.backedUp(!channel.isWritable());
     if (channel.isWritable()) {
       // Later, because the caller may be writing.
       ctx.executor().execute(() -> loop.resume(this));
@@ -400,7 +422,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   }
 
   @Override
+  public void served(Request read, long receivedNanos) {
+    probe.served(read, lastReplyBytes, receivedNanos, unsentPieceBytes == 0);
+  }
+
+  @Override
   public void completed(Submission submission) {
+    probe.completed(submission);
     AuditLog audit = server.audit();
     if (audit != null) {
       Outcome outcome = submission.outcome();
@@ -546,6 +574,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void reportClosing(String why) {
+    probe.closing(why);
     port.refusals().refused(why, remoteAddress());
   }
 
@@ -569,6 +598,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     if (isOpen()) {
       loop.recorder().count(Counter.CONNECTION_DROP_COUNT);
     }
+    probe.ended(isOpen());
     session.disconnected();
     releaseMemory();
     loop.connections().remove(this);

@@ -89,7 +89,7 @@ public final class ClientPort implements AutoCloseable {
         new LargeRequests(
             parts.config().limits().largeRequestThresholdBytes(),
             parts.config().limits().largeRequestMaxBytes());
-    this.refusals = new RefusalLog(LOG, parts.clock()::nanos);
+    this.refusals = new RefusalLog(LOG, parts.clock()::nanos, parts.loops().activity());
     // Several times within the shortest session, because a check may extend a session.
     int intervalMs =
         Math.max(

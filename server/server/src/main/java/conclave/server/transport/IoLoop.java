@@ -17,6 +17,9 @@ import conclave.replica.session.ClientSession;
 import conclave.replica.session.SessionFigure;
 import conclave.replica.session.SessionLoop;
 import conclave.replica.session.SessionSettings;
+import conclave.server.activity.LoopProbe;
+import conclave.server.activity.Span;
+import conclave.server.activity.SubtreeDeletions;
 import conclave.server.admin.Counter;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
@@ -75,6 +78,13 @@ final class IoLoop extends SessionLoop {
   private final PageThread wordThread = new PageThread(DaemonThreads.named("conclave-words"));
   private final Clock clock;
   private final Recorder recorder;
+  private final LoopProbe probe;
+  private final SubtreeDeletions deletions = new SubtreeDeletions();
+
+  /** When the sessions have last waited for a leader. */
+  private Span leaderless = Span.NONE;
+
+  private boolean wasPaused;
   private long nowNanos;
   private ClientPort.@Nullable Parts server;
   private @Nullable SessionSettings settings;
@@ -94,6 +104,7 @@ final class IoLoop extends SessionLoop {
     this.lingering = lingering;
     this.clock = clock;
     this.recorder = recorder;
+    this.probe = new LoopProbe(recorder.activity());
     this.nowNanos = clock.nanos();
     eventLoop.terminationFuture().addListener(ended -> wordThread.close());
   }
@@ -136,6 +147,23 @@ final class IoLoop extends SessionLoop {
     return recorder;
   }
 
+  LoopProbe probe() {
+    return probe;
+  }
+
+  SubtreeDeletions deletions() {
+    return deletions;
+  }
+
+  Span leaderless() {
+    return wasPaused ? new Span(leaderless.fromNanos(), nowNanos) : leaderless;
+  }
+
+  /** The time now, which is later than {@link #nowNanos} after long work. */
+  long exactNanos() {
+    return clock.nanos();
+  }
+
   /** Reads the clock; once for everything that is processed together. */
   void updateTime() {
     nowNanos = clock.nanos();
@@ -173,6 +201,10 @@ final class IoLoop extends SessionLoop {
   @Override
   public void processDeliveries() {
     super.processDeliveries();
+    if (isPaused() != wasPaused) {
+      leaderless = wasPaused ? leaderless() : leaderless.then(nowNanos, nowNanos);
+      wasPaused = !wasPaused;
+    }
     if (hasTimedWaits() && !isReleaseScheduled) {
       isReleaseScheduled = true;
       eventLoop.schedule(this::continueTimedWaits, QuotaQueue.CHECK_MS, TimeUnit.MILLISECONDS);

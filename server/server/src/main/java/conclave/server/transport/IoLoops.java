@@ -3,6 +3,8 @@ package conclave.server.transport;
 import conclave.protocol.HostPort;
 import conclave.replica.Delivery;
 import conclave.replica.Serving;
+import conclave.server.activity.ActivityInbox;
+import conclave.server.activity.Origin;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.loop.Clients;
@@ -32,6 +34,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +47,11 @@ public final class IoLoops implements Clients, AutoCloseable {
 
   private final EventLoopGroup group;
   private final Map<EventLoop, IoLoop> loops = new HashMap<>();
+  private final ActivityInbox activity;
   private volatile Serving serving = Serving.NONE;
 
   public IoLoops(int threads, Clock clock, ServerMetrics metrics) {
+    this.activity = metrics.activity();
     boolean epoll = Epoll.isAvailable();
     Map<Object, LingeringSelectStrategy> strategies = new HashMap<>();
     IoHandlerFactory factory = epoll ? lingering(clock, strategies) : NioIoHandler.newFactory();
@@ -69,6 +74,10 @@ public final class IoLoops implements Clients, AutoCloseable {
       strategies.put(eventLoop, strategy);
       return EpollIoHandler.newFactory(0, () -> strategy).newHandler(eventLoop);
     };
+  }
+
+  ActivityInbox activity() {
+    return activity;
   }
 
   /** Which clients this server accepts. */
@@ -138,6 +147,15 @@ public final class IoLoops implements Clients, AutoCloseable {
     return loops.values().stream()
         .flatMap(loop -> loop.connections().stream())
         .map(ClientConnection::view)
+        .toList();
+  }
+
+  /** The clients of these sessions, as far as they are connected. */
+  public List<Origin> origins(Set<Long> sessionIds) {
+    return loops.values().stream()
+        .flatMap(loop -> loop.connections().stream())
+        .filter(each -> sessionIds.contains(each.session().sessionId()))
+        .map(ClientConnection::origin)
         .toList();
   }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MonitorTest {
@@ -37,6 +38,7 @@ class MonitorTest {
     List<String> names =
         new ArrayList<>(
             List.of(
+                "slow_requests",
                 "applied_epoch",
                 "applied_counter",
                 "data_dir_free_bytes",
@@ -53,6 +55,8 @@ class MonitorTest {
                 "max_request_bytes",
                 "tree_bytes",
                 "max_tree_bytes"));
+    Stream.of("avg", "min", "max", "cnt", "sum", "p50", "p95", "p99", "p999")
+        .forEach(figure -> names.add(figure + "_etcd_latency"));
     try (InputStream in = getClass().getResourceAsStream("mntr-standalone-3.9.5.txt")) {
       new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8)
           .lines()

@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 
 class SlowedTenantsTest {
   private final Map<String, TenantUsage> tenants = new HashMap<>();
-  private final SlowedTenants slowed = new SlowedTenants(() -> Map.copyOf(tenants));
+  private final SlowedTenants slowed =
+      new SlowedTenants(() -> Map.copyOf(tenants), new ServerMetrics().activity());
 
   private void use(String name, long bytes, long waitedMs) {
     tenants.merge(name, new TenantUsage(1, bytes, 0, waitedMs, 0, 1, 1, 0, 0), TenantUsage::plus);

@@ -41,6 +41,14 @@ record Announcement(HostPort reached, Map<String, String> lines) {
     return Hosts.isLoopback(bound.getHost()) && !Hosts.isLoopback(reached.host()) ? null : bound;
   }
 
+  /** Returns the URL of the commands that the reached port itself serves; null without any. */
+  @Nullable URI ownCommands(boolean hasTls) {
+    String path = lines.get("Commands");
+    return path == null
+        ? null
+        : HttpEndpoint.parse((hasTls ? "https://" : "http://") + reached + path);
+  }
+
   /** Returns where etcd's port may be. The server's name for itself may be unknown here. */
   List<URI> etcdCandidates() {
     URI advertised = url("Etcd URL");

@@ -12,6 +12,7 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ public final class HttpEndpoint {
 
   private final URI url;
   private final @Nullable TlsOptions tls;
-  private final Map<String, String> credentials;
+  private final List<String> authorizations;
   private volatile @Nullable Check pending;
 
   /**
@@ -56,14 +57,14 @@ public final class HttpEndpoint {
    * @param tls for {@code https}; null for the JVM's defaults
    */
   public HttpEndpoint(URI url, @Nullable TlsOptions tls) {
-    this(url, tls, Map.of());
+    this(url, tls, List.of());
   }
 
   /**
-   * @param credentials headers for every request
+   * @param authorizations the headers {@code Authorization} of every request
    */
-  HttpEndpoint(URI url, @Nullable TlsOptions tls, Map<String, String> credentials) {
-    this.credentials = credentials;
+  HttpEndpoint(URI url, @Nullable TlsOptions tls, List<String> authorizations) {
+    this.authorizations = authorizations;
     this.url = url;
     this.tls = tls;
   }
@@ -84,7 +85,7 @@ public final class HttpEndpoint {
   }
 
   HttpEndpoint checkedBy(Check check) {
-    HttpEndpoint checked = new HttpEndpoint(url, tls, credentials);
+    HttpEndpoint checked = new HttpEndpoint(url, tls, authorizations);
     checked.pending = check;
     return checked;
   }
@@ -140,7 +141,7 @@ public final class HttpEndpoint {
     }
     URI whole = URI.create(url.toString().replaceFirst("/$", "") + path);
     HttpURLConnection http = (HttpURLConnection) whole.toURL().openConnection(Proxy.NO_PROXY);
-    credentials.forEach(http::setRequestProperty);
+    authorizations.forEach(each -> http.addRequestProperty("Authorization", each));
     http.setInstanceFollowRedirects(false);
     http.setConnectTimeout(CONNECT_MS);
     http.setReadTimeout(timeoutMs);

@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -147,20 +146,34 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
         .map(
             url ->
                 new HttpEndpoint(
-                    url, options.tls(), announced.protectsCommands() ? login(url) : Map.of()));
+                    url, options.tls(), announced.protectsCommands() ? login(url) : List.of()));
   }
 
-  /** Returns the header with the digest password, unless it would leave TLS. */
-  private Map<String, String> login(URI url) {
+  /**
+   * Asks a client port where the server has its lists of activity: at its AdminServer, or on this
+   * port if it is started as etcd. Requests to the result carry the digest passwords. Blocks.
+   *
+   * @return empty if the server has no such port that can be reached, or is older than 0.4.0
+   */
+  public Optional<HttpEndpoint> activityPort(HostPort server, int timeoutMs) throws IOException {
+    Announcement announced = Announcement.parse(server, ask(server, "ensm", timeoutMs));
+    return Optional.ofNullable(announced.ownCommands(options.tls() != null))
+        .or(() -> Optional.ofNullable(announced.adminServer()))
+        .map(this::endpointWithLogin);
+  }
+
+  /** Like {@link #endpoint}, for requests that carry the digest passwords. */
+  public HttpEndpoint endpointWithLogin(URI url) {
+    return new HttpEndpoint(url, options.tls(), login(url));
+  }
+
+  /** Returns the headers with the digest passwords, unless these would leave TLS. */
+  private List<String> login(URI url) {
     boolean isDowngrade = options.tls() != null && !url.getScheme().equals("https");
     return options.credentials().stream()
         .filter(each -> each.scheme().equals("digest") && !isDowngrade)
-        .findFirst()
-        .map(
-            each ->
-                Map.of(
-                    "Authorization", "digest " + new String(each.secret(), StandardCharsets.UTF_8)))
-        .orElse(Map.of());
+        .map(each -> "digest " + new String(each.secret(), StandardCharsets.UTF_8))
+        .toList();
   }
 
   /**

@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.protocol.Paths;
 import picocli.CommandLine.ITypeConverter;
 
 /** Converts paths as users type them. */
@@ -17,5 +18,15 @@ public final class PathText implements ITypeConverter<String> {
   @Override
   public String convert(String typed) {
     return of(typed);
+  }
+
+  /** Returns a valid path of a znode. */
+  public static String valid(String typed) throws CommandFailure {
+    String path = of(typed);
+    if (!Paths.isValid(path)) {
+      throw new CommandFailure(
+          ExitCode.USAGE, "Invalid path \"" + typed + "\": " + Paths.problem(path) + ".");
+    }
+    return path;
   }
 }

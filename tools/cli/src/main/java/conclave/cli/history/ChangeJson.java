@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeJson {
   private ChangeJson() {}
 
-  static Object of(TxnHeader header, Changes.OfZnode change) {
+  static Map<String, @Nullable Object> of(TxnHeader header, Changes.OfZnode change) {
     return Json.object(
         "zxid", Zxid.hex(header.zxid()),
         "timeMs", header.timeMs(),
@@ -30,7 +30,7 @@ final class ChangeJson {
         "after", content(change.after()));
   }
 
-  static Object of(TxnHeader header, Event event) {
+  static Map<String, @Nullable Object> of(TxnHeader header, Event event) {
     KeyValue previous = event.previous();
     return Json.object(
         "zxid", Zxid.hex(header.zxid()),

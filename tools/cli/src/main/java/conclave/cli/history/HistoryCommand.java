@@ -1,23 +1,33 @@
 package conclave.cli.history;
 
+import conclave.admin.activity.Client;
 import conclave.admin.subtree.TreePaths;
 import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
+import conclave.cli.common.PathText;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.TargetOptions;
 import conclave.cli.common.VisibleText;
+import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
+import conclave.keyspace.Event;
 import conclave.keyspace.KeyRange;
 import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.recipes.json.Json;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,10 +39,10 @@ import picocli.CommandLine.Parameters;
     header = "Print each change of a znode or key",
     description =
         "Each line has the zxid, the local time, the session and its server, the operation and "
-            + "the difference. The history reaches as far back as the files of --from.",
+            + "the difference. The history reaches as far back as the files of --from. With --server, it also names the clients that the members still know.",
     footer = {
       "  conclave history /app/config --from /var/lib/conclave",
-      "  conclave history -r /app --from data --log-dir logs",
+      "  conclave history -r /app --from data --log-dir logs --server zk1:2181",
       "  conclave history --prefix /registry/ --from data"
     })
 public final class HistoryCommand implements Callable<Integer> {
@@ -51,6 +61,8 @@ public final class HistoryCommand implements Callable<Integer> {
   @Mixin SourceOptions source = new SourceOptions();
   @Mixin KeyOptions keys = new KeyOptions();
 
+  @Mixin TargetOptions connection = new TargetOptions();
+
   private boolean hasPrinted;
 
   @Override
@@ -62,24 +74,30 @@ public final class HistoryCommand implements Callable<Integer> {
     KeyRange range = keys.range(typed);
     ChangeText text = new ChangeText(verbose);
     PrintStream out = StandardOutput.open(false);
-    try {
-      if (range == null) {
-        Predicate<String> selected = selection(SourceOptions.path(typed));
-        Changes.ofZnodes(source.open(), selected, new Printer<>(out, text::of, ChangeJson::of));
-      } else {
-        Changes.ofKeys(
-            source.open(),
-            range,
-            new Printer<>(out, (session, event) -> text.of(event), ChangeJson::of));
+    Predicate<String> selected = range == null ? selection(PathText.valid(typed)) : path -> false;
+    Archive archive = source.open();
+    Authors authors = new Authors(connection, range != null);
+    if (range == null) {
+      try (Printer<Changes.OfZnode> printer =
+          new Printer<>(
+              out, authors, (header, change) -> header.clientId(), text::of, ChangeJson::of)) {
+        Changes.ofZnodes(archive, selected, printer);
       }
-    } finally {
-      out.flush();
+    } else {
+      try (Printer<Event> printer =
+          new Printer<>(
+              out,
+              authors,
+              (header, event) -> event.isDelete() ? header.zxid() : 0,
+              (session, event) -> text.of(event),
+              ChangeJson::of)) {
+        Changes.ofKeys(archive, range, printer);
+      }
     }
     if (!hasPrinted) {
       System.err.println(VisibleText.of("The log has no change of " + typed + "."));
-    } else if (range == null) {
-      System.err.println(
-          "For a session's user and address, see its server's audit log (audit.enable).");
+    } else {
+      authors.legend().forEach(line -> System.err.println(VisibleText.of(line)));
     }
     return ExitCode.DONE;
   }
@@ -90,36 +108,73 @@ public final class HistoryCommand implements Callable<Integer> {
             || (recursive && TreePaths.contains(top, path) && !path.equals(Paths.KEYS));
   }
 
-  private final class Printer<T> implements Changes.Listener<T> {
+  /** Prints changes in batches, so that the members are asked once for many authors. */
+  private final class Printer<T> implements Changes.Listener<T>, AutoCloseable {
+    private static final int BATCH = 100;
+
     private final PrintStream out;
+    private final Authors authors;
+    private final ToLongBiFunction<TxnHeader, T> authorId;
     private final BiFunction<Long, T, String> text;
-    private final BiFunction<TxnHeader, T, Object> object;
+    private final BiFunction<TxnHeader, T, Map<String, @Nullable Object>> object;
+    private final List<Map.Entry<TxnHeader, T>> batch = new ArrayList<>();
 
     Printer(
         PrintStream out,
+        Authors authors,
+        ToLongBiFunction<TxnHeader, T> authorId,
         BiFunction<Long, T, String> text,
-        BiFunction<TxnHeader, T, Object> object) {
+        BiFunction<TxnHeader, T, Map<String, @Nullable Object>> object) {
       this.out = out;
+      this.authors = authors;
+      this.authorId = authorId;
       this.object = object;
       this.text = text;
     }
 
     @Override
     public void changed(TxnHeader header, T change) {
-      out.println(
-          json
-              ? Json.line(object.apply(header, change))
-              : String.join(
-                  "  ",
-                  Zxid.hex(header.zxid()),
-                  Moment.text(header.timeMs()),
-                  text.apply(header.clientId(), change)));
+      batch.add(Map.entry(header, change));
       hasPrinted = true;
+      if (batch.size() == BATCH) {
+        flush();
+      }
+    }
+
+    private void flush() {
+      authors.learn(
+          batch.stream()
+              .map(each -> authorId.applyAsLong(each.getKey(), each.getValue()))
+              .toList());
+      batch.forEach(each -> out.println(line(each.getKey(), each.getValue())));
+      batch.clear();
+      out.flush();
+    }
+
+    private String line(TxnHeader header, T change) {
+      if (!json) {
+        return String.join(
+            "  ",
+            Zxid.hex(header.zxid()),
+            Moment.text(header.timeMs()),
+            text.apply(header.clientId(), change));
+      }
+      Map<String, @Nullable Object> members = object.apply(header, change);
+      Client client = authors.of(authorId.applyAsLong(header, change));
+      if (client != null) {
+        members.put("client", client.json());
+      }
+      return Json.line(members);
+    }
+
+    @Override
+    public void close() {
+      flush();
     }
 
     @Override
     public void unknown(long afterZxid, long upToZxid) {
-      out.flush();
+      flush();
       System.err.println(
           afterZxid == 0
               ? "The history begins after zxid " + Zxid.hex(upToZxid) + "."
@@ -129,7 +184,7 @@ public final class HistoryCommand implements Callable<Integer> {
 
     @Override
     public void branch(String description) {
-      out.flush();
+      flush();
       System.err.println(description + ":");
     }
   }

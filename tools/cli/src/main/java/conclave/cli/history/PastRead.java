@@ -4,6 +4,7 @@ import conclave.admin.text.Moment;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
+import conclave.cli.common.PathText;
 import conclave.client.Node;
 import conclave.history.KeyUndo;
 import conclave.keyspace.KeyRange;
@@ -41,7 +42,7 @@ public final class PastRead {
 
   /** Returns the znode at the moment. */
   public Node znode(String typed) throws CommandFailure {
-    String path = SourceOptions.path(typed);
+    String path = PathText.valid(typed);
     StateMachine state = state();
     Stat stat = state.stat(path);
     if (stat == null) {

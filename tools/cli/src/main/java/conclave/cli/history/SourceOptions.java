@@ -7,11 +7,9 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
 import conclave.cli.common.MomentOption;
-import conclave.cli.common.PathText;
 import conclave.history.Archive;
 import conclave.history.DataDirectory;
 import conclave.history.HistoryException;
-import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.state.StateMachine;
 import java.nio.file.Path;
@@ -71,15 +69,5 @@ public final class SourceOptions {
                 ? ""
                 : " That transaction has the time " + Moment.text(lastMs.getAsLong()) + "."));
     return state;
-  }
-
-  /** Returns a valid path of a znode. */
-  static String path(String typed) throws CommandFailure {
-    String path = PathText.of(typed);
-    if (!Paths.isValid(path)) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "Invalid path \"" + typed + "\": " + Paths.problem(path) + ".");
-    }
-    return path;
   }
 }

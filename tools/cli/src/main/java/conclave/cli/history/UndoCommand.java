@@ -12,6 +12,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
 import conclave.cli.common.OrderlyWrite;
+import conclave.cli.common.PathText;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
@@ -112,7 +113,7 @@ public final class UndoCommand implements Callable<Integer> {
   }
 
   private boolean undoZnodes(UndoDialog dialog) throws CommandFailure, HistoryException {
-    String top = SourceOptions.path(typed);
+    String top = PathText.valid(typed);
     Target target = target();
     if (target.servers().matches("[^/]*/[^/].*")) {
       throw new CommandFailure(

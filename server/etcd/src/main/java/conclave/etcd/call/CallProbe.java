@@ -1,0 +1,193 @@
+package conclave.etcd.call;
+
+import com.google.protobuf.Message;
+import conclave.etcd.host.CallObserver;
+import conclave.etcd.host.CallObserver.Access;
+import conclave.etcd.host.CallObserver.LeaseUse;
+import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.wire.DeleteRangeRequest;
+import conclave.etcd.wire.LeaseKeepAliveRequest;
+import conclave.etcd.wire.PutRequest;
+import conclave.etcd.wire.RangeRequest;
+import conclave.etcd.wire.RequestOp;
+import conclave.etcd.wire.TxnRequest;
+import conclave.keyspace.Refusal;
+import conclave.keyspace.Reply;
+import conclave.keyspace.Request;
+import conclave.keyspace.UnavailableException;
+import conclave.replica.admission.CallTicket;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reports one call to the {@link CallObserver}. Belongs to the call's event loop. */
+final class CallProbe implements CallObserver.Ended {
+  /** Other calls, such as Lock and Watch, wait by design. */
+  private static final Pattern TIMED =
+      Pattern.compile("/etcdserverpb\\.(KV/.*|Lease/Lease(Grant|Revoke|TimeToLive))");
+
+  private static final Set<GrpcStatus> LIMITS =
+      Set.of(
+          GrpcStatus.of(UnavailableException.Reason.TOO_MANY_REQUESTS),
+          GrpcStatus.of(Refusal.NO_SPACE),
+          GrpcStatus.of(Refusal.REQUEST_TOO_LARGE));
+
+  /** The upload of a larger request may take time, which isn't the server's. */
+  private static final int SMALL_BYTES = 64 << 10;
+
+  private final CallObserver observer;
+  private final Call<?> call;
+  private final boolean isTimed;
+  private @Nullable Message request;
+  private long receivedNanos;
+  private long bytes;
+  private boolean hasResumed;
+  private long resumedNanos;
+  private long unreadNanos;
+
+  CallProbe(CallObserver observer, Call<?> call, boolean isTimed, long startNanos) {
+    this.observer = observer;
+    this.call = call;
+    this.isTimed = isTimed;
+    this.receivedNanos = startNanos;
+  }
+
+  /** Whether the calls of a method count towards latency and traffic. */
+  static boolean isTimed(String path) {
+    return TIMED.matcher(path).matches();
+  }
+
+  void received(Message message) {
+    if (isTimed) {
+      request = message;
+      bytes = message.getSerializedSize();
+      receivedNanos = bytes > SMALL_BYTES ? System.nanoTime() : receivedNanos;
+    } else if (message instanceof LeaseKeepAliveRequest renewal) {
+      observer.usedLease(this, renewal.getID(), LeaseUse.RENEWAL);
+    }
+  }
+
+  void resumed() {
+    hasResumed = true;
+    resumedNanos = System.nanoTime();
+  }
+
+  void executed(Request change, @Nullable Reply reply) {
+    if (reply instanceof Reply.LeaseGrant grant) {
+      observer.usedLease(this, grant.id(), LeaseUse.GRANT);
+    } else if (change instanceof Request.LeaseRevoke revoke && reply instanceof Reply.Done) {
+      observer.usedLease(this, revoke.id(), LeaseUse.REVOCATION);
+    } else if (change instanceof Request.DeleteRange delete
+        && reply instanceof Reply.DeleteRange done
+        && done.deleted() > 0) {
+      observer.deleted(this, delete.range(), done.deleted(), zxid());
+    } else if (change instanceof Request.Txn txn && reply instanceof Reply.Txn done) {
+      List<Request.Operation> branch = done.succeeded() ? txn.success() : txn.failure();
+      for (int i = 0; i < branch.size(); i++) {
+        executed(branch.get(i), done.replies().get(i));
+      }
+    }
+  }
+
+  void sent(int replyBytes) {
+    bytes += replyBytes;
+  }
+
+  void waitedForSocket(long nanos) {
+    unreadNanos += nanos;
+  }
+
+  void sentEvents(List<byte[]> keys, long eventBytes) {
+    observer.sentEvents(this, keys, eventBytes);
+  }
+
+  void ended(GrpcStatus status, long nowNanos) {
+    if (request != null) {
+      observer.ended(this, nowNanos);
+      request = null;
+    }
+    if (!status.isOk() && LIMITS.contains(status)) {
+      observer.reachedLimit(this, status.message());
+    }
+  }
+
+  @Override
+  public String address() {
+    return call.accounts().address();
+  }
+
+  @Override
+  public String user() {
+    return call.user();
+  }
+
+  @Override
+  public String tenant() {
+    CallTicket ticket = call.openTicket();
+    return ticket == null ? address() : ticket.tenantKey().toString();
+  }
+
+  @Override
+  public String method() {
+    return CallAudit.operationOf(call.method().path());
+  }
+
+  @Override
+  public List<Access> accesses() {
+    return request == null ? List.of() : accessesOf(request).toList();
+  }
+
+  /** Of a transaction, the branch for success stands for both. */
+  private static Stream<Access> accessesOf(Message message) {
+    if (message instanceof RangeRequest range) {
+      return Stream.of(
+          new Access(
+              range.getRangeEnd().isEmpty() ? "get" : "range",
+              false,
+              range.getKey().toByteArray()));
+    } else if (message instanceof PutRequest put) {
+      return Stream.of(new Access("put", true, put.getKey().toByteArray()));
+    } else if (message instanceof DeleteRangeRequest delete) {
+      return Stream.of(new Access("deleteRange", true, delete.getKey().toByteArray()));
+    } else if (message instanceof TxnRequest txn) {
+      return (txn.getSuccessCount() > 0 ? txn.getSuccessList() : txn.getFailureList())
+          .stream().flatMap(CallProbe::accessesOf);
+    } else if (message instanceof RequestOp operation) {
+      return operation.getAllFields().values().stream().flatMap(each -> accessesOf((Message) each));
+    }
+    return Stream.empty();
+  }
+
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public long receivedNanos() {
+    return receivedNanos;
+  }
+
+  @Override
+  public long turnNanos() {
+    return call.ticket().turnNanos();
+  }
+
+  @Override
+  public long zxid() {
+    return call.ticket().zxid();
+  }
+
+  @Override
+  public OptionalLong resumedNanos() {
+    return hasResumed ? OptionalLong.of(resumedNanos) : OptionalLong.empty();
+  }
+
+  @Override
+  public long unreadNanos() {
+    return unreadNanos;
+  }
+}

@@ -1,0 +1,142 @@
+package conclave.server;
+
+import conclave.etcd.host.CallObserver;
+import conclave.keyspace.KeyRange;
+import conclave.server.activity.ActivityInbox;
+import conclave.server.activity.Api;
+import conclave.server.activity.Contact;
+import conclave.server.activity.Event;
+import conclave.server.activity.Flow;
+import conclave.server.activity.LoopProbe;
+import conclave.server.activity.Names;
+import conclave.server.activity.Origin;
+import conclave.server.activity.RequestTimes;
+import conclave.server.activity.Span;
+import conclave.server.activity.SubtreeDeletions;
+import conclave.server.admin.Counter;
+import conclave.server.admin.LogRate;
+import conclave.server.admin.Recorder;
+import conclave.server.admin.ServerMetrics;
+import conclave.server.admin.Summary;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.Arrays;
+import java.util.List;
+
+/** Reports the calls of etcd's clients to the metrics and the lists of activity. Thread-safe. */
+final class EtcdCallProbe implements CallObserver {
+  private record OfLoop(LoopProbe probe, Recorder recorder) {}
+
+  private final ActivityInbox inbox;
+  private final FastThreadLocal<OfLoop> loops;
+  private final LogRate limits = new LogRate(System::nanoTime);
+
+  EtcdCallProbe(ServerMetrics metrics) {
+    this.inbox = metrics.activity();
+    this.loops =
+        new FastThreadLocal<>() {
+          @Override
+          protected OfLoop initialValue() {
+            return new OfLoop(new LoopProbe(metrics.activity()), metrics.newRecorder());
+          }
+        };
+  }
+
+  @Override
+  public void ended(Ended call, long nowNanos) {
+    OfLoop loop = loops.get();
+    long tookNanos = nowNanos - call.receivedNanos();
+    loop.recorder().record(Summary.ETCD_LATENCY, tookNanos / 1_000_000);
+    double weight = loop.probe().weigh(call.bytes(), nowNanos);
+    if (weight > 0) {
+      Origin client = originOf(call);
+      loop.probe()
+          .sampled(
+              call.accesses(),
+              each ->
+                  new Flow(
+                      client,
+                      each.isWrite() ? Flow.Kind.WRITE : Flow.Kind.READ,
+                      each.operation(),
+                      Names.ofKey(each.key())),
+              weight,
+              call.bytes(),
+              nowNanos);
+    }
+    if (inbox.isSlow(tookNanos)) {
+      loop.recorder().count(Counter.SLOW_REQUESTS);
+      if (loop.probe().lists(tookNanos, nowNanos)) {
+        listAsSlow(call, nowNanos);
+      }
+    }
+  }
+
+  private void listAsSlow(Ended call, long nowNanos) {
+    List<Access> accesses = call.accesses();
+    RequestTimes times =
+        new RequestTimes(
+            new Span(call.receivedNanos(), nowNanos),
+            call.turnNanos(),
+            call.zxid(),
+            true,
+            call.resumedNanos().orElse(call.receivedNanos()),
+            new Span(nowNanos - call.unreadNanos(), nowNanos),
+            Span.NONE);
+    inbox.slowRequest(
+        originOf(call),
+        call.method(),
+        accesses.isEmpty() ? "" : Names.ofKey(accesses.get(0).key()),
+        times);
+  }
+
+  @Override
+  public void sentEvents(Client client, List<byte[]> keys, long bytes) {
+    LoopProbe probe = loops.get().probe();
+    long nowNanos = System.nanoTime();
+    double weight = probe.weigh(bytes, nowNanos);
+    if (weight > 0) {
+      Origin origin = originOf(client);
+      probe.sampled(
+          keys,
+          key -> new Flow(origin, Flow.Kind.EVENT, "watch", Names.ofKey(key)),
+          weight,
+          bytes,
+          nowNanos);
+    }
+  }
+
+  @Override
+  public void usedLease(Client client, long id, LeaseUse use) {
+    Contact.State state =
+        switch (use) {
+          case GRANT -> Contact.State.GRANTED;
+          case RENEWAL -> Contact.State.SILENT;
+          case REVOCATION -> Contact.State.CLOSED;
+        };
+    inbox.usedLease(id, new Contact(originOf(client), state, System.nanoTime(), ""));
+  }
+
+  @Override
+  public void deleted(Client client, KeyRange range, long count, long zxid) {
+    Origin origin = originOf(client);
+    inbox.deletedKeys(zxid, origin);
+    if (count >= SubtreeDeletions.LEAST_COUNT) {
+      long nowNanos = System.nanoTime();
+      // etcdctl asks for all keys from the key 0 on.
+      String prefix = Arrays.equals(range.key(), new byte[1]) ? "" : Names.ofKey(range.key());
+      inbox.happened(Event.deletion(new Span(nowNanos, nowNanos), origin, prefix, count));
+    }
+  }
+
+  @Override
+  public void reachedLimit(Client client, String message) {
+    long others = limits.next();
+    if (others >= 0) {
+      String text = "Refused a call from " + client.address() + ": " + message;
+      inbox.happened(Event.at(Event.Kind.LIMIT, System.nanoTime(), 1 + others, text));
+    }
+  }
+
+  private static Origin originOf(Client client) {
+    return new Origin(Api.KEYS, client.address(), client.user(), client.tenant(), 0);
+  }
+}

@@ -1,0 +1,222 @@
+package conclave.server.http;
+
+import conclave.etcd.auth.ClientIdentity;
+import conclave.http.Exchange;
+import conclave.http.Page;
+import conclave.http.PageThread;
+import conclave.http.RequestHead;
+import conclave.http.Routes;
+import conclave.keyspace.KeyEscapes;
+import conclave.protocol.Paths;
+import conclave.server.activity.ActivityLog;
+import conclave.server.activity.Api;
+import conclave.server.activity.Origin;
+import conclave.server.activity.Size;
+import conclave.server.activity.SizeQuery;
+import conclave.server.admin.DaemonThreads;
+import conclave.server.admin.ServerView;
+import conclave.server.loop.DataSizes;
+import conclave.state.StateMachine;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The commands behind {@code conclave top}, {@code du} and {@code report}. They need no quorum. */
+public final class ActivityPages implements AutoCloseable {
+  /** Where a member that is started as etcd serves them, because it may have no AdminServer. */
+  public static final String ETCD_PATH = "/commands";
+
+  static final Set<String> NAMES = Set.of("activity", "authors", "diagnostics", "events", "sizes");
+
+  private static final int MAX_SIZES = 10_000;
+  private static final int MAX_DEPTH = 100;
+
+  private final PageThread thread = new PageThread(DaemonThreads.named("conclave-admin-activity"));
+  private final ActivityLog log;
+  private final ServerView view;
+  private final AdminAccess access;
+  private final DataSizes sizes;
+  private final Function<Set<Long>, List<Origin>> connected;
+
+  /**
+   * @param connected returns the clients of those sessions that are connected
+   */
+  public ActivityPages(
+      ActivityLog log,
+      ServerView view,
+      AdminAccess access,
+      Function<Set<Long>, List<Origin>> connected) {
+    this.log = log;
+    this.view = view;
+    this.access = access;
+    this.sizes = new DataSizes(access.tree());
+    this.connected = connected;
+  }
+
+  void serve(Exchange exchange) {
+    thread.running(request -> page(request, "")).serve(exchange);
+  }
+
+  public void addToEtcdPort(Routes routes) {
+    routes.add(
+        Routes.GET,
+        path ->
+            path.startsWith(ETCD_PATH + "/")
+                && NAMES.contains(path.substring(ETCD_PATH.length() + 1)),
+        thread.running(
+            request -> {
+              X509Certificate certificate = request.certificate();
+              return page(
+                  request,
+                  certificate == null
+                      ? ""
+                      : ClientIdentity.commonName(certificate.getSubjectX500Principal()));
+            }));
+  }
+
+  private Page page(RequestHead request, String etcdUser) {
+    String name = request.path().substring(request.path().lastIndexOf('/') + 1);
+    Page refusal = access.refusalOfCommand(name, request);
+    if (refusal != null) {
+      return refusal;
+    }
+    Viewer viewer = access.viewer(request, etcdUser);
+    boolean isAllowed =
+        switch (name) {
+          case "events" -> true;
+          case "sizes" ->
+              viewer.sees(request.parameters().containsKey("prefix") ? Api.KEYS : Api.ZNODES);
+          case "diagnostics" -> viewer.apis().size() == Api.values().length;
+          default -> !viewer.apis().isEmpty();
+        };
+    if (!isAllowed) {
+      return AdminSite.answer(
+          request.authorizations().isEmpty() && request.certificate() == null ? 401 : 403,
+          name,
+          "The data is protected, so this command is for administrators; for keys, that is the super user or an etcd user with the role root. Use such a certificate, or send the header Authorization: digest user:password");
+    }
+    try {
+      Map<String, @Nullable Object> members = answer(name, request, viewer);
+      members.put("command", name);
+      members.put("error", null);
+      return AdminSite.json(200, members);
+    } catch (BadRequest e) {
+      return AdminSite.answer(e.status, name, e.getMessage());
+    }
+  }
+
+  private Map<String, @Nullable Object> answer(String name, RequestHead request, Viewer viewer)
+      throws BadRequest {
+    ActivityJson json = new ActivityJson(viewer, System.nanoTime(), System.currentTimeMillis());
+    return switch (name) {
+      case "activity" -> json.of(log.lists());
+      case "events" ->
+          Json.object(
+              "time_ms",
+              json.nowMs(),
+              "events",
+              log.events().stream()
+                  .filter(each -> each.kind().isAboutMember())
+                  .map(json::of)
+                  .toList());
+      case "sizes" -> sizes(request.parameters(), viewer);
+      case "authors" -> authors(request, json);
+      default -> Diagnostics.of(view);
+    };
+  }
+
+  private Map<String, @Nullable Object> sizes(Map<String, String> parameters, Viewer viewer)
+      throws BadRequest {
+    SizeQuery query =
+        new SizeQuery(
+            number(parameters, "depth", 1, MAX_DEPTH),
+            number(parameters, "limit", 20, MAX_SIZES),
+            true);
+    if (access.tree().look(StateMachine::isReleased)) {
+      throw new BadRequest(503, "This member is loading the leader's data");
+    }
+    String prefix = parameters.get("prefix");
+    String path = parameters.getOrDefault("path", Paths.ROOT);
+    if (!Paths.isValid(path)) {
+      throw new BadRequest(400, "path must be the path of a znode");
+    }
+    if (!viewer.shown(Api.ZNODES, path).equals(path)) {
+      throw new BadRequest(403, "The ACL of an ancestor hides " + path);
+    }
+    List<Size> found =
+        prefix == null
+            ? sizes.ofZnodes(path, query, viewer::mayList)
+            : sizes.ofKeys(KeyEscapes.parse(prefix), query);
+    Api api = prefix == null ? Api.ZNODES : Api.KEYS;
+    return Json.object(
+        "serving",
+        view.isServing(),
+        "sizes",
+        found.stream().map(size -> ActivityJson.of(api, size)).toList());
+  }
+
+  private Map<String, @Nullable Object> authors(RequestHead request, ActivityJson json)
+      throws BadRequest {
+    Map<String, Object> sessions = new TreeMap<>();
+    if (json.viewer().sees(Api.ZNODES)) {
+      Set<Long> ids = ids(request, "sessions");
+      Stream.concat(
+              ids.stream().map(log::departed).filter(Objects::nonNull),
+              connected.apply(ids).stream())
+          .forEach(client -> sessions.put(ActivityJson.hex(client.session()), json.of(client)));
+    }
+    Map<String, Object> zxids = new TreeMap<>();
+    for (long zxid : json.viewer().sees(Api.KEYS) ? ids(request, "zxids") : Set.<Long>of()) {
+      Origin client = log.deleterOfKeys(zxid);
+      if (client != null) {
+        zxids.put(ActivityJson.hex(zxid), json.of(client));
+      }
+    }
+    return Json.object("sessions", sessions, "zxids", zxids);
+  }
+
+  private static Set<Long> ids(RequestHead request, String name) throws BadRequest {
+    try {
+      return request.parameters(name).stream()
+          .flatMap(list -> Stream.of(list.split(",", -1)))
+          .filter(id -> !id.isEmpty())
+          .map(id -> Long.parseUnsignedLong(id.replaceFirst("^0x", ""), 16))
+          .collect(Collectors.toSet());
+    } catch (NumberFormatException e) {
+      throw new BadRequest(400, name + " must be hexadecimal numbers, separated by commas");
+    }
+  }
+
+  private static int number(Map<String, String> parameters, String name, int usual, int most)
+      throws BadRequest {
+    String text = parameters.getOrDefault(name, Integer.toString(usual));
+    if (!text.matches("[1-9]\\d{0,8}") || Integer.parseInt(text) > most) {
+      throw new BadRequest(400, name + " must be a number from 1 to " + most);
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static final class BadRequest extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final int status;
+
+    BadRequest(int status, String message) {
+      super(message);
+      this.status = status;
+    }
+  }
+
+  /** Ends the thread. Close the ports first. */
+  @Override
+  public void close() {
+    thread.close();
+  }
+}

@@ -1,0 +1,95 @@
+package conclave.server.http;
+
+import conclave.server.admin.MonitorLines;
+import conclave.server.admin.ServerView;
+import conclave.server.config.Secret;
+import conclave.server.config.Secrets;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A server's metrics, settings and threads, for a bug report. Has no data and no secrets. */
+final class Diagnostics {
+  private Diagnostics() {}
+
+  static Map<String, @Nullable Object> of(ServerView view) {
+    Map<String, Object> metrics = new LinkedHashMap<>();
+    MonitorLines.request(view, metrics::put);
+    Map<String, String> settings = new LinkedHashMap<>();
+    flatten("", view.config(), settings);
+    List<String> flags =
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .map(flag -> Secrets.hide("", flag))
+            .toList();
+    return Json.object(
+        "version",
+        view.version(),
+        "environment",
+        view.environment().values(),
+        "jvm_flags",
+        flags,
+        "settings",
+        settings,
+        "metrics",
+        metrics,
+        "threads",
+        threads());
+  }
+
+  /** Lists what is in effect, whether it came from a file, a variable, a flag or a default. */
+  private static void flatten(String name, @Nullable Object value, Map<String, String> into) {
+    String prefix = name.isEmpty() ? "" : name + ".";
+    String own = name.substring(name.lastIndexOf('.') + 1);
+    if (value instanceof Secret) {
+      into.put(name, value.toString());
+    } else if (value instanceof Record record) {
+      for (RecordComponent part : record.getClass().getRecordComponents()) {
+        flatten(prefix + part.getName(), read(part, record), into);
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      // The names of unknown settings say nothing about their values.
+      map.forEach(
+          (key, each) -> flatten(prefix + key, each instanceof String ? "***" : each, into));
+    } else if (value instanceof List<?> list) {
+      for (int i = 0; i < list.size(); i++) {
+        flatten(prefix + i, list.get(i), into);
+      }
+    } else if (value instanceof Number || value instanceof Boolean) {
+      into.put(name, value.toString());
+    } else if (value != null) {
+      into.put(name, Secrets.hide(own, value.toString()));
+    }
+  }
+
+  private static @Nullable Object read(RecordComponent part, Record record) {
+    try {
+      return part.getAccessor().invoke(record);
+    } catch (ReflectiveOperationException notPublic) {
+      return null;
+    }
+  }
+
+  private static List<Object> threads() {
+    List<Object> threads = new ArrayList<>();
+    for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false)) {
+      threads.add(
+          Json.object(
+              "name",
+              thread.getThreadName(),
+              "state",
+              thread.getThreadState(),
+              "waits_for",
+              thread.getLockName(),
+              "held_by",
+              thread.getLockOwnerName(),
+              "stack",
+              List.of(thread.getStackTrace())));
+    }
+    return threads;
+  }
+}

@@ -1,0 +1,53 @@
+package conclave.server.http;
+
+import conclave.protocol.Acl;
+import conclave.protocol.Id;
+import conclave.protocol.Paths;
+import conclave.server.activity.Api;
+import conclave.server.activity.Names;
+import conclave.server.loop.SharedTree;
+import conclave.state.AclRules;
+import conclave.state.AuthSchemes;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the client of an HTTP request may learn about the data.
+ *
+ * @param apis those whose lists it may see
+ * @param ids by which ACLs hide names from it; null if they hide none
+ */
+record Viewer(Set<Api> apis, @Nullable List<Id> ids, SharedTree tree, AuthSchemes schemes) {
+  boolean sees(Api api) {
+    return apis.contains(api);
+  }
+
+  /** Whether it may see the names of a znode's children. A missing znode hides none. */
+  boolean mayList(String path) {
+    List<Acl> acl = ids == null ? null : tree.look(state -> state.acl(path));
+    return ids == null || acl == null || AclRules.permits(acl, Acl.READ, ids, schemes);
+  }
+
+  /** Returns a path or key up to the first name that is hidden. */
+  String shown(Api api, String path) {
+    if (api == Api.KEYS || ids == null) {
+      return path;
+    }
+    for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+      if (!path.equals(Paths.ROOT)
+          && !mayList(slash == 0 ? Paths.ROOT : path.substring(0, slash))) {
+        return path.substring(0, slash + 1) + Names.MORE;
+      }
+    }
+    return path;
+  }
+
+  /** Returns a message up to the first hidden name of a path in it. */
+  String shownText(String message) {
+    int path = message.indexOf(" /") + 1;
+    return path == 0
+        ? message
+        : message.substring(0, path) + shown(Api.ZNODES, message.substring(path));
+  }
+}

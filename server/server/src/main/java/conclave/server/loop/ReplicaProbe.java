@@ -1,0 +1,91 @@
+package conclave.server.loop;
+
+import conclave.keyspace.Keyspace;
+import conclave.keyspace.Lease;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.Txn;
+import conclave.replica.RoleView;
+import conclave.replica.Serving;
+import conclave.server.activity.ActivityInbox;
+import conclave.server.activity.Api;
+import conclave.server.activity.Ending;
+import conclave.server.activity.Event;
+import conclave.server.activity.Names;
+import conclave.server.activity.RequestTimes;
+import conclave.server.activity.Span;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reports elections, and the ends of sessions and leases. Replica only. */
+final class ReplicaProbe {
+  private final ActivityInbox inbox;
+  private final Clock clock;
+
+  /** Why this member has no leader, and since when; null while it has one. */
+  private @Nullable String cause = "this member has started";
+
+  private long sinceNanos;
+
+  ReplicaProbe(ActivityInbox inbox, Clock clock) {
+    this.inbox = inbox;
+    this.clock = clock;
+    this.sinceNanos = clock.nanos();
+  }
+
+  /** The first reason counts. The later ones are those of failed attempts. */
+  void roleEnded(String why) {
+    if (cause == null) {
+      cause = why;
+      sinceNanos = clock.nanos();
+    }
+  }
+
+  void roleChanged(RoleView view) {
+    RoleView.Kind role = view.role();
+    if (role == RoleView.Kind.STANDALONE || role == RoleView.Kind.LOOKING) {
+      return;
+    }
+    inbox.roleChanged(
+        role == RoleView.Kind.LEADING ? RequestTimes.Role.LEADER : RequestTimes.Role.LEARNER);
+    if (cause != null && view.serving() != Serving.NONE) {
+      String text =
+          "Server %s leads epoch %s. Cause: %s".formatted(view.leader(), view.epoch(), cause);
+      inbox.happened(Event.lasting(Event.Kind.ELECTION, new Span(sinceNanos, clock.nanos()), text));
+      cause = null;
+    }
+  }
+
+  void sessionEnded(LoggedTxn txn, boolean isExpiry, int timeoutMs) {
+    List<String> paths =
+        txn.txn() instanceof Txn.CloseSession close && close.paths() != null
+            ? close.paths()
+            : List.of();
+    inbox.ended(
+        new Ending(
+            Api.ZNODES,
+            txn.header().clientId(),
+            txn.header().timeMs(),
+            isExpiry,
+            timeoutMs,
+            paths.size(),
+            paths,
+            null));
+  }
+
+  void leaseEnded(LoggedTxn txn, boolean isExpiry, long id, Keyspace before) {
+    Lease lease = Objects.requireNonNull(before.lease(id));
+    List<byte[]> keys = before.keysOfLease(id);
+    List<String> first = keys.stream().limit(Ending.KEPT_PATHS).map(Names::ofKey).toList();
+    inbox.ended(
+        new Ending(
+            Api.KEYS,
+            id,
+            txn.header().timeMs(),
+            isExpiry,
+            1000 * lease.ttlSeconds(),
+            keys.size(),
+            first,
+            null));
+  }
+}

@@ -1,0 +1,266 @@
+package conclave.server.transport;
+
+import conclave.protocol.ErrorCode;
+import conclave.protocol.HostPort;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
+import conclave.protocol.Request;
+import conclave.protocol.Txn;
+import conclave.replica.Submission;
+import conclave.replica.session.ClientSession;
+import conclave.server.activity.Api;
+import conclave.server.activity.Contact;
+import conclave.server.activity.Event;
+import conclave.server.activity.Flow;
+import conclave.server.activity.LoopProbe;
+import conclave.server.activity.Origin;
+import conclave.server.activity.RequestTimes;
+import conclave.server.activity.SlowGate;
+import conclave.server.activity.Span;
+import conclave.server.activity.SubtreeDeletions;
+import conclave.server.admin.Counter;
+import conclave.server.auth.Identities;
+import conclave.state.WatchEvent;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports one connection's traffic, slow requests, deletions and end. Belongs to the event loop.
+ */
+final class ConnectionProbe {
+  private final IoLoop loop;
+  private final LoopProbe probe;
+  private final ClientSession session;
+  private final Identities identities;
+  private final SocketAddress remote;
+
+  private @Nullable SlowGate gate;
+  private Span unread = Span.NONE;
+  private boolean isBackedUp;
+  private long lastWriteZxid;
+  private long lastWriteNanos;
+  private boolean hasWritten;
+  private boolean hasClosedSession;
+  private String closingReason = "";
+
+  /** The read whose reply is leaving in pieces. */
+  private @Nullable LongRead longRead;
+
+  private record LongRead(Request request, long receivedNanos, long beganNanos) {}
+
+  ConnectionProbe(IoLoop loop, ClientSession session, Identities identities, SocketAddress remote) {
+    this.loop = loop;
+    this.probe = loop.probe();
+    this.session = session;
+    this.identities = identities;
+    this.remote = remote;
+  }
+
+  /** The client as the lists name it; any thread. */
+  Origin origin() {
+    String address =
+        remote instanceof InetSocketAddress at
+            ? new HostPort(at.getAddress().getHostAddress(), at.getPort()).toString()
+            : ":";
+    String user =
+        identities.names(session.ids().stream().filter(id -> !id.scheme().equals("ip")).toList());
+    return new Origin(
+        Api.ZNODES, address, user, session.tenantKey().toString(), session.sessionId());
+  }
+
+  /**
+   * @param isComplete false if the reply leaves in pieces; {@link #piecesSent} follows
+   */
+  void served(Request read, int replyBytes, long receivedNanos, boolean isComplete) {
+    long nowNanos = loop.nowNanos();
+    double weight = probe.weigh(replyBytes, nowNanos);
+    if (weight > 0) {
+      sampled(read, Flow.Kind.READ, weight, replyBytes);
+    }
+    if (!isComplete) {
+      longRead = new LongRead(read, receivedNanos, nowNanos);
+    } else if (replyBytes > loop.settings().pieceBytes()) {
+      checkRead(read, receivedNanos, nowNanos, loop.exactNanos());
+    } else if (probe.inbox().isSlow(nowNanos - receivedNanos)) {
+      checkRead(read, receivedNanos, nowNanos, nowNanos);
+    }
+  }
+
+  void piecesSent() {
+    LongRead read = longRead;
+    longRead = null;
+    if (read != null) {
+      checkRead(read.request(), read.receivedNanos(), read.beganNanos(), loop.exactNanos());
+    }
+  }
+
+  private void checkRead(Request read, long receivedNanos, long beganNanos, long endNanos) {
+    // A read waits for the writes before it.
+    long zxid = lastWriteNanos - receivedNanos > 0 ? lastWriteZxid : 0;
+    check(read, new Span(receivedNanos, endNanos), 0, zxid, beganNanos);
+  }
+
+  /** A write has an outcome. */
+  void completed(Submission submission) {
+    Request request = submission.request();
+    long nowNanos = loop.nowNanos();
+    LoggedTxn txn = submission.txn();
+    lastWriteZxid = txn == null ? 0 : txn.zxid();
+    lastWriteNanos = nowNanos;
+    double weight = probe.weigh(submission.requestBytes(), nowNanos);
+    if (weight > 0) {
+      long bytes = request.parts().stream().mapToLong(ConnectionProbe::bytesOf).sum();
+      sampled(
+          request,
+          request instanceof Request.Sync ? Flow.Kind.READ : Flow.Kind.WRITE,
+          weight,
+          bytes);
+    }
+    if (probe.inbox().isSlow(nowNanos - submission.receivedNanos())) {
+      check(
+          request,
+          new Span(submission.receivedNanos(), nowNanos),
+          submission.turnNanos(),
+          lastWriteZxid,
+          nowNanos);
+    }
+    if (request instanceof Request.CloseSession) {
+      hasClosedSession = true;
+    } else if (txn != null && submission.outcome().error() == ErrorCode.OK) {
+      hasWritten = true;
+      countDeletions(txn.txn());
+    }
+  }
+
+  private void countDeletions(Txn txn) {
+    if (txn instanceof Txn.Delete delete) {
+      SubtreeDeletions.Deleted deleted =
+          loop.deletions().deleted(session.sessionId(), delete.path(), loop.nowNanos());
+      if (deleted.count() >= SubtreeDeletions.LEAST_COUNT) {
+        probe
+            .inbox()
+            .happened(Event.deletion(deleted.time(), origin(), delete.path(), deleted.count()));
+      }
+    } else if (txn instanceof Txn.Multi multi) {
+      multi.txns().forEach(this::countDeletions);
+    }
+  }
+
+  void sentEvent(WatchEvent event, int bytes) {
+    double weight = probe.weigh(bytes, loop.nowNanos());
+    if (weight > 0) {
+      probe.sampled(
+          List.of(event),
+          each -> new Flow(origin(), Flow.Kind.EVENT, camelCase(each.type()), each.path()),
+          weight,
+          bytes,
+          loop.nowNanos());
+    }
+  }
+
+  private void sampled(Request request, Flow.Kind kind, double weight, long bytes) {
+    Origin client = origin();
+    probe.sampled(
+        request.parts(),
+        part ->
+            part instanceof Request.OfPath of
+                ? new Flow(client, kind, nameOf(of.op()), of.path())
+                : null,
+        weight,
+        bytes,
+        loop.nowNanos());
+  }
+
+  private void check(Request request, Span total, long turnNanos, long zxid, long resumedNanos) {
+    long tookNanos = total.untilNanos() - total.fromNanos();
+    if (!probe.inbox().isSlow(tookNanos)) {
+      return;
+    }
+    loop.recorder().count(Counter.SLOW_REQUESTS);
+    if (gate == null) {
+      gate = new SlowGate(1);
+    }
+    if (gate.pass(tookNanos, total.untilNanos()) && probe.lists(tookNanos, total.untilNanos())) {
+      String path =
+          request.parts().stream()
+              .flatMap(
+                  part -> part instanceof Request.OfPath of ? Stream.of(of.path()) : Stream.empty())
+              .findFirst()
+              .orElse("");
+      Span backlog = isBackedUp ? new Span(unread.fromNanos(), total.untilNanos()) : unread;
+      RequestTimes times =
+          new RequestTimes(
+              total,
+              turnNanos,
+              zxid,
+              request.op().isOrdered(),
+              resumedNanos,
+              backlog,
+              loop.leaderless());
+      probe.inbox().slowRequest(origin(), nameOf(request.op()), path, times);
+    }
+  }
+
+  /** The client has begun to leave its replies unread, or reads them again. */
+  void backedUp(boolean isNow) {
+    long nowNanos = loop.exactNanos();
+    unread = isNow ? unread.then(nowNanos, nowNanos) : new Span(unread.fromNanos(), nowNanos);
+    isBackedUp = isNow;
+  }
+
+  void closing(String why) {
+    closingReason = why;
+  }
+
+  /**
+   * @param isByClient whether the client's side has closed the connection
+   */
+  void ended(boolean isByClient) {
+    if (!session.hasSession()) {
+      return;
+    }
+    loop.updateTime();
+    long silentMs = session.silentMs();
+    // The leader's clock for a session may be a little ahead of this one.
+    boolean isSilent = closingReason.isEmpty() && silentMs > session.timeoutMs() * 3L / 4;
+    Contact.State state =
+        hasClosedSession
+            ? Contact.State.CLOSED
+            : isSilent
+                ? Contact.State.SILENT
+                : isByClient ? Contact.State.DISCONNECTED : Contact.State.DROPPED;
+    String detail = isSilent && isBackedUp ? "it left its replies unread" : closingReason;
+    probe
+        .inbox()
+        .departed(
+            new Contact(origin(), state, loop.nowNanos() - silentMs * 1_000_000, detail),
+            hasWritten);
+  }
+
+  private static long bytesOf(Request part) {
+    byte[] data =
+        part instanceof Request.Create create
+            ? create.data()
+            : part instanceof Request.SetData set ? set.data() : null;
+    return (part instanceof Request.OfPath of ? of.path().length() : 0L)
+        + (data == null ? 0 : data.length);
+  }
+
+  /** Returns the name of the client's method, which is the same for all variants of a request. */
+  private static String nameOf(OpCode op) {
+    return op.createsZnode() ? "create" : camelCase(op).replace("2", "");
+  }
+
+  private static String camelCase(Enum<?> constant) {
+    String[] words = constant.name().toLowerCase(Locale.ROOT).split("_", -1);
+    StringBuilder name = new StringBuilder(words[0]);
+    for (int i = 1; i < words.length; i++) {
+      name.append(Character.toUpperCase(words[i].charAt(0))).append(words[i], 1, words[i].length());
+    }
+    return name.toString();
+  }
+}

@@ -1,0 +1,121 @@
+package conclave.admin.activity;
+
+import conclave.recipes.json.Json;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lists of all members, joined. Lists with times begin with the newest entry.
+ *
+ * @param gaps what is missing, and why; a sentence each
+ * @param answered the number of members whose lists are included
+ */
+public record Activity(
+    long timeMs,
+    int answered,
+    List<String> gaps,
+    List<Cause> causes,
+    List<SlowRequest> slowRequests,
+    List<HotPath> hotPaths,
+    List<Subtree> subtrees,
+    List<Ended> ended,
+    List<Event> events) {
+  private static final int MAX_ENTRIES = 200;
+
+  /** Joins answers to the command {@code activity}. */
+  public static Activity of(List<Answer> answers, long nowMs) {
+    List<Flow> flows =
+        answers.stream()
+            .flatMap(each -> each.body().objects("traffic").stream())
+            .map(Flow::of)
+            .toList();
+    List<SlowRequest> slow =
+        answers.stream()
+            .flatMap(
+                answer ->
+                    answer.body().objects("slow_requests").stream()
+                        .map(item -> SlowRequest.of(answer, item)))
+            .sorted(Comparator.comparingLong(SlowRequest::timeMs).reversed())
+            .limit(MAX_ENTRIES)
+            .toList();
+    List<HotPath> hot = HotPath.of(flows);
+    List<Subtree> subtrees = subtrees(answers);
+    List<Ended> ended = Ended.in(answers);
+    List<Event> events = Event.in(answers);
+    Causes causes = new Causes(nowMs);
+    causes.addEvents(events);
+    causes.addExpiries(ended);
+    causes.addGrowth(subtrees, flows);
+    causes.addHotPaths(hot);
+    causes.addSlowRequests(slow);
+    // Sessions that were closed are many, and must not displace the expired ones.
+    List<Ended> kept =
+        Stream.concat(
+                ended.stream().filter(Ended::isExpiry).limit(MAX_ENTRIES),
+                ended.stream().filter(each -> !each.isExpiry()).limit(MAX_ENTRIES / 4))
+            .sorted(Comparator.comparingLong(Ended::timeMs).reversed())
+            .toList();
+    int answered = (int) answers.stream().filter(each -> each.problem() == null).count();
+    return new Activity(
+        nowMs,
+        answered,
+        gaps(answers),
+        causes.list(),
+        slow,
+        hot,
+        subtrees,
+        kept,
+        events.stream().limit(MAX_ENTRIES).toList());
+  }
+
+  /**
+   * All members have the same data. The one that has run longest knows the most about its growth.
+   */
+  private static List<Subtree> subtrees(List<Answer> answers) {
+    return answers.stream()
+        .map(Subtree::in)
+        .filter(each -> !each.isEmpty())
+        .max(Comparator.comparingLong(each -> each.get(0).observedSeconds()))
+        .orElse(List.of());
+  }
+
+  private static List<String> gaps(List<Answer> answers) {
+    Stream<String> silent =
+        answers.stream()
+            .filter(each -> each.problem() != null)
+            .map(each -> each.server() + ": " + each.problem() + ".");
+    Stream<String> hidden =
+        answers.stream()
+            .flatMap(each -> each.body().texts("hidden").stream())
+            .distinct()
+            .map(
+                api ->
+                    api.equals("keys")
+                        ? "Keys are left out: they need the super user, or an etcd user with the role root."
+                        : "Znodes are left out: they need an administrator.");
+    return Stream.concat(silent, hidden).toList();
+  }
+
+  public Map<String, @Nullable Object> fields() {
+    return Json.object(
+        "timeMs",
+        timeMs,
+        "gaps",
+        gaps,
+        "causes",
+        causes.stream().map(Cause::json).toList(),
+        "slowRequests",
+        slowRequests.stream().map(SlowRequest::json).toList(),
+        "hotPaths",
+        hotPaths.stream().map(HotPath::json).toList(),
+        "subtrees",
+        subtrees.stream().map(Subtree::json).toList(),
+        "ended",
+        ended.stream().map(Ended::json).toList(),
+        "events",
+        events.stream().map(Event::json).toList());
+  }
+}

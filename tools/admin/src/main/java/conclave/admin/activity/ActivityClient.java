@@ -1,0 +1,189 @@
+package conclave.admin.activity;
+
+import conclave.admin.EnsembleReport;
+import conclave.admin.MemberStatus;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
+import conclave.protocol.HostPort;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks members for their lists of activity. It needs no session and no quorum. Requests block.
+ *
+ * @param fallback returns the URL of a member's commands if its client port names none; or null
+ */
+public record ActivityClient(
+    Target target,
+    List<HostPort> servers,
+    int timeoutMs,
+    Function<HostPort, @Nullable URI> fallback) {
+  /** So many ids fit into the first line of a request. */
+  private static final int IDS_IN_A_REQUEST = 150;
+
+  /** What the problem of a member begins with that wants an administrator. */
+  public static final String REFUSED = "refused: ";
+
+  public ActivityClient(Target target, List<HostPort> servers, int timeoutMs) {
+    this(target, servers, timeoutMs, server -> null);
+  }
+
+  /** Returns the client ports of the members that a status has found. */
+  public static List<HostPort> serversIn(EnsembleReport status) {
+    return status.servers().stream()
+        .map(MemberStatus::address)
+        .distinct()
+        .flatMap(address -> Target.of(address).listed().stream())
+        .toList();
+  }
+
+  /** Runs a command, which may have a query, on all members side by side. */
+  public List<Answer> askAll(String command) {
+    return Queries.askAll(servers, server -> ask(server, command));
+  }
+
+  private Answer ask(HostPort server, String command) {
+    String name = server.toString();
+    try {
+      HttpEndpoint port = portOf(server);
+      if (port == null) {
+        return Answer.failed(
+            name,
+            "no lists: they need Conclave 0.4.0 or later, and an AdminServer that can be reached from here");
+      }
+      return read(name, port, command);
+    } catch (IOException e) {
+      return Answer.failed(name, reason(e));
+    }
+  }
+
+  private Answer read(String name, HttpEndpoint port, String command) {
+    try (HttpEndpoint.Response response = port.get("/" + command, timeoutMs)) {
+      Item body = new Item(response.json());
+      if (response.status() == 401 || response.status() == 403) {
+        return Answer.failed(
+            name,
+            REFUSED
+                + (command.startsWith("sizes") && body.text("error").contains("ACL")
+                    ? body.text("error")
+                    : "this needs an administrator's login or certificate"));
+      }
+      if (body.text("error").startsWith("Unknown command") || !body.has("command")) {
+        return Answer.failed(name, "no lists: they need Conclave 0.4.0 or later");
+      }
+      return body.has("error")
+          ? Answer.failed(name, body.text("error"))
+          : Answer.of(name, body, System.currentTimeMillis());
+    } catch (IOException e) {
+      return Answer.failed(name, port + ": " + reason(e));
+    }
+  }
+
+  /** A client port that is full closes the connection, but its AdminServer still answers. */
+  private @Nullable HttpEndpoint portOf(HostPort server) throws IOException {
+    URI given = fallback.apply(server);
+    try {
+      return target
+          .activityPort(server, timeoutMs)
+          .orElse(given == null ? null : target.endpointWithLogin(given));
+    } catch (IOException e) {
+      if (given == null) {
+        throw e;
+      }
+      return target.endpointWithLogin(given);
+    }
+  }
+
+  private String reason(IOException e) {
+    if (e instanceof UnknownHostException) {
+      return "unreachable: no such host";
+    }
+    if (e instanceof SocketTimeoutException) {
+      return "no answer within " + timeoutMs + " ms";
+    }
+    return e instanceof ConnectException
+        ? "unreachable: connection refused"
+        : (e instanceof SSLException ? "no TLS connection: " : "unreachable: ") + e.getMessage();
+  }
+
+  /**
+   * Asks for the size of a subtree or prefix, and for the largest ones in it. The answer is that of
+   * the first member that serves; without a quorum, of any.
+   */
+  public Answer sizes(Api api, String path, int depth, int limit) {
+    String command =
+        "sizes?%s=%s&depth=%s&limit=%s"
+            .formatted(
+                api == Api.KEYS ? "prefix" : "path",
+                URLEncoder.encode(path, StandardCharsets.UTF_8),
+                depth,
+                limit);
+    List<Answer> others = new ArrayList<>();
+    for (HostPort server : servers) {
+      Answer answer = ask(server, command);
+      if (answer.body().isTrue("serving")) {
+        return answer;
+      }
+      others.add(answer);
+    }
+    return Collections.min(
+        others,
+        Comparator.comparingInt(
+            each -> each.problem() == null ? 0 : each.problem().startsWith(REFUSED) ? 1 : 2));
+  }
+
+  /** Returns the clients of those sessions that a member still knows. */
+  public Map<Long, Client> clientsOfSessions(Collection<Long> sessions) {
+    return authors("sessions", sessions);
+  }
+
+  /** Returns the clients of those deletions of keys that a member still knows, by zxid. */
+  public Map<Long, Client> deletersOfKeys(Collection<Long> zxids) {
+    return authors("zxids", zxids);
+  }
+
+  private Map<Long, Client> authors(String kind, Collection<Long> all) {
+    List<String> ids = all.stream().distinct().map(Long::toHexString).toList();
+    Map<Long, Client> clients = new HashMap<>();
+    for (int from = 0; from < ids.size(); from += IDS_IN_A_REQUEST) {
+      List<String> some = ids.subList(from, Math.min(ids.size(), from + IDS_IN_A_REQUEST));
+      for (Answer answer : askAll("authors?" + kind + "=" + String.join(",", some))) {
+        Item known = answer.body().object(kind);
+        for (String id : some) {
+          if (known.has("0x" + id)) {
+            clients.put(Long.parseUnsignedLong(id, 16), Client.of(known.object("0x" + id)));
+          }
+        }
+      }
+    }
+    return clients;
+  }
+
+  /** Returns a client for the members that answer now, so that one that hangs delays only once. */
+  public ActivityClient withoutSilent() {
+    List<Answer> answers = askAll("authors");
+    List<HostPort> up =
+        IntStream.range(0, servers.size())
+            .filter(i -> answers.get(i).problem() == null)
+            .mapToObj(servers::get)
+            .toList();
+    return new ActivityClient(target, up, timeoutMs, fallback);
+  }
+}

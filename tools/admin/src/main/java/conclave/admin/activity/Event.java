@@ -1,0 +1,112 @@
+package conclave.admin.activity;
+
+import conclave.admin.text.Amounts;
+import conclave.recipes.json.Json;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that has happened on a member, once or repeatedly.
+ *
+ * @param kind {@code election}, {@code slow_disk}, {@code hung_disk}, {@code pause}, {@code limit},
+ *     {@code refusal} or {@code deletion}
+ * @param sinceMs when the first occurrence began
+ * @param timeMs when the last one ended
+ * @param count occurrences; for a deletion, its znodes or keys
+ * @param text sentences that describe it, without the member
+ * @param path empty except for a deletion
+ */
+public record Event(
+    String server,
+    String kind,
+    long sinceMs,
+    long timeMs,
+    long count,
+    long longestMs,
+    String text,
+    Api api,
+    String path,
+    @Nullable Client client) {
+
+  /** Returns the events of all members, the newest first. */
+  public static List<Event> in(List<Answer> answers) {
+    return answers.stream()
+        .flatMap(answer -> answer.body().objects("events").stream().map(item -> of(answer, item)))
+        .sorted(Comparator.comparingLong(Event::timeMs).reversed())
+        .toList();
+  }
+
+  private static Event of(Answer answer, Item item) {
+    return new Event(
+        answer.server(),
+        item.text("kind"),
+        answer.timeMs(item, "since_ms"),
+        answer.timeMs(item, "time_ms"),
+        item.number("count"),
+        item.number("longest_ms"),
+        describe(item),
+        Api.in(item),
+        item.text("path"),
+        item.has("client") ? Client.of(item.object("client")) : null);
+  }
+
+  private static String describe(Item item) {
+    long count = item.number("count");
+    String longest = Amounts.duration(item.number("longest_ms"));
+    String times = Amounts.number((double) count);
+    String text = item.text("text");
+    return switch (item.text("kind")) {
+      case "election" -> "No leader for " + longest + ". " + text + ".";
+      case "slow_disk" ->
+          (count == 1 ? "A sync of the log took " : times + " slow syncs of the log took up to ")
+              + longest
+              + ".";
+      case "hung_disk" -> "The disk hung: a write waited for " + longest + " or more.";
+      case "pause" ->
+          (count == 1
+                  ? "The process paused for "
+                  : "The process paused " + times + " times, for up to ")
+              + longest
+              + " ("
+              + text
+              + ").";
+      case "deletion" ->
+          "%s deleted %s, with %s."
+              .formatted(
+                  Client.of(item.object("client")).name(),
+                  Api.in(item).shown(item.text("path")),
+                  Amounts.counted(count, Api.in(item).noun()));
+      default -> text + (count == 1 ? "." : " (" + times + " times).");
+    };
+  }
+
+  /** Whether it is the first election of a member that has started. */
+  public boolean isStart() {
+    return kind.equals("election") && text.endsWith("this member has started.");
+  }
+
+  public Object json() {
+    return Json.object(
+        "server",
+        server,
+        "kind",
+        kind,
+        "sinceMs",
+        sinceMs,
+        "timeMs",
+        timeMs,
+        "count",
+        count,
+        "longestMs",
+        longestMs,
+        "text",
+        text,
+        "api",
+        api.word(),
+        "path",
+        client == null ? null : path,
+        "client",
+        Client.json(client));
+  }
+}

@@ -1,0 +1,184 @@
+package conclave.cli.activity;
+
+import conclave.admin.activity.Activity;
+import conclave.admin.activity.Api;
+import conclave.admin.activity.Cause;
+import conclave.admin.activity.Client;
+import conclave.admin.activity.Ended;
+import conclave.admin.activity.Event;
+import conclave.admin.activity.HotPath;
+import conclave.admin.activity.SlowRequest;
+import conclave.admin.activity.Subtree;
+import conclave.admin.text.Amounts;
+import conclave.admin.text.Sizes;
+import conclave.admin.text.Table;
+import conclave.cli.common.VisibleText;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Lays out the lists of activity for a terminal.
+ *
+ * @param rows the most in each list
+ */
+record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
+
+  /** The lists, in their order. */
+  enum Section {
+    CAUSES,
+    HOT,
+    GROWTH,
+    SLOW,
+    ENDED,
+    EVENTS
+  }
+
+  String of(List<Section> sections) {
+    return sections.stream().map(this::of).collect(Collectors.joining("\n"));
+  }
+
+  private String of(Section section) {
+    return switch (section) {
+      case CAUSES -> causes();
+      case HOT -> titled("Hot paths, in the last half minute", hot());
+      case GROWTH -> titled("Largest subtrees and prefixes", growth());
+      case SLOW -> titled("Slow requests", slow());
+      case ENDED -> titled("Ended sessions and leases", ended());
+      case EVENTS -> titled("Events", events());
+    };
+  }
+
+  private static String titled(String title, Table table) {
+    return title + (table.isEmpty() ? ": none\n" : ":\n" + table.text());
+  }
+
+  private String causes() {
+    StringBuilder text =
+        new StringBuilder(
+            activity.causes().isEmpty() ? "Nothing stands out.\n" : "Worth a look:\n");
+    for (Cause cause : activity.causes()) {
+      text.append("- ")
+          .append(cause.sinceMs() == 0 ? "" : age(cause.sinceMs()) + " ago: ")
+          .append(line(cause.text()))
+          .append('\n');
+      text.append(cause.advice().isEmpty() ? "" : "  " + cause.advice() + "\n");
+    }
+    return text.toString();
+  }
+
+  private Table hot() {
+    Table table =
+        new Table(
+            List.of(">READS/S", ">WRITES/S", ">EVENTS/S", ">BYTES/S", "PATH", "BUSIEST CLIENT"));
+    for (HotPath hot : first(measure.rank(activity.hotPaths()))) {
+      HotPath.Share top = hot.shares().get(0);
+      add(
+          table,
+          rate(hot.reads()),
+          rate(hot.writes()),
+          rate(hot.events()),
+          Sizes.text(Math.round(hot.bytes())),
+          hot.name() + mark(hot.api()),
+          top.client().name() + " " + top.operation());
+    }
+    return table;
+  }
+
+  private Table growth() {
+    Table table = new Table(List.of(">COUNT", ">BYTES", "PATH", "CHANGE OF THE COUNT"));
+    for (Subtree each :
+        first(
+            activity.subtrees().stream()
+                .sorted(Comparator.comparingLong(Subtree::bytes).reversed())
+                .toList())) {
+      String changes =
+          each.changes().stream()
+              .filter(change -> change.count() != 0)
+              .map(
+                  change ->
+                      String.format(
+                          Locale.ROOT,
+                          "%+,d in %s",
+                          change.count(),
+                          Amounts.duration(1000 * change.seconds())))
+              .collect(Collectors.joining(", "));
+      add(
+          table,
+          Amounts.number((double) each.count()),
+          Sizes.text(each.bytes()),
+          each.api().shown(each.path()) + (each.path().isEmpty() ? "" : mark(each.api())),
+          changes);
+    }
+    return table;
+  }
+
+  private Table slow() {
+    Table table = new Table(List.of(">AGO", "SERVER", ">TOOK", "WAITED FOR", "CLIENT", "REQUEST"));
+    for (SlowRequest each : first(activity.slowRequests())) {
+      add(
+          table,
+          age(each.timeMs()),
+          each.server(),
+          Amounts.duration(each.durationMs()),
+          each.waitsText(),
+          each.client().name(),
+          each.operation() + " " + each.path());
+    }
+    return table;
+  }
+
+  /** Expired ones come first: commands like this one close sessions all the time. */
+  private Table ended() {
+    Table table = new Table(List.of(">AGO", "ID", "CLIENT", "REASON"));
+    for (Ended each :
+        first(
+            activity.ended().stream()
+                .sorted(Comparator.comparing(one -> !one.isExpiry()))
+                .toList())) {
+      Client client = each.client();
+      add(
+          table,
+          age(each.timeMs()),
+          each.name(),
+          client == null ? "-" : client.name(),
+          each.reason() + (each.paths().isEmpty() ? "" : "; deleted " + each.lost()));
+    }
+    return table;
+  }
+
+  private Table events() {
+    Table table = new Table(List.of(">AGO", "SERVER", "EVENT"));
+    for (Event each : first(activity.events())) {
+      add(table, age(each.timeMs()), each.server(), each.text());
+    }
+    return table;
+  }
+
+  private <T> List<T> first(List<T> all) {
+    return all.subList(0, Math.min(rows, all.size()));
+  }
+
+  private static String mark(Api api) {
+    return api == Api.KEYS ? " (etcd)" : "";
+  }
+
+  private static String rate(double perSecond) {
+    return perSecond == 0 ? "-" : Amounts.number(perSecond);
+  }
+
+  private String age(long timeMs) {
+    return Amounts.duration(Math.max(1, (activity.timeMs() - timeMs) / 1000) * 1000);
+  }
+
+  private static void add(Table table, String... cells) {
+    table.add(Stream.of(cells).map(ActivityText::line).toList());
+  }
+
+  /** Clients choose their paths and names. */
+  static String line(String text) {
+    return VisibleText.of(text).replace("\r", "\\r").replace("\n", "\\n").replace("\t", "\\t");
+  }
+}

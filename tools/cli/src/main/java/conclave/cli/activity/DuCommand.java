@@ -1,0 +1,165 @@
+package conclave.cli.activity;
+
+import conclave.admin.activity.ActivityClient;
+import conclave.admin.activity.Answer;
+import conclave.admin.activity.Api;
+import conclave.admin.activity.Subtree;
+import conclave.admin.keys.KeyText;
+import conclave.admin.text.Amounts;
+import conclave.admin.text.Sizes;
+import conclave.admin.text.Table;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.PathText;
+import conclave.cli.common.StandardOutput;
+import conclave.client.ConnectString;
+import conclave.protocol.Paths;
+import conclave.recipes.json.Json;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code conclave du}. */
+@Command(
+    name = "du",
+    header = "Show the largest subtrees and prefixes",
+    description =
+        "A member reads the sizes from sums that it keeps, so a large tree costs no more requests than a small one. BYTES is approximate memory, without ACLs and the history of keys. Without PATH, it shows znodes and keys.",
+    footer = {
+      "@|bold Exit status:|@",
+      "  0  Done.",
+      "  1  The znode doesn't exist, or the member wants an administrator.",
+      "  2  Wrong arguments.",
+      "  3  No member has answered.",
+      "",
+      "@|bold Examples:|@",
+      "  conclave du",
+      "  conclave du /kafka -d 3 -n 50",
+      "  conclave du --prefix /registry/"
+    })
+public final class DuCommand implements Callable<Integer> {
+  private static final int MAX_DEPTH = 100;
+  private static final int MAX_ROWS = 10_000;
+
+  @Parameters(arity = "0..1", paramLabel = "PATH", description = "The znode or prefix.")
+  @Nullable String typed;
+
+  @Option(
+      names = "--prefix",
+      description = "PATH is a prefix of etcd's keys, which are summed up to each /.")
+  boolean isPrefix;
+
+  @Option(
+      names = {"-d", "--depth"},
+      paramLabel = "N",
+      description = "The levels below PATH. Default: 1.")
+  int depth = 1;
+
+  @Option(names = "-n", paramLabel = "N", description = "The most rows below PATH. Default: 20.")
+  int rows = 20;
+
+  @Option(names = "--json", description = "Print one JSON object for each row.")
+  boolean json;
+
+  @Mixin MemberOptions members = new MemberOptions();
+
+  @Override
+  public Integer call() throws CommandFailure {
+    if (depth < 1 || depth > MAX_DEPTH || rows < 1 || rows > MAX_ROWS) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "-d must be from 1 to %s, and -n from 1 to %s.".formatted(MAX_DEPTH, MAX_ROWS));
+    }
+    ActivityClient client = members.listed();
+    String chroot = ConnectString.parse(client.target().servers()).chroot();
+    List<Answer> answers = new ArrayList<>();
+    if (!isPrefix) {
+      answers.add(client.sizes(Api.ZNODES, znode(chroot), depth, rows));
+    }
+    if (isPrefix || typed == null && chroot.isEmpty()) {
+      answers.add(
+          client.sizes(
+              Api.KEYS,
+              typed == null ? "" : KeyText.of(typed.getBytes(StandardCharsets.UTF_8)),
+              depth,
+              rows));
+    }
+    MemberOptions.requireAny(answers.stream().distinct().toList());
+    List<List<Subtree>> lists =
+        answers.stream().map(Subtree::in).filter(each -> !each.isEmpty()).toList();
+    if (lists.isEmpty()) {
+      throw new CommandFailure(ExitCode.REFUSED, "The znode " + znode(chroot) + " does not exist.");
+    }
+    print(lists.stream().filter(each -> isPrefix || each.get(0).count() > 0).toList(), chroot);
+    answers.stream()
+        .map(DuCommand::remark)
+        .filter(Objects::nonNull)
+        .distinct()
+        .forEach(System.err::println);
+    return ExitCode.DONE;
+  }
+
+  private String znode(String chroot) throws CommandFailure {
+    String path = typed == null ? Paths.ROOT : PathText.valid(typed);
+    return chroot.isEmpty() ? path : path.equals(Paths.ROOT) ? chroot : chroot + path;
+  }
+
+  private static @Nullable String remark(Answer answer) {
+    if (answer.problem() != null) {
+      return "A part is left out. " + answer.server() + ": " + answer.problem() + ".";
+    }
+    return answer.body().text("serving").equals("true")
+        ? null
+        : answer.server() + " has no quorum, so its sizes may be outdated.";
+  }
+
+  private void print(List<List<Subtree>> lists, String chroot) {
+    PrintStream out = StandardOutput.open(false);
+    String separator = "";
+    for (List<Subtree> sizes : lists) {
+      Api api = sizes.get(0).api();
+      Table table =
+          new Table(
+              List.of(
+                  ">BYTES",
+                  ">" + api.word().toUpperCase(Locale.ROOT),
+                  api == Api.KEYS ? "PREFIX" : "PATH"));
+      for (Subtree each : sizes) {
+        String path =
+            api == Api.KEYS
+                ? each.path()
+                : each.path().equals(chroot) ? Paths.ROOT : each.path().substring(chroot.length());
+        if (json) {
+          out.println(
+              Json.line(
+                  Json.object(
+                      "api",
+                      api.word(),
+                      "path",
+                      path,
+                      "count",
+                      each.count(),
+                      "bytes",
+                      each.bytes())));
+        }
+        table.add(
+            List.of(
+                Sizes.text(each.bytes()),
+                Amounts.number((double) each.count()),
+                ActivityText.line(api.shown(path))));
+      }
+      out.print(json ? "" : separator + table.text());
+      separator = "\n";
+    }
+    out.flush();
+  }
+}

@@ -1,0 +1,136 @@
+package conclave.cli.activity;
+
+import conclave.admin.activity.Activity;
+import conclave.admin.activity.ActivityClient;
+import conclave.admin.activity.Answer;
+import conclave.admin.activity.HotPath;
+import conclave.cli.activity.ActivityText.Section;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.DurationOption;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.Repetition;
+import conclave.cli.common.StandardOutput;
+import conclave.cli.common.Timeouts;
+import conclave.recipes.json.Json;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code conclave top}. */
+@Command(
+    name = "top",
+    header = "Show what is slow, hot and growing, and which client causes it",
+    description = {
+      "It asks all members, also without a quorum, and covers znodes and etcd's keys. Where data is protected, it needs an administrator.",
+      "",
+      "  causes  what stands out in the other lists",
+      "  hot     the busiest paths and prefixes, with their clients",
+      "  growth  the largest subtrees and prefixes, and their growth",
+      "  slow    the latest slow requests, and where each waited",
+      "  ended   the latest ended sessions and leases, and why",
+      "  events  elections, slow disks, pauses, limits, deleted subtrees"
+    },
+    footer = {
+      "@|bold Exit status:|@",
+      "  0  At least one member has answered.",
+      "  1  The members want an administrator.",
+      "  2  Wrong arguments.",
+      "  3  No member has answered.",
+      "",
+      "@|bold Examples:|@",
+      "  conclave top -S zk1:2181",
+      "  conclave top hot --by writes --watch 2s",
+      "  conclave top ended -n 100 --profile admin.profile",
+      "  conclave top --json | jq .causes",
+      "  conclave shell -e 'top -t'     # the load of each server and tenant"
+    })
+public final class TopCommand implements Callable<Integer> {
+  private static final int ROWS_OF_ALL = 5;
+  private static final int ROWS_OF_CHOSEN = 30;
+
+  @Parameters(
+      arity = "0..*",
+      paramLabel = "LIST",
+      description = "The lists to print. Default: all.")
+  List<String> lists = new ArrayList<>();
+
+  @Option(
+      names = "-n",
+      paramLabel = "N",
+      description = "The most rows of each list. Default: 5, or 30 for chosen lists.")
+  @Nullable Integer rows;
+
+  @Option(
+      names = "--by",
+      paramLabel = "MEASURE",
+      description = "Sort hot paths by load, reads, writes, bytes or events. Default: load.")
+  String measure = "load";
+
+  @Option(
+      names = "--watch",
+      paramLabel = "DURATION",
+      converter = DurationOption.Seconds.class,
+      description = "Repeat at this interval until Ctrl-C.")
+  Duration interval = Duration.ZERO;
+
+  @Option(names = "--json", description = "Print all lists in full, as one JSON object.")
+  boolean json;
+
+  @Mixin MemberOptions members = new MemberOptions();
+
+  @Override
+  public Integer call() throws CommandFailure {
+    List<Section> sections = new ArrayList<>();
+    for (String name : lists) {
+      sections.add(choose(Section.values(), name, "list", " Name the servers with --server."));
+    }
+    HotPath.Measure by = choose(HotPath.Measure.values(), measure, "measure", "");
+    int most = rows != null ? rows : sections.isEmpty() ? ROWS_OF_ALL : ROWS_OF_CHOSEN;
+    if (most < 1) {
+      throw new CommandFailure(ExitCode.USAGE, "-n must be positive.");
+    }
+    Repetition repetition = new Repetition(Timeouts.ms("--watch", interval), json);
+    ActivityClient client = members.findAll().client();
+    PrintStream out = StandardOutput.open(false);
+    do {
+      List<Answer> answers = client.askAll("activity");
+      if (interval.isZero()) {
+        MemberOptions.requireAny(answers);
+      }
+      Activity activity = Activity.of(answers, System.currentTimeMillis());
+      repetition.clearScreen();
+      if (json) {
+        out.println(Json.line(activity.fields()));
+      } else if (activity.answered() > 0) {
+        out.print(
+            new ActivityText(activity, most, by)
+                .of(sections.isEmpty() ? List.of(Section.values()) : sections));
+      }
+      out.flush();
+      activity.gaps().forEach(gap -> System.err.println(ActivityText.line(gap)));
+    } while (!out.checkError() && repetition.awaitNext());
+    return ExitCode.DONE;
+  }
+
+  private static <E extends Enum<E>> E choose(E[] all, String typed, String noun, String hint)
+      throws CommandFailure {
+    List<String> words = Stream.of(all).map(each -> each.name().toLowerCase(Locale.ROOT)).toList();
+    int index = words.indexOf(typed.toLowerCase(Locale.ROOT));
+    if (index < 0) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "There is no %s \"%s\"; use %s.%s"
+              .formatted(noun, typed, String.join(", ", words), typed.contains(":") ? hint : ""));
+    }
+    return all[index];
+  }
+}
