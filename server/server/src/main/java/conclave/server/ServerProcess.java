@@ -3,6 +3,7 @@ package conclave.server;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
 import conclave.server.config.ServerConfig;
+import conclave.server.jmx.JmxPublisher;
 import conclave.server.loop.FatalErrorHandler;
 import conclave.storage.RealDisk;
 import java.io.IOException;
@@ -84,7 +85,12 @@ public final class ServerProcess implements FatalErrorHandler {
     process.isStarted = true;
     supervisor.started(server, process.stop::countDown);
     started.accept(server);
-    process.stop.await();
+    JmxPublisher beans = JmxPublisher.start(server.view());
+    try {
+      process.stop.await();
+    } finally {
+      beans.stop();
+    }
     if (process.exitCode == ExitCode.OK) {
       server.close();
       LOG.info("Stopped.");
