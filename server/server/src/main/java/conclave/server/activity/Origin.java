@@ -11,11 +11,7 @@ package conclave.server.activity;
 public record Origin(Api api, String address, String user, String tenant, long session) {
   public Origin {
     user = Names.shortened(user);
-  }
-
-  /** Returns the address without a port. */
-  String host() {
-    return api == Api.KEYS ? address : address.substring(0, address.lastIndexOf(':'));
+tenant = Names.ofTenant(tenant);
   }
 
   /** Returns the client as a log line names it. */

@@ -227,7 +227,7 @@ final class PortExposure {
             "set protect.snapshots=true, or protect.commands=true")
         : new Access(
             WARNING,
-            "reads settings, clients, and the paths of ephemerals and watches",
+            "reads settings, clients, and paths and keys that are in use",
             "set protect.commands=true");
   }
 
