@@ -41,7 +41,7 @@ interface Store {
   mayHaveChildren(path: string): boolean;
   /** Returns the API's path and parameters for a resource. */
   locate(
-    resource: "value" | "all" | "export" | "import" | "search" | "history" | "undo",
+    resource: "value" | "all" | "export" | "import" | "search" | "history" | "undo" | "locks",
     path: string,
   ): [string, Query];
   list(

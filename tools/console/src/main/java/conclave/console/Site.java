@@ -3,12 +3,15 @@ package conclave.console;
 import conclave.console.access.Overseers;
 import conclave.console.access.Visitors;
 import conclave.console.coordination.ClaimApi;
+import conclave.console.coordination.CoordinationApi;
 import conclave.console.coordination.RecipeApi;
 import conclave.console.coordination.SessionApi;
 import conclave.console.ensemble.ClientsApi;
+import conclave.console.ensemble.EphemeralPaths;
 import conclave.console.ensemble.Members;
 import conclave.console.ensemble.Sampler;
 import conclave.console.ensemble.SecurityApi;
+import conclave.console.ensemble.ServerConnections;
 import conclave.console.ensemble.ServerProtections;
 import conclave.console.events.EventApi;
 import conclave.console.history.HistoryApi;
@@ -56,7 +59,11 @@ final class Site implements AutoCloseable {
     router = new Router(workers, memory, options.heap(), port.isReadOnly());
     Members members = new Members(options.members(), options.backend().own(), workers.probes());
     visitors =
-        new Visitors(options.backend(), members::servers, new ServerProtections(members)::get);
+        new Visitors(
+            options.backend(),
+            members::servers,
+            new ServerProtections(members)::get,
+            new ServerConnections(members));
     sampler = new Sampler(members);
     Gateway gateway = new Gateway(options.etcd(), visitors);
     Overseers overseers = new Overseers(visitors, gateway::isRoot);
@@ -73,6 +80,7 @@ final class Site implements AutoCloseable {
     new SessionApi(visitors, claims).addTo(router);
     claims.addTo(router);
     new RecipeApi(visitors).addTo(router);
+    new CoordinationApi(visitors, new EphemeralPaths(members)).addTo(router);
     new KeyApi(gateway).addTo(router);
     new PrefixApi(gateway).addTo(router);
     new LeaseApi(gateway).addTo(router);

@@ -114,6 +114,16 @@ final class Browser implements AutoCloseable {
         });
   }
 
+  /** Opens or closes the line of a recipe. */
+  Browser toggle(String path) {
+    return until(
+        "the line of " + path + " is clicked",
+        () -> {
+          driver.findElement(By.xpath("//summary[span/code='%s']".formatted(path))).click();
+          return true;
+        });
+  }
+
   Browser type(String selector, CharSequence... keys) {
     return until(
         selector + " takes input",

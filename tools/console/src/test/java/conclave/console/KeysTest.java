@@ -44,6 +44,11 @@ class KeysTest {
     call(FIXTURE.etcd, "lease/grant", "ID", 255, "TTL", 600);
     call(FIXTURE.etcd, "lock/lock", "name", base64("mutex"), "lease", 255);
     assertThat(api.get("leases").column("recipes", "kind")).containsExactly("lock");
+    assertThat(api.get("keys/locks?key=&recursive").column("recipes", "path"))
+        .containsExactly("mutex/");
+    assertThat(api.get("keys/locks?key=mutex/ff").column("recipes", "path"))
+        .containsExactly("mutex/");
+    assertThat(api.get("keys/locks?key=mutex/f").json().list("recipes")).isEmpty();
     Api editor = api.with("If-Match", api.get("key?key=mutex/ff").header("ETag"));
     editor.put("key?key=mutex/ff", "a").ok();
     editor.delete("key?key=mutex/ff").refused("changed");
@@ -92,6 +97,16 @@ class KeysTest {
           "app",
           "perm",
           Map.of("permType", "READWRITE", "key", base64("app/"), "range_end", base64("app0")));
+      for (var perm :
+          List.of(
+              Map.of("key", base64("app/a"), "range_end", base64("app/c")),
+              Map.of("key", base64("shared/empty/"), "range_end", base64("shared/empty0")),
+              Map.of("key", base64("shared/one")),
+              Map.of("permType", "WRITE", "key", base64("secret")))) {
+        call(guarded.etcd, "auth/role/grant", "name", "app", "perm", perm);
+      }
+      List.of("secret", "shared/one", "shared/one-secret")
+          .forEach(key -> guarded.api.post("key?key=" + key, "").ok());
       call(guarded.etcd, "auth/enable");
       guarded.api.get("keys").refused("unauthenticated");
       guarded
@@ -101,6 +116,14 @@ class KeysTest {
       Api app = guarded.api.as("app:p");
       app.post("key?key=app/a", "").ok();
       app.get("keys?prefix=app/").ok();
+      assertThat(app.get("keys").json().list("names")).isEqualTo(List.of("app/", "shared/"));
+      assertThat(app.get("keys").json().number("count")).isEqualTo(2);
+      assertThat(app.get("keys?after=app/").json().list("names")).isEqualTo(List.of("shared/"));
+      assertThat(app.get("keys?prefix=shared/").json().list("names"))
+          .isEqualTo(List.of("empty/", "one"));
+      assertThat(app.get("keys/search?text=e").column("hits", "path"))
+          .containsExactly("shared/one");
+      app.get("keys?prefix=secret").refused("forbidden");
       app.post("key?key=other", "").refused("forbidden");
       for (String target : List.of("clients", "history/", "keys/history?key=app/a")) {
         guarded.api.get(target).refused("forbidden");

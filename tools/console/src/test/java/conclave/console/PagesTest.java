@@ -199,8 +199,8 @@ class PagesTest {
         .type("[name=confirmation]", "limits")
         .inspect("delete")
         .confirm("Delete 2 znodes");
-    openHistory("/payments", "delete")
-        .sees("deleted", "- 5000")
+    openHistory("/payments", "\"/payments/limits\",\"before\":{")
+        .sees("deleted", "2 znodes")
         .inspect("history")
         .click("Undo…")
         .inspect("undo")
@@ -222,7 +222,7 @@ class PagesTest {
         base64("postgres-1"),
         "lease",
         "7587869753155523854");
-    showsCoordination(api, () -> open("coordination").sees("postgres-1"), "coordination");
+    showsCoordination(api, () -> open("coordination").sees("postgres-1"), "coordination-recipes");
     open("coordination")
         .click("0x" + Long.toHexString(7587869753155523854L))
         .lacks("Services")
@@ -248,6 +248,9 @@ class PagesTest {
         CompletableFuture.runAsync(
             () -> workers.get(1).put("locks/locks/invoices?waitMs=600000", "worker-2").ok());
     page.get()
+        .sees("1 waiting")
+        .toggle("/locks/invoices")
+        .toggle("/elections/scheduler")
         .sees(
             "holder",
             "waiting",
@@ -256,7 +259,9 @@ class PagesTest {
             "app2.example.com:8443",
             "/queues/mail",
             "127.0.0.1:")
-        .inspect(screenshot);
+        .inspect(screenshot)
+        .toggle("/elections/scheduler")
+        .lacks("standby");
     browser
         .click(workers.get(0).put("session", "").json().text("id"))
         .sees("Connected since", "/locks/invoices/_c_");
@@ -308,7 +313,8 @@ class PagesTest {
     open("data?text=onerror").sees("/markup/" + name);
     open("data?path=/" + Api.encode(MARKUP)).sees(MARKUP + " does not exist");
     open("coordination?path=/markup")
-        .sees("/markup/" + name)
+        .toggle("/markup/" + name)
+        .sees("holder")
         .inspect("markup-coordination")
         .click(session.put("session", "").json().text("id"))
         .sees(name + "/_c_")

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same expectations in front of ZooKeeper 3.9. */
 @Tag("full")
-class ZooKeeperApiTest implements ZnodeContract, PermissionContract, CoordinationContract {
+class ZooKeeperApiTest
+    implements ZnodeContract, PermissionContract, CoordinationContract, ProgramsContract {
   private static ApacheServer server;
 
   @BeforeAll

@@ -90,7 +90,7 @@ public final class Changes {
             }));
   }
 
-  private static List<OfZnode> changesBy(
+  static List<OfZnode> changesBy(
       LoggedTxn logged, StateMachine before, Predicate<String> selected) {
     if (logged.txn() instanceof Txn.CloseSession close) {
       return ephemerals(close, logged.header().clientId(), before).stream()
@@ -100,8 +100,7 @@ public final class Changes {
                   new OfZnode(Operation.END_SESSION, path, content(before, path), Content.ABSENT))
           .toList();
     }
-    List<Txn> parts =
-        logged.txn() instanceof Txn.Multi multi ? multi.txns() : List.of(logged.txn());
+    List<Txn> parts = partsOf(logged);
     if (parts.stream().anyMatch(Txn.Error.class::isInstance)) {
       return List.of();
     }
@@ -118,6 +117,10 @@ public final class Changes {
       }
     }
     return changes;
+  }
+
+  static List<Txn> partsOf(LoggedTxn logged) {
+    return logged.txn() instanceof Txn.Multi multi ? multi.txns() : List.of(logged.txn());
   }
 
   private static @Nullable OfZnode change(Txn txn, String path, Content old) {

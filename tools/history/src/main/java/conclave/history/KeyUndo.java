@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,6 +150,13 @@ public final class KeyUndo {
     } else {
       steps.add(new KeyChange(key, old.value(), revision, old.lease()));
     }
+  }
+
+  /** Removes all other keys from the plan. */
+  public void restrictTo(Predicate<byte[]> keys) {
+    steps.removeIf(step -> !keys.test(step.key()));
+    skipped.keySet().removeIf(keys.negate());
+    leftOut.keySet().removeIf(keys.negate());
   }
 
   public List<KeyChange> steps() {

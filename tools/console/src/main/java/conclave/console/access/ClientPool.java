@@ -64,7 +64,11 @@ public final class ClientPool implements AutoCloseable {
                               + Limits.IDENTITIES
                               + " different users at a time.")));
     }
-    Shared shared = new Shared(connector.connect(credentials, UnaryOperator.identity()));
+    Shared shared =
+        new Shared(
+            credentials.equals(Credentials.NONE)
+                ? connector.connectAnonymous()
+                : connector.connect(credentials, UnaryOperator.identity()));
     clients.put(credentials, shared);
     return shared;
   }

@@ -28,19 +28,32 @@ final class Connector {
   private static final int FIRST_CONNECT_MS = 5_000;
 
   private final Backend backend;
+  private final ConnectionBudget budget;
   private final Supplier<String> servers;
   private final Supplier<CompletableFuture<Protections>> protections;
 
   Connector(
       Backend backend,
       Supplier<String> servers,
-      Supplier<CompletableFuture<Protections>> protections) {
+      Supplier<CompletableFuture<Protections>> protections,
+      ConnectionBudget budget) {
+    this.budget = budget;
     this.protections = protections;
     this.servers = servers;
     this.backend = backend;
   }
 
+  /** Opens the client that all anonymous visitors share, which the budget never refuses. */
+  CompletableFuture<GuardedClient> connectAnonymous() {
+    return open(Credentials.NONE, UnaryOperator.identity());
+  }
+
   CompletableFuture<GuardedClient> connect(
+      Credentials credentials, UnaryOperator<ClientOptions> settings) {
+    return budget.admit(() -> open(credentials, settings));
+  }
+
+  private CompletableFuture<GuardedClient> open(
       Credentials credentials, UnaryOperator<ClientOptions> settings) {
     return Target.of(servers.get(), settings.apply(options(credentials)))
         .connect()

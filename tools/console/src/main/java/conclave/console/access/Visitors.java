@@ -37,8 +37,9 @@ public final class Visitors implements AutoCloseable {
   public Visitors(
       Backend backend,
       Supplier<String> servers,
-      Supplier<CompletableFuture<Protections>> protections) {
-    connector = new Connector(backend, servers, protections);
+      Supplier<CompletableFuture<Protections>> protections,
+      ConnectionBudget.Servers connections) {
+    connector = new Connector(backend, servers, protections, new ConnectionBudget(connections));
     pool = new ClientPool(connector);
   }
 

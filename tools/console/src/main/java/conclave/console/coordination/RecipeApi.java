@@ -1,11 +1,6 @@
 package conclave.console.coordination;
 
-import static java.util.Objects.requireNonNullElse;
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import conclave.admin.subtree.TreeWalk;
-import conclave.admin.text.DataJson;
-import conclave.client.Node;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
 import conclave.console.web.Call;
@@ -17,27 +12,16 @@ import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.znodes.TreeSearch;
 import conclave.console.znodes.VisitorSession;
-import conclave.console.znodes.ZnodeJson;
 import conclave.http.Page;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
-import conclave.recipes.Contender;
-import conclave.recipes.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Finds and describes the locks, elections, queues, services and groups in the tree. */
 public record RecipeApi(Visitors visitors) {
   private static final int ENTRIES_IN_SEARCH = 20;
-  private static final int LONGEST_LABEL = 200;
-  private static final int MOST_READ_BYTES = 32 << 10;
-
-  private record Child(String name, Stat stat, String text) {}
 
   public void addTo(Router router) {
     router.scanning("findRecipes", this::find);
@@ -118,103 +102,17 @@ public record RecipeApi(Visitors visitors) {
 
   private static Object describeLayout(
       GuardedClient client, CallMemory memory, String path, List<String> names, int limit) {
+    RecipeReader reader = new RecipeReader(client, memory, limit);
     Layout layout = Layout.of(names);
-    if (layout == null) {
-      return describeGroup(client, memory, path, names, limit);
+    if (layout != null) {
+      return reader.contenders(path, layout, names);
     }
-    List<String> inOrder = layout.inOrder(names);
-    Set<String> holders =
-        Contender.holders(Contender.inOrder(inOrder)).stream()
-            .map(Contender::znode)
-            .collect(Collectors.toSet());
-    return Json.object(
-        "kind",
-        Replies.word(layout),
-        "path",
-        path,
-        "total",
-        inOrder.size(),
-        "entries",
-        read(client, memory, path, inOrder, limit).stream()
-            .map(child -> entry(child, holders.contains(child.name())))
-            .toList());
-  }
-
-  /** Children beyond the first page count as members without being read. */
-  private static Object describeGroup(
-      GuardedClient client, CallMemory memory, String path, List<String> names, int limit) {
-    List<Child> members =
-        read(client, memory, path, names.stream().sorted().toList(), Limits.PAGE_ITEMS).stream()
-            .filter(child -> child.stat().ephemeralOwner() != 0 || instance(child) != null)
+    // Children beyond the first page count as members without being read.
+    List<String> first = names.stream().sorted().limit(Limits.PAGE_ITEMS).toList();
+    List<Participant> members =
+        Participant.readAll(client, memory, RecipeReader.children(path, first)).stream()
+            .filter(Participant::isMember)
             .toList();
-    String kind = members.stream().anyMatch(child -> instance(child) != null) ? "service" : "group";
-    return Json.object(
-        "kind",
-        kind,
-        "path",
-        path,
-        "total",
-        members.size() + Math.max(0, names.size() - Limits.PAGE_ITEMS),
-        "entries",
-        members.stream().limit(limit).map(child -> entry(child, false)).toList());
-  }
-
-  private static List<Child> read(
-      GuardedClient client, CallMemory memory, String parent, List<String> names, int limit) {
-    var reads =
-        names.stream()
-            .limit(limit)
-            .map(name -> GuardedClient.ifVisible(child(client, memory, Paths.child(parent, name))))
-            .toList();
-    return reads.stream().flatMap(read -> read.join().stream()).toList();
-  }
-
-  private static CompletableFuture<Child> child(
-      GuardedClient client, CallMemory memory, String path) {
-    return client
-        .stat(path)
-        .thenCompose(
-            stat -> {
-              if (stat.dataLength() == 0 || stat.dataLength() > MOST_READ_BYTES) {
-                return completedFuture(new Node(null, stat));
-              }
-              memory.reserve(2L * stat.dataLength());
-              return client.node(path);
-            })
-        .thenApply(
-            node ->
-                new Child(
-                    Paths.name(path),
-                    node.stat(),
-                    requireNonNullElse(
-                        DataJson.text(requireNonNullElse(node.data(), new byte[0])), "")));
-  }
-
-  private static Object entry(Child child, boolean holds) {
-    String text = child.text();
-    return Json.object(
-        "name",
-        child.name(),
-        "holds",
-        holds,
-        "label",
-        text.length() > LONGEST_LABEL ? text.substring(0, LONGEST_LABEL) + "…" : text,
-        "session",
-        ZnodeJson.owner(child.stat()),
-        "fencingToken",
-        Long.toString(child.stat().czxid()),
-        "sinceMs",
-        child.stat().ctimeMs(),
-        "instance",
-        instance(child));
-  }
-
-  /** Returns the JSON of Curator's service discovery, or null. */
-  private static @Nullable Object instance(Child child) {
-    try {
-      return child.text().contains("\"serviceType\"") ? Json.parseObject(child.text()) : null;
-    } catch (IllegalArgumentException notJson) {
-      return null;
-    }
+    return reader.group(path, members.size() + names.size() - first.size(), members);
   }
 }

@@ -12,7 +12,6 @@ import conclave.console.web.Router;
 import conclave.http.Page;
 import conclave.protocol.Paths;
 import conclave.recipes.json.Json;
-import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,15 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Joins what the members know about tenants and sessions. For administrators. */
 public final class ClientsApi {
-  /** Listings are expensive for a server, so each is used for this multiple of its duration. */
-  private static final int REUSE_FACTOR = 10;
-
   private record OfMember(
       String name,
       Optional<List<Connection>> connections,
@@ -77,8 +71,7 @@ public final class ClientsApi {
 
   private final Overseers overseers;
   private final Members members;
-  private SoftReference<@Nullable Census> latest = new SoftReference<>(null);
-  private long staleAtNanos;
+  private final Reused<Census> latest = new Reused<>();
 
   public ClientsApi(Overseers overseers, Members members) {
     this.overseers = overseers;
@@ -151,18 +144,13 @@ public final class ClientsApi {
     return checks.stream().flatMap(check -> check.join().stream()).toList();
   }
 
-  private synchronized Census census(CallMemory memory) {
-    long startNanos = System.nanoTime();
-    Census census = latest.get();
-    if (census == null || startNanos - staleAtNanos > 0) {
-      census = new Census();
-      members.ask(member -> ask(member, memory)).forEach(census::add);
-      long nowNanos = System.nanoTime();
-      staleAtNanos =
-          nowNanos + Math.min(REUSE_FACTOR * (nowNanos - startNanos), TimeUnit.SECONDS.toNanos(10));
-      latest = new SoftReference<>(census);
-    }
-    return census;
+  private Census census(CallMemory memory) {
+    return latest.get(
+        () -> {
+          Census census = new Census();
+          members.ask(member -> ask(member, memory)).forEach(census::add);
+          return census;
+        });
   }
 
   private OfMember ask(Member member, CallMemory memory) {

@@ -12,11 +12,13 @@ import conclave.protocol.MembershipText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,7 +45,7 @@ public final class Members {
     return target;
   }
 
-  private List<Member> all() {
+  List<Member> all() {
     return Stream.concat(listed.get().stream(), found.values().stream()).toList();
   }
 
@@ -89,6 +91,17 @@ public final class Members {
   /** Returns the first answer of any member. */
   <T> CompletableFuture<Optional<T>> first(Function<Member, Optional<T>> query) {
     return CompletableFuture.supplyAsync(() -> Queries.first(all(), query), threads);
+  }
+
+  /** Returns the names of the members that pass a blocking test. */
+  CompletableFuture<Set<String>> matching(Predicate<Member> test) {
+    return CompletableFuture.supplyAsync(
+        () ->
+            Queries.askAll(all(), member -> Optional.of(member).filter(test)).stream()
+                .flatMap(Optional::stream)
+                .map(Member::name)
+                .collect(Collectors.toSet()),
+        threads);
   }
 
   /** Queries all members concurrently. Blocks. */

@@ -1,9 +1,9 @@
 package conclave.console.history;
 
 import conclave.console.web.Replies;
-import conclave.history.Changes;
 import conclave.http.Page;
 import conclave.protocol.TxnHeader;
+import conclave.recipes.json.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,13 +14,17 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the newest changes before a cursor, while a replay passes all from the oldest on. */
-final class ChangePage<T> implements Changes.Listener<T> {
+final class ChangePage<T> {
   private static final long MOST_BYTES = 4 << 20;
 
   /**
    * @param index the position among the selected changes of its transaction
    */
-  record Entry<T>(TxnHeader header, int index, T change) {
+  record Entry<T>(TxnHeader header, int index, Row<T> row) {
+    T change() {
+      return row.change();
+    }
+
     String cursor() {
       return "%016x%08x".formatted(header.zxid(), index);
     }
@@ -30,42 +34,45 @@ final class ChangePage<T> implements Changes.Listener<T> {
   private final List<String> notes = new ArrayList<>();
   private final int limit;
   private final @Nullable String before;
+  private final @Nullable Long atZxid;
   private final ToIntFunction<T> size;
   private @Nullable Entry<T> previous;
   private long bytes;
   private boolean hasOlder;
   private boolean hasReachedCursor;
 
-  ChangePage(int limit, @Nullable String before, ToIntFunction<T> size) {
+  /**
+   * @param atZxid the last transaction in which a row may begin; null for any
+   */
+  ChangePage(int limit, @Nullable String before, @Nullable Long atZxid, ToIntFunction<T> size) {
     this.limit = limit;
     this.before = before;
+    this.atZxid = atZxid;
     this.size = size;
   }
 
-  @Override
-  public void changed(TxnHeader header, T change) {
+  void add(TxnHeader header, Row<T> row) {
     Entry<T> entry =
         new Entry<>(
             header,
             previous != null && previous.header().zxid() == header.zxid()
                 ? previous.index() + 1
                 : 0,
-            change);
+            row);
     previous = entry;
     hasReachedCursor = hasReachedCursor || before != null && entry.cursor().compareTo(before) >= 0;
-    if (hasReachedCursor) {
+    if (hasReachedCursor || atZxid != null && row.firstZxid() > atZxid) {
       return;
     }
     newestFirst.addFirst(entry);
-    bytes += size.applyAsInt(change);
+    bytes += size.applyAsInt(row.change());
     while (newestFirst.size() > limit || bytes > MOST_BYTES && newestFirst.size() > 1) {
       bytes -= size.applyAsInt(newestFirst.removeLast().change());
       hasOlder = true;
     }
   }
 
-  @Override
-  public void unknown(long afterZxid, long upToZxid) {
+  void unknown(long afterZxid, long upToZxid) {
     notes.add(
         afterZxid == 0
             ? "The history begins after zxid " + Replies.hex(upToZxid) + "."
@@ -76,25 +83,25 @@ final class ChangePage<T> implements Changes.Listener<T> {
                 + ".");
   }
 
-  @Override
-  public void branch(String description) {
-    notes.add(description);
-  }
-
   void note(String text) {
     notes.add(text);
   }
 
   Page page(Predicate<Entry<T>> isVisible, Function<Entry<T>, Object> json) {
     List<Object> changes = newestFirst.stream().filter(isVisible).map(json).toList();
-    return Replies.object(
-        "changes",
-        changes,
-        "unreadable",
-        newestFirst.size() - changes.size(),
-        "notes",
-        notes,
-        "next",
-        hasOlder ? newestFirst.getLast().cursor() : null);
+    var page =
+        Json.object(
+            "changes",
+            changes,
+            "unreadable",
+            newestFirst.size() - changes.size(),
+            "notes",
+            notes,
+            "next",
+            hasOlder ? newestFirst.getLast().cursor() : null);
+    if (atZxid != null) {
+      page.put("atZxid", Replies.hex(atZxid));
+    }
+    return Replies.json(200, page);
   }
 }

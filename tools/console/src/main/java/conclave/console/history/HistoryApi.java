@@ -1,18 +1,21 @@
 package conclave.console.history;
 
-import conclave.admin.keys.KeyText;
 import conclave.admin.subtree.Acls;
 import conclave.admin.subtree.TreePaths;
 import conclave.admin.text.DataJson;
+import conclave.admin.text.Moment;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
 import conclave.console.web.Call;
+import conclave.console.web.Fields;
+import conclave.console.web.Kind;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.znodes.ZnodeJson;
 import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
+import conclave.history.RecursiveDeletions;
 import conclave.http.Page;
 import conclave.keyspace.Event;
 import conclave.keyspace.KeyValue;
@@ -20,6 +23,9 @@ import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
 import conclave.recipes.json.Json;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -37,9 +43,27 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
     past.add(router, "readKeyHistory", (call, archive, client) -> ofKeys(call, archive));
   }
 
-  private static <T> ChangePage<T> newPage(Call call, ToIntFunction<T> size) {
+  private static <T> ChangePage<T> newPage(Call call, Archive archive, ToIntFunction<T> size)
+      throws HistoryException {
+    Fields query = call.query();
     return new ChangePage<>(
-        call.limit(), call.query().has("after") ? call.query().text("after") : null, size);
+        call.limit(),
+        query.has("after") ? query.text("after") : null,
+        query.has("at") ? zxidAt(archive, query) : null,
+        size);
+  }
+
+  private static long zxidAt(Archive archive, Fields query) throws HistoryException {
+    ZoneId zone;
+    try {
+      zone = query.has("zone") ? ZoneId.of(query.text("zone")) : ZoneId.systemDefault();
+    } catch (DateTimeException e) {
+      throw Kind.BAD_REQUEST.because("zone must be a time zone, such as Europe/Berlin.");
+    }
+    Moment moment = Moment.parse(query.text("at"), ZonedDateTime.now(zone));
+    return moment instanceof Moment.AtZxid at
+        ? at.zxid()
+        : archive.stateAt(moment).lastAppliedZxid();
   }
 
   private Page ofZnodes(Call call, Archive archive, GuardedClient client) throws HistoryException {
@@ -47,20 +71,29 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
     boolean isRecursive = call.isSet("recursive");
     Identities ids = client.identities().join();
     ChangePage<Changes.OfZnode> changes =
-        newPage(call, change -> length(change.before().data()) + length(change.after().data()));
+        newPage(
+            call,
+            archive,
+            change -> length(change.before().data()) + length(change.after().data()));
     client.requireReach(top).join();
-    Predicate<String> isListed =
+    RecursiveDeletions deletions =
+        call.isSet("grouped") ? RecursiveDeletions.find(archive, top, call.memory()) : null;
+    Predicate<String> isExamined =
         path ->
             !path.equals(Paths.KEYS)
                 && (path.equals(top)
-                    || isRecursive
+                    || (isRecursive || deletions != null)
                         && TreePaths.contains(top, path)
                         && !path.equals(Paths.ZOOKEEPER));
-    AclHistory acls = new AclHistory(ids, isListed, changes);
+    AclHistory acls =
+        new AclHistory(
+            ids,
+            isExamined,
+            new Rows.OfZnodes(changes, deletions, path -> isRecursive || path.equals(top)));
     ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
     Changes.ofZnodes(
         reach,
-        isListed.or(path -> TreePaths.contains(path, top) || path.equals(Paths.ZOOKEEPER)),
+        isExamined.or(path -> TreePaths.contains(path, top) || path.equals(Paths.ZOOKEEPER)),
         acls);
     reach.shortfall().ifPresent(changes::note);
     return changes.page(
@@ -69,9 +102,8 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
                 && AclHistory.isReadableNow(client, entry.change().path()).join(),
         entry ->
             json(
-                entry.header(),
+                entry,
                 Replies.word(entry.change().operation()),
-                entry.change().path(),
                 true,
                 content(ids, entry.change().before()),
                 content(ids, entry.change().after())));
@@ -79,9 +111,11 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
 
   private Page ofKeys(Call call, Archive archive) throws HistoryException {
     ChangePage<Event> changes =
-        newPage(call, event -> length(event.kv().value()) + length(previous(event)));
+        newPage(call, archive, event -> length(event.kv().value()) + length(previous(event)));
     ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
-    Changes.ofKeys(reach, past.keys(call), changes);
+    Rows.OfKeys rows = new Rows.OfKeys(changes, call.isSet("grouped"));
+    Changes.ofKeys(reach, past.keys(call), rows);
+    rows.flush();
     reach.shortfall().ifPresent(changes::note);
     return changes.page(
         event -> true,
@@ -90,11 +124,10 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
           byte[] before = previous(event);
           String operation = event.isDelete() ? "delete" : before == null ? "create" : "set-data";
           return json(
-              entry.header(),
+              entry,
               operation,
-              KeyText.of(event.kv().key()),
               false,
-              before == null ? null : data(before),
+              before == null || entry.row().count() > 1 ? null : data(before),
               event.isDelete() ? null : data(event.kv().value()));
         });
   }
@@ -109,27 +142,34 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
   }
 
   private static Object json(
-      TxnHeader header,
+      ChangePage.Entry<?> entry,
       String operation,
-      String path,
       boolean isZnode,
       @Nullable Object before,
       @Nullable Object after) {
-    return Json.object(
-        "zxid",
-        Replies.hex(header.zxid()),
-        "timeMs",
-        header.timeMs(),
-        "session",
-        isZnode && header.clientId() != 0 ? Replies.hex(header.clientId()) : null,
-        "operation",
-        operation,
-        "path",
-        path,
-        "before",
-        before,
-        "after",
-        after);
+    TxnHeader header = entry.header();
+    Row<?> row = entry.row();
+    var json =
+        Json.object(
+            "zxid",
+            Replies.hex(header.zxid()),
+            "timeMs",
+            header.timeMs(),
+            "session",
+            isZnode && header.clientId() != 0 ? Replies.hex(header.clientId()) : null,
+            "operation",
+            operation,
+            "path",
+            row.path(),
+            "before",
+            before,
+            "after",
+            after);
+    if (row.count() > 1) {
+      json.put(
+          "deletion", Json.object("count", row.count(), "firstZxid", Replies.hex(row.firstZxid())));
+    }
+    return json;
   }
 
   private static @Nullable Object content(Identities ids, Changes.Content content) {

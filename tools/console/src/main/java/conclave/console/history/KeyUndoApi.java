@@ -12,6 +12,7 @@ import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Router;
 import conclave.history.Archive;
+import conclave.history.Changes;
 import conclave.history.HistoryException;
 import conclave.history.KeyUndo;
 import conclave.http.Page;
@@ -20,7 +21,9 @@ import conclave.keyspace.KeyValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Plans and executes an undo of keys, with the answers of {@link UndoApi}. */
@@ -36,20 +39,36 @@ public record KeyUndoApi(Past past) {
         "planKeyUndo",
         (call, archive, client) -> {
           KeyUndo plan = plan(call, archive);
-          return UndoApi.page(steps(plan), skipped(plan), 0);
+          return UndoApi.page(steps(plan), skipped(plan), 0, List.of());
         });
     past.add(router, "undoKeys", (call, archive, client) -> undo(call, archive));
   }
 
   private KeyUndo plan(Call call, Archive archive) throws HistoryException {
     KeyRange range = past.keys(call);
-    return KeyUndo.prepare(
-        archive,
-        archive.stateAt(Moment.parse(call.query().text("to"))).keys().keyspace(),
-        range,
-        past.gateway().keys(call),
-        false,
-        new Admission(call.memory()));
+    KeyUndo plan =
+        KeyUndo.prepare(
+            archive,
+            archive.stateAt(Moment.parse(call.query().text("to"))).keys().keyspace(),
+            range,
+            past.gateway().keys(call),
+            false,
+            new Admission(call.memory()));
+    if (call.query().has("deletedIn")) {
+      long zxid = call.query().hex("deletedIn");
+      Set<byte[]> deleted = new TreeSet<>(Arrays::compareUnsigned);
+      Changes.ofKeys(
+          archive,
+          range,
+          (header, event) -> {
+            if (header.zxid() == zxid && event.isDelete()) {
+              call.memory().reserve(KEY_BYTES + (long) event.kv().key().length);
+              deleted.add(event.kv().key());
+            }
+          });
+      plan.restrictTo(deleted::contains);
+    }
+    return plan;
   }
 
   /** Reserves memory for the keys of the ensemble, and refuses too many. */
@@ -83,7 +102,7 @@ public record KeyUndoApi(Past past) {
     } catch (KeyException | Problem e) {
       throw Problem.of(e).after(plan.written());
     }
-    return UndoApi.page(steps(plan), skipped, plan.written());
+    return UndoApi.page(steps(plan), skipped, plan.written(), List.of());
   }
 
   private static List<Step> steps(KeyUndo plan) {

@@ -1,10 +1,10 @@
 package conclave.console.history;
 
-import conclave.admin.keys.KeyText;
 import conclave.admin.text.InvalidTextException;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Overseers;
 import conclave.console.keys.Gateway;
+import conclave.console.keys.KeyApi;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Router;
@@ -53,8 +53,7 @@ public record Past(
 
   /** Returns the request's keys, if the visitor may read them. */
   KeyRange keys(Call call) {
-    String key = call.query().text("key", "");
-    KeyRange range = call.isSet("recursive") ? KeyText.prefix(key) : KeyText.key(key);
+    KeyRange range = KeyApi.range(call);
     gateway.keys(call).count(range);
     return range;
   }

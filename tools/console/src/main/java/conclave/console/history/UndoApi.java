@@ -27,12 +27,14 @@ import conclave.history.Archive;
 import conclave.history.Changes;
 import conclave.history.HistoryException;
 import conclave.history.PastSubtree;
+import conclave.history.RecursiveDeletions;
 import conclave.history.UndoPlan;
 import conclave.http.Page;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import conclave.recipes.json.Json;
+import conclave.state.StateMachine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -64,21 +66,33 @@ public record UndoApi(Past past, Visitors visitors) {
         router,
         "planUndo",
         (call, archive, client) -> {
-          try (Plan plan = plan(call, archive, VisitorSession.of(visitors, call))) {
-            return page(steps(call, plan), skipped(plan), 0);
+          List<String> notes = new ArrayList<>();
+          try (Plan plan = plan(call, archive, VisitorSession.of(visitors, call), notes)) {
+            return page(steps(call, plan), skipped(plan), 0, notes);
           }
         });
     past.add(router, "undo", (call, archive, client) -> undo(call, archive));
   }
 
-  private static Plan plan(Call call, Archive archive, VisitorSession session)
+  private static PastSubtree subtree(Call call, Archive archive, List<String> notes)
+      throws HistoryException {
+    StateMachine state = archive.stateAt(Moment.parse(call.query().text("to")));
+    if (call.query().has("deletedUpTo")) {
+      return PastSubtree.asDeleted(
+          archive, state, call.query().hex("deletedUpTo"), call.path(), call.memory());
+    }
+    RecursiveDeletions.find(archive, call.path(), call.memory())
+        .warningAt(state.lastAppliedZxid())
+        .ifPresent(notes::add);
+    return PastSubtree.of(state, call.path(), call.memory());
+  }
+
+  private static Plan plan(Call call, Archive archive, VisitorSession session, List<String> notes)
       throws HistoryException {
     String top = call.path();
     GuardedClient client = session.guarded();
     Plan plan;
-    try (PastSubtree then =
-        PastSubtree.of(
-            archive.stateAt(Moment.parse(call.query().text("to"))), top, call.memory())) {
+    try (PastSubtree then = subtree(call, archive, notes)) {
       int live = Problem.tolerating(client.descendants(top), Kind.NO_NODE).join().orElse(0);
       if (Math.max(live, then.znodes().count()) > Limits.SUBTREE_ZNODES) {
         throw Kind.TOO_LARGE.because(
@@ -151,7 +165,8 @@ public record UndoApi(Past past, Visitors visitors) {
 
   private Page undo(Call call, Archive archive) throws HistoryException {
     VisitorSession session = VisitorSession.of(visitors, call);
-    try (Plan plan = plan(call, archive, session)) {
+    List<String> notes = new ArrayList<>();
+    try (Plan plan = plan(call, archive, session, notes)) {
       List<Step> steps = steps(call, plan);
       requireAsShown(call, steps);
       Map<String, String> skipped = skipped(plan);
@@ -167,7 +182,7 @@ public record UndoApi(Past past, Visitors visitors) {
       } catch (RuntimeException e) {
         throw Problem.of(e).after(writer.written());
       }
-      return page(steps, skipped, writer.written());
+      return page(steps, skipped, writer.written(), notes);
     }
   }
 
@@ -215,8 +230,10 @@ public record UndoApi(Past past, Visitors visitors) {
     }
   }
 
-  static Page page(List<Step> steps, Map<String, String> skipped, int written) {
+  static Page page(List<Step> steps, Map<String, String> skipped, int written, List<String> notes) {
     return Replies.object(
+        "notes",
+        notes,
         "etag",
         tag(steps),
         "total",

@@ -3,6 +3,7 @@ package conclave.console.keys;
 import conclave.admin.connection.Target;
 import conclave.admin.keys.AnswerMemory;
 import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
 import conclave.admin.keys.KeyLogin;
 import conclave.admin.keys.KeyPorts;
 import conclave.console.access.Credentials;
@@ -12,6 +13,8 @@ import conclave.console.access.Visitors;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
+import conclave.keyspace.KeyRange;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gateway {
   private final @Nullable KeyPorts ports;
+  private final @Nullable Grants grants;
   private final Visitors visitors;
   private final boolean hasTls;
 
@@ -34,6 +38,7 @@ public final class Gateway {
         etcd == null
             ? null
             : new KeyPorts(etcd.with(options -> options.withRequestTimeoutMs(Limits.REQUEST_MS)));
+    this.grants = etcd == null ? null : new Grants(etcd);
     this.visitors = visitors;
     this.hasTls = etcd != null && etcd.options().tls() != null;
   }
@@ -53,6 +58,24 @@ public final class Gateway {
     }
     KeyLogin login = account == null ? KeyLogin.anonymous() : login(account);
     return new KeyClient(known, login, new AnswerReservation(call.memory()));
+  }
+
+  /** Returns the part of a range that the visitor may read, and fails if there is none. */
+  ReadableKeys readable(Call call, KeyClient keys, KeyRange range) {
+    try {
+      keys.names(range, 1);
+      return ReadableKeys.of(List.of(range));
+    } catch (KeyException e) {
+      Account account = visitors.credentials(call).in(Credentials.Scheme.ETCD);
+      if (e.kind() != KeyException.Kind.FORBIDDEN || account == null || grants == null) {
+        throw e;
+      }
+      List<KeyRange> parts = grants.of(account).within(range);
+      if (parts.isEmpty()) {
+        throw e;
+      }
+      return new ReadableKeys(parts);
+    }
   }
 
   /** A user of etcd needs no session with the znodes, and may be unable to open one. */

@@ -29,6 +29,12 @@ public record KeyApi(Gateway gateway) {
     return KeyText.key(call.query().text("key")).key();
   }
 
+  /** Returns the keys that the parameters {@code key} and {@code recursive} select. */
+  public static KeyRange range(Call call) {
+    String key = call.query().text("key", "");
+    return call.isSet("recursive") ? KeyText.prefix(key) : KeyText.key(key);
+  }
+
   private static Problem missing(Call call) {
     return Kind.NOT_FOUND.because("The key " + call.query().text("key") + " does not exist.");
   }

@@ -25,6 +25,36 @@ public record LeaseApi(Gateway gateway) {
 
   public void addTo(Router router) {
     router.scanning("listLeases", this::list);
+    router.scanning("findKeyLocks", this::findLocks);
+  }
+
+  private Page findLocks(Call call) {
+    Set<String> queues = new TreeSet<>();
+    String next =
+        KeySearch.visitForAWhile(
+            gateway,
+            call,
+            KeyApi.range(call),
+            false,
+            key -> {
+              if (key.lease() != 0 && KeyClient.isContender(key.key(), key.lease())) {
+                queues.add(queueOf(KeyText.of(key.key())));
+              }
+              return queues.size() < Limits.SEARCH_HITS;
+            });
+    return Replies.object("recipes", describe(gateway.keys(call), queues), "next", next);
+  }
+
+  private static String queueOf(String contender) {
+    return contender.substring(0, contender.lastIndexOf('/') + 1);
+  }
+
+  private static List<Object> describe(KeyClient keys, Set<String> queues) {
+    List<Object> recipes = new ArrayList<>();
+    queues.stream()
+        .limit(Limits.PAGE_ITEMS)
+        .forEach(prefix -> ifPermitted(() -> recipes.add(queue(keys, prefix))));
+    return recipes;
   }
 
   private Page list(Call call) {
@@ -36,15 +66,11 @@ public record LeaseApi(Gateway gateway) {
     for (long id : ids.subList(0, Math.min(ids.size(), call.limit()))) {
       ifPermitted(() -> leases.add(lease(keys, id, queues, call.memory())));
     }
-    List<Object> recipes = new ArrayList<>();
-    queues.stream()
-        .limit(Limits.PAGE_ITEMS)
-        .forEach(prefix -> ifPermitted(() -> recipes.add(queue(keys, prefix))));
     return Replies.object(
         "leases",
         leases,
         "recipes",
-        recipes,
+        describe(keys, queues),
         "next",
         ids.size() > call.limit() ? Replies.hex(ids.get(call.limit() - 1)) : null);
   }
@@ -66,7 +92,7 @@ public record LeaseApi(Gateway gateway) {
     lease.keys().stream()
         .filter(key -> KeyClient.isContender(key, id))
         .map(KeyText::of)
-        .forEach(name -> queues.add(name.substring(0, name.lastIndexOf('/') + 1)));
+        .forEach(name -> queues.add(queueOf(name)));
     List<String> shown = names.stream().limit(SHOWN_KEYS).toList();
     memory.reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(shown));
     return Json.object(

@@ -5,36 +5,25 @@ import conclave.admin.keys.KeyException;
 import conclave.admin.keys.KeyExport;
 import conclave.admin.keys.KeyImport;
 import conclave.admin.keys.KeyImport.Existing;
-import conclave.admin.keys.KeyRanges;
 import conclave.admin.keys.KeyText;
+import conclave.console.format.NameOrder;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
-import conclave.console.web.CallMemory;
 import conclave.console.web.ExportFile;
 import conclave.console.web.Kind;
-import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.web.SearchResult;
 import conclave.http.Page;
-import conclave.keyspace.KeyRange;
-import conclave.keyspace.KeyValue;
 import conclave.protocol.ErrorCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /** Lists, searches, deletes, exports and imports the keys with a prefix. */
 public record PrefixApi(Gateway gateway) {
-  private static final int NAMES_PER_READ = 64;
-
   public void addTo(Router router) {
     router.blocking("listKeys", this::list);
     router.blocking("deleteKeys", this::delete);
@@ -47,50 +36,25 @@ public record PrefixApi(Gateway gateway) {
     return KeyText.of(KeyText.parse(call.query().text("prefix", "")));
   }
 
-  /** Lists names up to the next slash, and jumps over the keys behind each such folder. */
   private Page list(Call call) {
     KeyClient keys = gateway.keys(call);
     String prefix = prefix(call);
+    Folder folder =
+        new Folder(
+            keys, prefix, gateway.readable(call, keys, KeyText.prefix(prefix)), call.memory());
     int limit = call.limit();
-    List<String> names = new ArrayList<>();
-    KeyRange rest =
-        call.query().has("after")
-            ? afterName(prefix, call.query().text("after"))
-            : KeyText.prefix(prefix);
-    while (names.size() <= limit) {
-      List<KeyValue> page = keys.names(rest, NAMES_PER_READ);
-      List<String> more =
-          page.stream().map(key -> firstSegment(relative(prefix, key))).distinct().toList();
-      call.memory().reserve(CallMemory.JSON_COPIES * CallMemory.bytesOf(more));
-      names.addAll(more);
-      if (page.size() < NAMES_PER_READ) {
-        break;
-      }
-      rest = afterName(prefix, names.get(names.size() - 1));
-    }
+    List<String> names =
+        folder.names(
+            call.query().has("after") ? call.query().text("after") : null,
+            limit,
+            call.query().choice("order", NameOrder.LEXICAL));
     return Replies.object(
         "names",
         names.stream().limit(limit).toList(),
         "count",
-        keys.count(KeyText.prefix(prefix)).keys(),
+        folder.count(),
         "next",
         names.size() > limit ? names.get(limit - 1) : null);
-  }
-
-  private static String relative(String prefix, KeyValue key) {
-    return KeyText.of(
-        Arrays.copyOfRange(key.key(), KeyText.parse(prefix).length, key.key().length));
-  }
-
-  private static String firstSegment(String name) {
-    return name.contains("/") ? name.substring(0, name.indexOf('/') + 1) : name;
-  }
-
-  private static KeyRange afterName(String prefix, String name) {
-    KeyRange all = KeyText.prefix(prefix);
-    return name.endsWith("/")
-        ? new KeyRange(KeyText.prefix(prefix + name).end(), all.end())
-        : KeyRanges.after(all, KeyText.parse(prefix + name));
   }
 
   private Page delete(Call call) {
@@ -112,31 +76,18 @@ public record PrefixApi(Gateway gateway) {
 
   private Page search(Call call) {
     TextMatch match = new TextMatch(call.query().text("text"));
-    KeyRange all = KeyText.prefix(prefix(call));
-    KeyRange range =
-        call.query().has("after")
-            ? KeyRanges.after(all, KeyText.parse(call.query().text("after")))
-            : all;
     SearchResult result = new SearchResult(call.memory());
-    AtomicReference<@Nullable String> next = new AtomicReference<>();
-    long startNanos = System.nanoTime();
-    gateway
-        .keys(call)
-        .scan(
-            range,
-            0,
+    return result.page(
+        KeySearch.visitForAWhile(
+            gateway,
+            call,
+            KeyText.prefix(prefix(call)),
             call.isSet("values"),
             key -> {
               String name = KeyText.of(key.key());
               result.add(name, match.isIn(name), match.isInData(key.value()));
-              if (result.isFull()
-                  || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)
-                      > Limits.SEARCH_MS) {
-                next.set(name);
-              }
-              return next.get() == null;
-            });
-    return result.page(next.get());
+              return !result.isFull();
+            }));
   }
 
   private Page export(Call call) {

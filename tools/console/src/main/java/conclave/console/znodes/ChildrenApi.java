@@ -3,6 +3,7 @@ package conclave.console.znodes;
 import conclave.client.ChildPage;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
+import conclave.console.format.NameOrder;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
@@ -43,7 +44,14 @@ public final class ChildrenApi {
     GuardedClient client = ZnodeApi.forRead(visitors, call).join();
     String after = call.query().text("after", "");
     NameWindow window =
-        window(client, path, call.query().text("contains", ""), after, call.limit(), call.memory());
+        window(
+            client,
+            path,
+            call.query().text("contains", ""),
+            call.query().choice("order", NameOrder.LEXICAL),
+            after,
+            call.limit(),
+            call.memory());
     List<String> names = window.names();
     int from = window.indexAfter(after);
     int to = Math.min(names.size(), from + call.limit());
@@ -66,11 +74,18 @@ public final class ChildrenApi {
   }
 
   private NameWindow window(
-      GuardedClient client, String path, String part, String after, int count, CallMemory memory) {
+      GuardedClient client,
+      String path,
+      String part,
+      NameOrder order,
+      String after,
+      int count,
+      CallMemory memory) {
     Predicate<String> wanted = part.isEmpty() ? name -> true : new TextMatch(part)::isIn;
     Stat stat = client.stat(path).join();
     if (stat.numChildren() <= Limits.PAGE_ITEMS) {
-      return NameWindow.read(client.firstPage(path, NameWindow.PAGE).join(), after, wanted, memory);
+      return NameWindow.read(
+          client.firstPage(path, NameWindow.PAGE).join(), order, after, wanted, memory);
     }
     // One at a time, which bounds the memory for long lists.
     synchronized (this) {
@@ -79,11 +94,15 @@ public final class ChildrenApi {
           || !known.path().equals(path)
           || known.pzxid() != stat.pzxid()
           || !known.part().equals(part)
+          || known.window().order() != order
           || !known.window().covers(after, count)) {
         ChildPage first = client.firstPage(path, NameWindow.PAGE).join();
         known =
             new Listing(
-                path, first.stat().pzxid(), part, NameWindow.read(first, after, wanted, memory));
+                path,
+                first.stat().pzxid(),
+                part,
+                NameWindow.read(first, order, after, wanted, memory));
         lastLong = new SoftReference<>(known);
       }
       return known.window();

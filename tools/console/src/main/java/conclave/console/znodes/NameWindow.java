@@ -3,6 +3,7 @@ package conclave.console.znodes;
 import conclave.client.ChildPage;
 import conclave.client.Refusal;
 import conclave.console.access.GuardedClient;
+import conclave.console.format.NameOrder;
 import conclave.console.web.CallMemory;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.function.Predicate;
  * @param after the name that precedes the range; empty at the start
  * @param offset the number of children before the range
  */
-record NameWindow(String after, List<String> names, int offset, int total) {
+record NameWindow(NameOrder order, String after, List<String> names, int offset, int total) {
   /** The children that one request asks for. */
   static final int PAGE = 10_000;
 
@@ -27,19 +28,20 @@ record NameWindow(String after, List<String> names, int offset, int total) {
 
   /** Reads the first names after {@code after}, as if only the wanted ones existed. Blocks. */
   static NameWindow read(
-      ChildPage first, String after, Predicate<String> wanted, CallMemory memory) {
+      ChildPage first, NameOrder order, String after, Predicate<String> wanted, CallMemory memory) {
     long maxBytes = Math.min(MAX_BYTES, memory.limitBytes() / MEMORY_DIVISOR);
     NameWindow window;
     try (CallMemory sorting = memory.part()) {
       sorting.reserve(2 * Math.min(maxBytes, GuardedClient.bytesOfAllNames(first)));
-      window = read(first, after, wanted, maxBytes);
+      window = read(first, order, after, wanted, maxBytes);
     }
     memory.reserve(CallMemory.bytesOf(window.names()));
     return window;
   }
 
-  static NameWindow read(ChildPage first, String after, Predicate<String> wanted, long maxBytes) {
-    TreeSet<String> kept = new TreeSet<>();
+  static NameWindow read(
+      ChildPage first, NameOrder order, String after, Predicate<String> wanted, long maxBytes) {
+    TreeSet<String> kept = new TreeSet<>(order);
     String firstDropped = null;
     long bytes = 0;
     int offset = 0;
@@ -49,9 +51,9 @@ record NameWindow(String after, List<String> names, int offset, int total) {
         page = page.hasMore() ? page.next().join().orNullIf(Refusal.NO_NODE) : null) {
       for (String name : page.names().stream().filter(wanted).toList()) {
         total++;
-        if (name.compareTo(after) <= 0) {
+        if (order.compare(name, after) <= 0) {
           offset++;
-        } else if (firstDropped == null || name.compareTo(firstDropped) < 0) {
+        } else if (firstDropped == null || order.compare(name, firstDropped) < 0) {
           kept.add(name);
           bytes += CallMemory.bytesOf(name);
         }
@@ -62,7 +64,7 @@ record NameWindow(String after, List<String> names, int offset, int total) {
         bytes -= CallMemory.bytesOf(firstDropped);
       }
     }
-    return new NameWindow(after, List.copyOf(kept), offset, total);
+    return new NameWindow(order, after, List.copyOf(kept), offset, total);
   }
 
   boolean hasMore() {
@@ -71,11 +73,12 @@ record NameWindow(String after, List<String> names, int offset, int total) {
 
   /** The index of the first name after another. */
   int indexAfter(String name) {
-    return Math.abs(Collections.binarySearch(names, name) + 1);
+    return Math.abs(Collections.binarySearch(names, name, order) + 1);
   }
 
   /** Whether this window has the next {@code count} names after another, or all that remain. */
   boolean covers(String name, int count) {
-    return name.compareTo(after) >= 0 && (!hasMore() || indexAfter(name) + count <= names.size());
+    return order.compare(name, after) >= 0
+        && (!hasMore() || indexAfter(name) + count <= names.size());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ChildPage;
 import conclave.client.ConclaveClient;
+import conclave.console.format.NameOrder;
 import conclave.protocol.CreateMode;
 import conclave.testkit.TestServer;
 import java.util.ArrayList;
@@ -15,8 +16,7 @@ import org.junit.jupiter.api.Test;
 class NameWindowTest {
   @Test
   void windowsContainEachWantedNameOnceAndInOrder() {
-    List<String> names =
-        IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(i % 7 * 40)).sorted().toList();
+    List<String> names = IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(i % 7 * 40)).toList();
     Predicate<String> wanted = name -> !name.startsWith("2");
     try (TestServer server = TestServer.start();
         ConclaveClient client = ConclaveClient.connect(server.connectString()).join()) {
@@ -27,7 +27,12 @@ class NameWindowTest {
       NameWindow window;
       do {
         window =
-            NameWindow.read(first, read.isEmpty() ? "" : read.get(read.size() - 1), wanted, 3000);
+            NameWindow.read(
+                first,
+                NameOrder.NATURAL,
+                read.isEmpty() ? "" : read.get(read.size() - 1),
+                wanted,
+                3000);
         assertThat(window.offset()).isEqualTo(read.size());
         assertThat(window.names()).hasSizeBetween(1, 60);
         assertThat(window.covers(window.after(), 61)).isEqualTo(!window.hasMore());

@@ -1,4 +1,4 @@
-import { useContext, useEffect, useState } from "preact/hooks";
+import { useContext, useLayoutEffect, useState } from "preact/hooks";
 import { request } from "./api.js";
 import { App } from "./load.js";
 
@@ -27,7 +27,8 @@ export function useChanges(paths) {
     .filter((path) => (chars += encodeURIComponent(path).length) < MOST_URL_CHARS)
     .sort();
 
-  useEffect(() => {
+  // A page that the browser keeps for "Back" is frozen before a deferred effect could end its stream.
+  useLayoutEffect(() => {
     if (!isLive || watched.length === 0) {
       return;
     }

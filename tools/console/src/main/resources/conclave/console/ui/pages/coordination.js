@@ -1,51 +1,38 @@
 import { useContext } from "preact/hooks";
 import { at, get } from "../lib/api.js";
-import { counted, duration, NONE, number } from "../lib/format.js";
+import { counted, number } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { App, useLoad } from "../lib/load.js";
-import { link, linkWith, navigateOnSubmit } from "../lib/route.js";
-import {
-  badge,
-  Card,
-  code,
-  dataLink,
-  empty,
-  leaseLink,
-  meter,
-  sessionLink,
-  table,
-} from "../parts/basics.js";
+import { linkWith, navigateOnSubmit } from "../lib/route.js";
+import { Card, code, dataLink, empty, leaseLink, meter, table } from "../parts/basics.js";
 import { Failure, notice, whenLoaded } from "../parts/states.js";
+import { MOST_RECIPES, search } from "./coordination/load.js";
+import { KINDS, RecipeLine, REFRESH } from "./coordination/recipe.js";
+import { countAll, znodes } from "./data/stores.js";
 
-/** @typedef {{recipes: Api["Recipe"][], next: string | null, isSearching?: boolean}} Found */
+/** @typedef {import("./coordination/load.js").Found} Found */
 /** @typedef {Found & {leases: Api["Lease"][]}} Leases */
 
-const REFRESH = { everyMs: 3000 };
-const MOST_RECIPES = 100;
-const SHOWN_ITEMS = 3;
-const SESSIONS_PER_REQUEST = 200;
-const KINDS = {
-  lock: { title: "Locks", noun: "contender", first: "holder", other: "waiting" },
-  election: { title: "Elections", noun: "candidate", first: "leader", other: "standby" },
-  semaphore: { title: "Semaphores", noun: "lease", first: "", other: "lease" },
-  service: { title: "Services", noun: "instance", first: "", other: "registered" },
-  queue: { title: "Queues", noun: "item", first: "", other: "queued" },
-  group: { title: "Other ephemeral znodes", noun: "znode", first: "", other: "present" },
-};
+/** Queues have no ephemerals. A tree of up to this size is searched for them unasked. */
+const SMALL_TREE = 500;
+/** @type {Found} */
+const NOTHING = { recipes: [], next: null };
 
 /** @param {{view: View}} props */
 export function Coordination({ view }) {
   const hasKeys = useContext(App).info?.hasKeys;
   const path = view.path ?? "/";
   /** @type {Loaded<Found>} */
-  const found = useLoad(
+  const listed = useLoad(
     [path, view.after, view.lease],
-    async (signal, previous, show) =>
+    async (signal) =>
       view.lease
-        ? { recipes: [], next: null }
-        : search(path, view.after, signal, previous ? undefined : show),
+        ? NOTHING
+        : get(at("coordination", path), { after: view.after, limit: MOST_RECIPES }, signal),
     REFRESH,
   );
+  const isFallback = listed.data?.isListed === false;
+  const searched = useSearch(view, Boolean(listed.data?.isListed), isFallback);
   const leaseQuery = view.lease ? onlyLease(view.lease) : { after: view.afterLease };
   /** @type {Loaded<Leases | undefined>} */
   const leases = useLoad(
@@ -53,154 +40,115 @@ export function Coordination({ view }) {
     async (signal) => (hasKeys && path === "/" ? get("leases", leaseQuery, signal) : undefined),
     REFRESH,
   );
-  const recipes = [...(found.data?.recipes ?? []), ...(leases.data?.recipes ?? [])];
-  const addresses = useAddresses(recipes);
+  const recipes = [
+    ...(listed.data?.recipes ?? []),
+    ...(searched.data?.recipes ?? []).filter(({ kind }) => isFallback || kind === "queue"),
+    ...(leases.data?.recipes ?? []),
+  ];
+  const isEmpty =
+    recipes.length === 0 && !view.lease && searched.data !== undefined && !searched.data?.next;
 
   return html`<div class="row">
       <h1 class="grow">Coordination</h1>
-      <form class="row" role="search" onSubmit=${navigateOnSubmit({ after: "", lease: "" })}>
+      <form
+        class="row"
+        role="search"
+        onSubmit=${navigateOnSubmit({ after: "", lease: "", search: "", searchAfter: "" })}
+      >
         <label class="row muted">Below <input key=${path} name="path" defaultValue=${path} /></label
         ><button>Show</button>
       </form>
     </div>
-    ${whenLoaded(found, (data) => !view.lease && progress(data, recipes.length), "Searching the tree…")}
-    ${Object.entries(KINDS).map(([kind, { title }]) => {
-      const ofKind = recipes.filter((each) => each.kind === kind);
-      return (
-        ofKind.length > 0 &&
-        html`<${Card} title=${title}>${ofKind.map((each) => recipe(each, addresses))}<//>`
-      );
-    })}
+    ${isFallback && notice("", "This list is not live", "No server lists its ephemerals, so the tree is searched once. Enable the AdminServer, or the word dump.", html`<button onClick=${searched.reload}>Search again</button>`)}
+    ${whenLoaded(listed, () => isEmpty && html`<div class="card">${empty(["No locks, elections or services here. To see one, run ", code("conclave lock /demo sleep 60")])}</div>`)}
+    ${sections(recipes).map(
+      ([title, lines]) =>
+        html`<${Card}
+          key=${title}
+          title=${title}
+          aside=${lines.length > 3 && html`<small>${counted(lines.length, "path")}</small>`}
+          >${lines.map((recipe) => html`<${RecipeLine} key=${path + recipe.path + Boolean(recipe.entries[0]?.lease)} recipe=${recipe} startsOpen=${recipe.path === view.path || Boolean(view.lease) || view.path?.startsWith(`${recipe.path}/`)} />`)}<//
+        >`,
+    )}
+    ${listed.data?.next && notice("", "There are more", "Enter a path above to see only its subtree.", html`<a class="button" href=${linkWith({ after: listed.data.next })}>Next</a>`)}
     <${Failure}
       error=${leases.error}
       retry=${leases.reload}
-    />${leases.data && leaseList(leases.data, view.lease)}`;
+    />${leases.data && leaseList(leases.data, view.lease)}
+    ${!listed.error && html`<${Failure} error=${searched.error} retry=${searched.reload} />`}${progress(searched.data)}`;
+}
+
+/**
+ * Walks the tree once, because that takes requests for every znode.
+ * @param {View} view
+ * @param {boolean} isListed
+ * @param {boolean} isFallback
+ * @returns {Loaded<Found | null | undefined>} null if the tree is too large to search it unasked
+ */
+function useSearch({ path = "/", search: isAsked, searchAfter, after }, isListed, isFallback) {
+  return useLoad(
+    [path, isAsked, searchAfter, after, isListed, isFallback],
+    async (signal, _, show) => {
+      if (!isListed && !isFallback) {
+        return undefined;
+      }
+      if (isListed && !isAsked && (after || (await countAll(znodes, path)) > SMALL_TREE)) {
+        return null;
+      }
+      return search([at("coordination", path), { search: true, after: searchAfter }], signal, show);
+    },
+  );
+}
+
+/** @param {Api["Recipe"][]} recipes @returns by title: programs, the recipes' kinds, and Dubbo */
+function sections(recipes) {
+  const titleOf = (/** @type {Api["Recipe"]} */ { application, kind }) =>
+    application && kind !== "semaphore" ? application : KINDS[kind].title;
+  const kinds = Object.values(KINDS).map(({ title }) => title);
+  const programs = [...new Set(recipes.map(titleOf))].filter((title) => !kinds.includes(title));
+  const mastersFirst = [...recipes].sort(
+    (a, b) => Number(b.kind === "election") - Number(a.kind === "election"),
+  );
+  return [...programs.sort(), ...kinds]
+    .sort((a, b) => Number(a === "Dubbo") - Number(b === "Dubbo"))
+    .map(
+      (title) =>
+        /** @type {const} */ ([title, mastersFirst.filter((each) => titleOf(each) === title)]),
+    )
+    .filter(([, lines]) => lines.length > 0);
+}
+
+/** @param {Found | null | undefined} searched */
+function progress(searched) {
+  if (searched === null) {
+    return notice(
+      "",
+      "Queues are not listed",
+      "They have no ephemerals, so finding them reads every znode.",
+      html`<a class="button" href=${linkWith({ search: true })}>Search the tree</a>`,
+    );
+  }
+  if (searched?.isSearching) {
+    return notice(
+      "",
+      "Searching the tree…",
+      `At ${searched.next}. In a large tree, enter a path above.`,
+    );
+  }
+  return (
+    searched?.next &&
+    notice(
+      "",
+      "There are more",
+      `The search stopped at ${searched.next}.`,
+      html`<a class="button" href=${linkWith({ searchAfter: searched.next })}>Next</a>`,
+    )
+  );
 }
 
 /** @param {string} id */
 function onlyLease(id) {
   return { after: `0x${BigInt.asUintN(64, BigInt(id) - 1n).toString(16)}`, limit: 1 };
-}
-
-/**
- * @param {string} path
- * @param {string | null | undefined} after
- * @param {AbortSignal} signal
- * @param {(partial: Found) => void} [show]
- */
-async function search(path, after, signal, show) {
-  /** @type {Map<string, Api["Recipe"]>} */
-  const byPath = new Map();
-  do {
-    /** @type {Found} */
-    const page = await get(at("recipes", path), { after }, signal);
-    page.recipes.forEach((each) => byPath.set(each.path, each));
-    after = page.next;
-    show?.({ recipes: [...byPath.values()], next: after, isSearching: true });
-  } while (after && byPath.size < MOST_RECIPES);
-  return { recipes: [...byPath.values()], next: after };
-}
-
-/** @param {Api["Recipe"][]} recipes @returns addresses by session; only administrators get any */
-function useAddresses(recipes) {
-  const ids = [
-    ...new Set(recipes.flatMap(({ entries }) => entries.flatMap(({ session }) => session ?? []))),
-  ];
-  /** @param {AbortSignal} signal */
-  async function load(signal) {
-    /** @type {Map<unknown, string>} */
-    const addresses = new Map();
-    for (let from = 0; from < ids.length; from += SESSIONS_PER_REQUEST) {
-      /** @type {Api["Clients"]} */
-      const { sessions, silentServers } = await get(
-        "clients",
-        { session: ids.slice(from, from + SESSIONS_PER_REQUEST) },
-        signal,
-      );
-      sessions.forEach(({ id, connection }) =>
-        addresses.set(
-          id,
-          connection?.address ?? (silentServers.length ? "unknown" : "disconnected"),
-        ),
-      );
-    }
-    return addresses;
-  }
-  return useLoad([], load, { ...REFRESH, version: ids.length }).data;
-}
-
-/** @param {Found} found @param {number} count */
-function progress({ next, isSearching }, count) {
-  if (isSearching) {
-    return notice(
-      "",
-      "Searching the tree…",
-      `At ${next}. In a large tree, enter the path of your locks above.`,
-    );
-  }
-  if (next) {
-    return notice(
-      "",
-      "There are more",
-      `The search stopped at ${next}.`,
-      html`<a class="button" href=${linkWith({ after: next })}>Next</a>`,
-    );
-  }
-  return (
-    count === 0 &&
-    html`<div class="card">
-      ${empty(["No locks, elections, queues or services here. To see one, run ", code("conclave lock /demo sleep 60")])}
-    </div>`
-  );
-}
-
-/** @param {Api["Recipe"]} recipe @param {Map<unknown, string>} [addresses] */
-function recipe({ kind, path, total, entries }, addresses) {
-  const { noun, first, other } = KINDS[kind];
-  const store = entries[0]?.lease && "keys";
-  const shown = kind === "queue" ? entries.slice(0, SHOWN_ITEMS) : entries;
-  const href = (/** @type {string} */ name) =>
-    link("data", { store, path: path.replace(/\/?$/, "/") + name });
-  const rows = table(path, shown, [
-    [
-      "State",
-      ({ holds, instance }) =>
-        holds ? badge(first, "ok") : badge(instance?.enabled === false ? "disabled" : other),
-    ],
-    [
-      "Name",
-      (entry) => html`<a href=${href(entry.name)}>${entryName(entry, Boolean(first))}</a>`,
-      "wrap",
-    ],
-    [
-      store ? "Lease" : "Session",
-      ({ session, lease }) => (lease ? leaseLink(lease) : sessionLink(session)),
-    ],
-    ["Address", ({ session }) => code(addresses?.get(session))],
-    [
-      first ? "Fencing token" : "Created in zxid",
-      ({ fencingToken }) => code(first ? fencingToken : `0x${BigInt(fencingToken).toString(16)}`),
-      "number",
-    ],
-    ["Age", ({ sinceMs }) => (sinceMs ? duration(Date.now() - sinceMs) : NONE), "number"],
-  ]);
-  return html`<div class="recipe">
-    <header class="row">
-      <h3>${dataLink(path, store)}</h3>
-      ${store && badge("etcd")}<small class="grow number"
-        >${shown.length < total && `first ${number(shown.length)} of `}${counted(total, noun)}</small
-      >
-    </header>
-    ${rows}
-  </div>`;
-}
-
-/** @param {Api["Entry"]} entry @param {boolean} isContender */
-function entryName({ name, label, instance }, isContender) {
-  if (instance?.address) {
-    return [instance.address, instance.port].filter(Boolean).join(":");
-  }
-  return (isContender && label) || name.replace(/^_c_[\da-f-]{37}/, "");
 }
 
 /** @param {Leases} page @param {string} [only] */
@@ -209,7 +157,7 @@ function leaseList({ leases, next }, only) {
     return notice("", "No such lease", `${only} has expired or was revoked.`);
   }
   const rows = table("Leases", leases, [
-    ["Lease", ({ id }) => code(id)],
+    ["Lease", ({ id }) => leaseLink(id)],
     ["Keys", ({ keys }) => keys.map((key) => html`<div>${dataLink(key, "keys")}</div>`), "wrap"],
     ["Count", ({ keyCount }) => number(keyCount), "number"],
     [

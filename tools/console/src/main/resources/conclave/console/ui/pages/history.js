@@ -1,33 +1,20 @@
 import { useContext, useState } from "preact/hooks";
-import { get, request } from "../lib/api.js";
+import { get } from "../lib/api.js";
 import { bytesOf } from "../lib/bytes.js";
 import { counted } from "../lib/format.js";
+import { isGzip, unpack } from "../lib/gzip.js";
 import { html } from "../lib/html.js";
 import { App, useLoad, useMayWrite } from "../lib/load.js";
 import { link, linkWith, navigateOnSubmit } from "../lib/route.js";
-import {
-  badge,
-  choices,
-  code,
-  dataLink,
-  empty,
-  sessionLink,
-  table,
-  time,
-} from "../parts/basics.js";
-import { Dialog } from "../parts/dialog.js";
+import { badge, choices, code, dataLink, empty, sessionLink, time } from "../parts/basics.js";
 import { Difference } from "../parts/difference.js";
 import { notice, whenLoaded } from "../parts/states.js";
 import { STORE_TITLES, storeOf } from "./data/stores.js";
+import { skipped, UndoDialog, undoOf, undoTo } from "./history/undo.js";
+
+/** @typedef {import("./history/undo.js").Undo} Undo */
 
 const PAGE_CHANGES = 50;
-const STEPS = {
-  create: "create",
-  "set-data": "restore value",
-  "set-acl": "restore ACL",
-  "set-counter": "restore sequence counter",
-  delete: "delete",
-};
 /** @type {Record<Api["Change"]["operation"], [string, string?]>} */
 const OPERATIONS = {
   create: ["created", "ok"],
@@ -42,9 +29,10 @@ const OPERATIONS = {
 export function History({ view }) {
   const store = storeOf(view);
   const path = view.path ?? store.root;
+  const moment = view.at?.trim();
   const hasKeys = useContext(App).info?.hasKeys;
   const mayWrite = useMayWrite();
-  const [undone, setUndone] = useState(/** @type {Api["Change"] | null} */ (null));
+  const [undo, setUndo] = useState(/** @type {Undo | null} */ (null));
   const [result, setResult] = useState(/** @type {Api["Plan"] | null} */ (null));
   /** @type {Loaded<Api["History"]>} */
   const loaded = useLoad([view], (signal) => {
@@ -54,6 +42,10 @@ export function History({ view }) {
       {
         ...query,
         recursive: !view.only && store.mayHaveChildren(path),
+        grouped: !view.each,
+        at: moment,
+        // The page shows the browser's local time.
+        zone: moment && Intl.DateTimeFormat().resolvedOptions().timeZone,
         after: view.after,
         limit: PAGE_CHANGES,
       },
@@ -64,21 +56,28 @@ export function History({ view }) {
     setResult(plan);
     loaded.reload();
   };
+  const atZxid = loaded.data?.atZxid;
 
   return html`<div class="row">
       <h1 class="grow">History</h1>
       ${hasKeys && choices("segments", "Store", STORE_TITLES, store.id, (id) => link("history", { store: id }))}
       <form
-        key=${store.id + path}
+        key=${store.id + path + moment}
         class="row"
         role="search"
-        onSubmit=${navigateOnSubmit({ only: "", after: "" })}
+        onSubmit=${navigateOnSubmit({ only: "", after: "", each: "" })}
       >
         <input
           name="path"
           aria-label="Path"
           placeholder="Key, or prefix with /"
           defaultValue=${path}
+        /><input
+          class="moment"
+          name="at"
+          aria-label="Up to the moment"
+          placeholder="Up to: 14:05, 10m ago, 0x1f"
+          defaultValue=${moment}
         /><label class="row"
           ><input type="checkbox" name="only" defaultChecked=${view.only} />Without
           descendants</label
@@ -86,26 +85,27 @@ export function History({ view }) {
       </form>
     </div>
     ${result && [notice(result.skipped.length ? "warning" : "ok", "Undo finished", `${result.written} of ${counted(result.total, "change")} written.`), skipped(result)]}
-    ${whenLoaded(loaded, (history) => list(history, store, mayWrite ? setUndone : undefined), "Reading the log…")}
-    ${undone && html`<${UndoDialog} ...${{ store, done }} top=${path} change=${undone} close=${() => setUndone(null)} />`}`;
+    ${moment && atZxid && notice("", `Moment: ${moment}`, ["Changes after zxid ", code(atZxid), " are not shown."], [html`<a class="button" href=${linkWith({ at: "", after: "", each: "" })}>Show the latest</a>`, mayWrite && html`<button onClick=${() => setUndo(undoTo(path, moment, atZxid))}>Undo to this moment…</button>`])}
+    ${whenLoaded(loaded, (history) => list(history, store, mayWrite ? setUndo : undefined), "Reading the log…")}
+    ${undo && html`<${UndoDialog} ...${{ store, done, undo }} top=${path} close=${() => setUndo(null)} />`}`;
 }
 
-/** @param {Api["History"]} history @param {Store} store @param {(change: Api["Change"]) => void} [undo] */
-function list({ changes, unreadable, notes, next }, store, undo) {
+/** @param {Api["History"]} history @param {Store} store @param {(undo: Undo) => void} [begin] */
+function list({ changes, unreadable, notes, next }, store, begin) {
   const remarks = unreadable
     ? [...notes, `ACLs hide ${counted(unreadable, "change")} from you.`]
     : notes;
   const items = changes.map((change) => {
+    const { path, zxid, deletion } = change;
     const isRestorable = !["create-ephemeral", "end-session"].includes(change.operation);
     return html`<li class="stack">
       <div class="row">
         ${time(change.timeMs)}${badge(...OPERATIONS[change.operation])}<span class="grow"
-          >${dataLink(change.path, store.id)}</span
-        ><small
-          >${["zxid ", code(change.zxid)]}${change.session && [" by ", sessionLink(change.session)]}</small
-        >${undo && html`<button disabled=${!isRestorable} onClick=${() => undo(change)}>Undo…</button>`}
+          >${path ? dataLink(path, store.id) : "Keys"}${deletion && html`<a class="count" title="Show each deletion" href=${link("history", { store: store.id, path, at: zxid, each: true })}>${counted(deletion.count, store.noun)}</a>`}</span
+        ><small>${["zxid ", code(zxid), author(change)]}</small
+        >${begin && html`<button disabled=${!isRestorable} onClick=${() => begin(undoOf(change, store))}>Undo…</button>`}
       </div>
-      ${difference(change)}
+      ${!deletion && html`<${ChangeDifference} change=${change} />`}
     </li>`;
   });
   return html`<section class="card">
@@ -117,69 +117,29 @@ function list({ changes, unreadable, notes, next }, store, undo) {
   </section>`;
 }
 
-/** @param {Api["Change"]} change */
-function difference(change) {
-  const [before, after] = [change.before, change.after].map((content) =>
+/** @param {Api["Change"]} change @returns the client that made it */
+function author({ session }) {
+  return session && [" by ", sessionLink(session)];
+}
+
+/** @param {{change: Api["Change"]}} props */
+function ChangeDifference({ change }) {
+  const stored = [change.before, change.after].map((content) =>
     bytesOf(
       change.operation === "set-acl"
         ? { data: content?.acl?.map((entry) => Object.values(entry).join(":")).join("\n") }
         : content,
     ),
   );
-  return (
-    before.length + after.length > 0 && html`<${Difference} before=${before} after=${after} />`
+  const { data: unpacked } = useLoad([change], async () =>
+    stored.some(isGzip)
+      ? Promise.all(stored.map(async (bytes) => (isGzip(bytes) && (await unpack(bytes))) || bytes))
+      : undefined,
   );
-}
-
-/** @param {Api["Plan"]} plan */
-function skipped(plan) {
-  return (
-    plan.skipped.length > 0 &&
-    table("Skipped", plan.skipped, [
-      ["Left as it is", ({ path }) => code(path), "wrap"],
-      ["Reason", ({ reason }) => reason, "wrap"],
-    ])
-  );
-}
-
-/** @param {{store: Store, top: string, change: Api["Change"], done: (plan: Api["Plan"]) => void, close: () => void}} props */
-function UndoDialog({ store, top, change, done, close }) {
-  const [isWhole, setWhole] = useState(false);
-  const path = isWhole ? top : change.path;
-  const [target, where] = store.locate("undo", path);
-  const query = { ...where, to: `before ${change.zxid}` };
-  /** @type {Loaded<Api["Plan"]>} */
-  const plan = useLoad([path], (signal) => get(target, query, signal));
-
-  async function submit() {
-    try {
-      done(await (await request("POST", target, { query, etag: plan.data?.etag })).json());
-    } catch (error) {
-      plan.reload();
-      throw error;
-    }
-  }
-
-  /** @param {Api["Plan"]} shown */
-  const steps = (shown) =>
-    shown.total === 0
-      ? empty("Nothing to write.")
-      : html`<div class="card">
-          ${table("Plan", shown.steps, [
-            ["Step", ({ action }) => badge(STEPS[action], action === "delete" ? "critical" : "")],
-            ["Path", (step) => code(step.path), "wrap"],
-          ])}
-        </div>`;
-  return html`<${Dialog}
-    title="Undo"
-    action="Write ${counted(plan.data?.total ?? 0, "change")}"
-    disabled=${!plan.data?.total}
-    ...${{ submit, close }}
-  >
-    <p>
-      ${["Brings ", code(path || "all keys"), " and everything below it back to before ", time(change.timeMs), ". Later changes are reverted, too. Ephemeral znodes and keys with a lease are left out."]}
-    </p>
-    ${top !== change.path && html`<label class="row"><input type="checkbox" onChange=${() => setWhole(!isWhole)} />Undo all of ${code(top || "the keys")}</label>`}
-    ${whenLoaded(plan, (shown) => [steps(shown), skipped(shown)], "Making the plan…")}<//
-  >`;
+  const [before, after] = unpacked ?? stored;
+  return [
+    unpacked?.some((bytes, side) => bytes.length !== stored[side].length) &&
+      html`<small>Unpacked from gzip</small>`,
+    before.length + after.length > 0 && html`<${Difference} before=${before} after=${after} />`,
+  ];
 }

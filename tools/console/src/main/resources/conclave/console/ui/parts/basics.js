@@ -19,6 +19,19 @@ export const badge = (text, state = "") => html`<span class="badge ${state}">${t
 /** @param {Content} text */
 export const code = (text) => (text ? html`<code>${text}</code>` : NONE);
 
+/** @param {string} path @returns the text with a mark on each space at either end of a name */
+export const spaced = (path) =>
+  path
+    .split(/((?<=^|\/)\s+|\s+(?=\/|$))/)
+    .map((part, index) =>
+      index % 2
+        ? [...part].map((space) => html`<span class="space" title="Space">${space}</span>`)
+        : part,
+    );
+
+/** @param {string} path of a znode or key */
+export const pathCode = (path) => code(path && spaced(path));
+
 /** @param {Content} text */
 export const empty = (text) => html`<p class="empty">${text}</p>`;
 
@@ -36,7 +49,7 @@ export const leaseLink = (lease) =>
 
 /** @param {string} path @param {string} [store] */
 export const dataLink = (path, store) =>
-  html`<a class="mono" href=${link("data", { store, path })}>${path}</a>`;
+  html`<a class="mono" href=${link("data", { store, path })}>${spaced(path)}</a>`;
 
 /** @param {number} fraction @param {string} state */
 export const meter = (fraction, state = "") =>

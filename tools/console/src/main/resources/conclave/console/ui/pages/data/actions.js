@@ -1,13 +1,10 @@
 import { useRef, useState } from "preact/hooks";
-import { download } from "../../lib/api.js";
-import { counted } from "../../lib/format.js";
+import { download, Problem } from "../../lib/api.js";
 import { html } from "../../lib/html.js";
-import { useLoad } from "../../lib/load.js";
 import { link } from "../../lib/route.js";
-import { code } from "../../parts/basics.js";
+import { pathCode } from "../../parts/basics.js";
 import { Dialog, field, options, withValue } from "../../parts/dialog.js";
-import { whenLoaded } from "../../parts/states.js";
-import { countAll, send, znodes } from "./stores.js";
+import { send, znodes } from "./stores.js";
 
 /** @typedef {Selected & {etag?: string, close: () => void}} Props */
 
@@ -66,37 +63,55 @@ export function CreateDialog({ store, path, refresh, close }) {
 }
 
 /** @param {Props} props */
-export function DeleteDialog({ store, path, etag, refresh, close }) {
-  const loaded = useLoad([], () => countAll(store, path));
-  const count = loaded.data ?? 0;
-  const [seenEtag] = useState(etag);
-  const [typed, setTyped] = useState("");
-  const name = store.name(path);
+export function CopyDialog({ store, path, refresh, close }) {
+  const isTree = store.mayHaveChildren(path);
 
-  async function submit() {
-    try {
-      await (count === 1 && seenEtag
-        ? send("DELETE", store.locate("value", path), { etag: seenEtag })
-        : send("DELETE", store.locate("all", path), { query: { count } }));
-      location.hash = link("data", { store: store.id, path: store.ancestors(path).at(-1) });
-    } catch (error) {
-      loaded.reload();
-      throw error;
-    } finally {
-      refresh();
+  /** @param {string} target @param {string} existing */
+  async function copyTree(target, existing) {
+    const body = await (await send("GET", store.locate("export", path))).blob();
+    /** @type {Api["Imported"]} */
+    const { created, overwritten, skipped } = await (
+      await send("POST", store.locate("import", target), { body, query: { existing } })
+    ).json();
+    if (created + overwritten + skipped === 0) {
+      throw new Problem({
+        title: "Nothing to copy",
+        detail: "Ephemeral znodes and keys with a lease are left out.",
+      });
     }
   }
 
-  const amount = counted(count, store.noun);
-  return html`<${Dialog}
-    title="Delete ${name}"
-    action="Delete ${amount}"
-    isDestructive
-    disabled=${count === 0 || (count > 1 && typed !== name)}
-    ...${{ submit, close }}
-  >
-    ${whenLoaded(loaded, () => html`<p>${["This deletes ", code(path), count > 1 && " and everything below it", "."]}</p>`, "Counting…")}
-    ${count > 1 && field(["To confirm, type ", code(name)], html`<input name="confirmation" autocomplete="off" onInput=${withValue(setTyped)} />`)}<//
+  /** @param {Record<string, string>} fields */
+  async function submit({ target, existing }) {
+    if (isTree) {
+      // Without its slash, a prefix of keys would join the names below it.
+      target += store.mayHaveChildren(target) ? "" : "/";
+      await copyTree(target, existing).finally(refresh);
+    } else {
+      const { value } = await store.read(path, new AbortController().signal);
+      await send("POST", store.locate("value", target), { body: value?.bytes }).finally(refresh);
+    }
+    location.hash = link("data", { store: store.id, path: target });
+  }
+
+  const scope =
+    store === znodes
+      ? " with its subtree and their ACLs, without ephemerals."
+      : isTree
+        ? " with all keys that have no lease."
+        : ", without a lease.";
+  return html`<${Dialog} title="Copy ${store.name(path)}" action="Copy" ...${{ submit, close }}>
+    <p>${["This copies ", pathCode(path), scope]}</p>
+    ${field("Target", html`<input name="target" required autocomplete="off" defaultValue=${path.replace(/\/?$/, "-copy$&")} />`)}
+    ${
+      isTree &&
+      field(
+        `If a ${store.noun} exists`,
+        html`<select name="existing">
+          ${options({ ...EXISTING, fail: "Copy nothing" })}
+        </select>`,
+      )
+    }<//
   >`;
 }
 
@@ -132,7 +147,7 @@ export function ImportDialog({ store, path, refresh, close }) {
 
   return html`<${Dialog} title="Import ${store.noun}s" action="Import" ...${{ submit, close }}>
     ${field("Exported file", html`<input ref=${file} type="file" required />`)}
-    ${field("Target", html`<input name="target" defaultValue=${path} />`, "The top of the export gets this path. For a copy, enter a new one.")}
+    ${field("Target", html`<input name="target" defaultValue=${path} />`, "The top of the export gets this path.")}
     ${field(
       `If a ${store.noun} exists`,
       html`<select name="existing">

@@ -4,10 +4,12 @@ import { html } from "../../lib/html.js";
 import { App } from "../../lib/load.js";
 import { link, navigateOnSubmit } from "../../lib/route.js";
 import { choices } from "../../parts/basics.js";
-import { Detail } from "./detail.js";
+import { lazy } from "../../parts/lazy.js";
 import { Search } from "./search.js";
 import { STORE_TITLES, storeOf } from "./stores.js";
 import { Tree } from "./tree.js";
+
+const Detail = lazy(async () => (await import("./detail.js")).Detail);
 
 /** @param {{view: View}} props */
 export function Data({ view }) {

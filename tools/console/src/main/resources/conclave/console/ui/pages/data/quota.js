@@ -1,8 +1,8 @@
-import { useState } from "preact/hooks";
 import { at, get, request } from "../../lib/api.js";
 import { number, size } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { useLoad, useMayWrite } from "../../lib/load.js";
+import { linkWith } from "../../lib/route.js";
 import { dataLink, meter, table } from "../../parts/basics.js";
 import { Dialog, field } from "../../parts/dialog.js";
 import { whenLoaded } from "../../parts/states.js";
@@ -14,14 +14,14 @@ const LIMITS = /** @type {const} */ ([
   { name: "byteHardLimit", label: "Bytes, hard", use: "usedBytes", format: size },
 ]);
 
-/** @param {Selected} props */
-export function QuotaTab({ path }) {
+/** @param {Selected & {isEditing: boolean}} props */
+export function QuotaTab({ path, isEditing }) {
   /** @type {Loaded<{quota: Api["Quota"] | null}>} */
   const loaded = useLoad([], (signal) => get(at("quotas", path), {}, signal), { everyMs: 3000 });
-  const [isEditing, setEditing] = useState(false);
+
   const mayWrite = useMayWrite();
   const close = () => {
-    setEditing(false);
+    location.replace(linkWith({ edit: "" }));
     loaded.reload();
   };
   return whenLoaded(
@@ -30,9 +30,9 @@ export function QuotaTab({ path }) {
       html`<div class="row">
           <span class="grow muted"
             >${quota ? ["The quota of ", dataLink(quota.path), " applies."] : "No quota limits this subtree."}</span
-          >${mayWrite && html`<button onClick=${() => setEditing(true)}>Change…</button>`}
+          >${mayWrite && html`<button onClick=${() => location.replace(linkWith({ edit: true }))}>Change…</button>`}
         </div>
-        ${quota && html`<div class="card">${usage(quota)}</div>`}${isEditing && html`<${QuotaDialog} path=${quota?.path ?? path} limits=${quota?.limits} close=${close} />`}`,
+        ${quota && html`<div class="card">${usage(quota)}</div>`}${isEditing && mayWrite && html`<${QuotaDialog} path=${quota?.path ?? path} limits=${quota?.limits} close=${close} />`}`,
   );
 }
 

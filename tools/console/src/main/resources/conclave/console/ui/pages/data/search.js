@@ -3,7 +3,7 @@ import { counted, number } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { useLoad } from "../../lib/load.js";
 import { link, linkWith } from "../../lib/route.js";
-import { code, empty } from "../../parts/basics.js";
+import { empty, pathCode, spaced } from "../../parts/basics.js";
 import { whenLoaded } from "../../parts/states.js";
 import { moveFocus } from "./tree.js";
 
@@ -36,7 +36,7 @@ export function Search({ store, path, view: { text = "", values, below } }) {
       <a
         href=${linkWith({ path: hit.path, format: "" })}
         aria-current=${hit.path === path ? "true" : null}
-        ><bdi>${hit.path}</bdi><small>${hit.in === "value" && "in value"}</small></a
+        ><bdi>${spaced(hit.path)}</bdi><small>${hit.in === "value" && "in value"}</small></a
       >
     </li>`;
   /** @param {Api["Search"]} found */
@@ -48,7 +48,7 @@ export function Search({ store, path, view: { text = "", values, below } }) {
       ${found.hits.length === 0 && !found.next && empty("No match. Try a shorter text, or search the values.")}`;
   return html`<div class="stack">
       ${option("Also search values", Boolean(values), { values: !values })}
-      ${(below || path !== store.root) && option(["Only below ", code(below ?? path)], Boolean(below), { below: !below && path })}
+      ${(below || path !== store.root) && option(["Only below ", pathCode(below ?? path)], Boolean(below), { below: !below && path })}
       <div class="row">
         <a class="button" href=${link("data", { store: store.id, path })}>Back to the tree</a
         >${text.startsWith(store.root) && html`<a class="button" href=${link("data", { store: store.id, path: text })}>Go to this path</a>`}

@@ -32,6 +32,7 @@ export const znodes = {
         search: "search",
         history: "history",
         undo: "undo",
+        locks: "coordination",
       }[resource],
       path,
     ),
@@ -42,7 +43,7 @@ export const znodes = {
     /** @type {Api["Children"]} */
     const { children, offset, total, next } = await get(
       at("children", path),
-      { contains, after, limit: PAGE_ROWS },
+      { contains, after, limit: PAGE_ROWS, order: "natural" },
       signal,
     );
     const rows = children.map(({ name, stat }) => ({
@@ -112,6 +113,7 @@ const keys = {
         return ["keys", { prefix: path }];
       case "history":
       case "undo":
+      case "locks":
         return [`keys/${resource}`, { key: path, recursive: keys.mayHaveChildren(path) }];
       default:
         return [`keys/${resource}`, { prefix: path }];
@@ -122,7 +124,7 @@ const keys = {
     /** @type {Api["KeyNames"]} */
     const { names, count, next } = await get(
       "keys",
-      { prefix: path + start, after, limit: PAGE_ROWS },
+      { prefix: path + start, after, limit: PAGE_ROWS, order: "natural" },
       signal,
     );
     const rows = names
@@ -139,7 +141,7 @@ const keys = {
     // A folder's name may be a key, too.
     const own = path
       ? await readKey(path, signal).catch((error) =>
-          hasCode(error, "not-found") ? null : Promise.reject(error),
+          hasCode(error, "not-found", "forbidden") ? null : Promise.reject(error),
         )
       : null;
     return { value: own?.value, facts: { ...facts, ...own?.facts } };

@@ -4,6 +4,7 @@ import { decodedName, number } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { useLoad } from "../../lib/load.js";
 import { linkWith } from "../../lib/route.js";
+import { spaced } from "../../parts/basics.js";
 import { withValue } from "../../parts/dialog.js";
 import { Failure } from "../../parts/states.js";
 
@@ -126,7 +127,7 @@ function Label({ tree, row: { path, isFolder, remark }, isOpen }) {
       title=${decodedName(name) ?? name}
       tabindex=${isSelected || path === tree.store.root ? 0 : -1}
       aria-current=${isSelected ? "true" : null}
-      ><bdi>${name}</bdi><small class="number">${remark}</small></a
+      ><bdi>${spaced(name)}</bdi><small class="number">${remark}</small></a
     >
   </div>`;
 }

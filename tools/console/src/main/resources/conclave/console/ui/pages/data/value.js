@@ -11,10 +11,13 @@ import {
   textOf,
   toHex,
 } from "../../lib/bytes.js";
+import { size } from "../../lib/format.js";
+import { isGzip, MOST_UNPACKED_BYTES, unpack } from "../../lib/gzip.js";
 import { html } from "../../lib/html.js";
-import { useMayWrite } from "../../lib/load.js";
+import { useLoad, useMayWrite } from "../../lib/load.js";
 import { linkWith } from "../../lib/route.js";
 import { choices, empty } from "../../parts/basics.js";
+import { CopyButton } from "../../parts/clipboard.js";
 import { Dialog } from "../../parts/dialog.js";
 import { Difference } from "../../parts/difference.js";
 import { Editor } from "../../parts/editor.js";
@@ -54,7 +57,11 @@ export function ValueTab(props) {
 
 /** @param {Selected & {value: Value, chosenFormat?: string, setDraft: (draft: Draft) => void}} props */
 function Viewing({ store, path, value, chosenFormat = "", setDraft }) {
-  const { bytes } = value;
+  const { data: unpacked } = useLoad([value.etag], async () =>
+    isGzip(value.bytes) ? unpack(value.bytes) : undefined,
+  );
+  const isUnpacked = Boolean(unpacked) && chosenFormat !== "packed";
+  const bytes = (isUnpacked && unpacked) || value.bytes;
   const decoded = textOf(bytes);
   const text = forEditor(decoded ?? "");
   const wanted = Object.hasOwn(FORMATS, chosenFormat) ? chosenFormat : guessFormat(path, text);
@@ -64,19 +71,38 @@ function Viewing({ store, path, value, chosenFormat = "", setDraft }) {
       return toHex(bytes, true);
     }
     return format === "json" && isJson(text) ? indentJson(text) : text;
-  }, [value.etag, format]);
+  }, [value.etag, format, isUnpacked]);
   const edit = () =>
-    setDraft({ base: value, format, text: format === "hex" ? toHex(bytes) : text });
+    setDraft(
+      isUnpacked || format === "hex"
+        ? { base: value, format: "hex", text: toHex(value.bytes) }
+        : { base: value, format, text },
+    );
+  const formats = unpacked
+    ? { ...(textOf(unpacked) === null ? { hex: FORMATS.hex } : FORMATS), packed: "Packed" }
+    : decoded !== null && FORMATS;
 
   return html`<div class="row">
-      ${decoded === null ? html`<span class="muted">Binary data</span>` : choices("segments", "Format", FORMATS, format, (id) => linkWith({ format: id }))}<span
-        class="grow"
-      />
-      <button class="quiet" onClick=${() => download(new Blob([bytes]), `${store.name(path)}.bin`)}>
+      ${formats && choices("segments", "Format", formats, unpacked && !isUnpacked ? "packed" : format, (id) => linkWith({ format: id }))}<span
+        class="grow muted"
+        >${unpacked !== undefined ? gzipRemark(value.bytes, unpacked) : !formats && "Binary data"}</span
+      >
+      ${bytes.length > 0 && html`<${CopyButton} label="Copy value" text=${format === "hex" ? shown : decoded} />`}
+      <button
+        class="quiet"
+        onClick=${() => download(new Blob([value.bytes]), `${store.name(path)}.bin`)}
+      >
         Download</button
-      >${useMayWrite() && html`<button class="primary" onClick=${edit}>Edit</button>`}
+      >${useMayWrite() && html`<button class="primary" onClick=${edit}>${isUnpacked ? "Edit packed" : "Edit"}</button>`}
     </div>
     ${bytes.length ? html`<${Editor} text=${shown} format=${format} />` : html`<div class="editor">${empty(`This ${store.noun} has no data.`)}</div>`}`;
+}
+
+/** @param {Uint8Array} packed @param {Uint8Array | null} unpacked */
+function gzipRemark(packed, unpacked) {
+  return unpacked
+    ? `gzip: ${size(packed.length)}, unpacked ${size(unpacked.length)}`
+    : `gzip that is damaged, or unpacks to more than ${size(MOST_UNPACKED_BYTES)}`;
 }
 
 /** @param {Selected & {value?: Value, draft: Draft, setDraft: (draft?: Draft) => void}} props */

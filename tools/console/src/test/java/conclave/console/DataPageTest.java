@@ -1,0 +1,105 @@
+package conclave.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.Await;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+
+@Tag("slow")
+class DataPageTest extends PageFixture {
+  static byte[] gzip(String text) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+      out.write(text.getBytes(UTF_8));
+    }
+    return packed.toByteArray();
+  }
+
+  @Test
+  void aSubtreeAKeyAndAFolderAreCopied() throws Exception {
+    api.create("/source/a", "value");
+    open("data?path=/source").click("Copy…").inspect("copy").confirm("Copy").sees("/source-copy");
+    assertThat(api.data("/source-copy/a")).isEqualTo("value");
+    open("data?path=/source").click("Copy…").click("Copy").sees("exists");
+    List.of("f/k", "f/k2").forEach(key -> api.post("key?key=" + key, key).ok());
+    open("data?store=keys&path=f/k").click("Copy…").confirm("Copy");
+    open("data?store=keys&path=f/").click("Copy…").confirm("Copy");
+    assertThat(api.get("keys?prefix=f-copy/").json().list("names"))
+        .isEqualTo(List.of("k", "k-copy", "k2"));
+  }
+
+  @Test
+  void pathAndValueGoToTheClipboard() {
+    api.create("/clip", "board");
+    open("data?path=/clip")
+        .click("Copy path")
+        .sees("Copied")
+        .type("[name=text]", Keys.chord(Keys.CONTROL, "v"))
+        .click("Copy value")
+        .type("[name=text]", Keys.END, Keys.chord(Keys.CONTROL, "v"));
+    assertThat(browser.driver.findElement(By.name("text")).getDomProperty("value"))
+        .isEqualTo("/clipboard");
+  }
+
+  @Test
+  void deletingALiveLockNeedsItsName() throws Exception {
+    Api holder = api.inSession();
+    holder.put("locks/jobs/report", "worker-1").ok();
+    Await.until("it is listed", () -> api.get("coordination/jobs").text().contains("worker-1"));
+    String name = api.get("children/jobs/report").column("children", "name").get(0).toString();
+    open("data?path=/jobs/report/" + name)
+        .click("Delete…")
+        .sees("live lock", "worker-1")
+        .has("dialog .primary:disabled");
+    open("data?path=/jobs")
+        .click("Delete…")
+        .sees("live lock", "worker-1")
+        .inspect("delete-lock")
+        .type("[name=confirmation]", "jobs")
+        .confirm("Delete 3 znodes");
+    Fixture.call(fixture.etcd, "lease/grant", "ID", 255, "TTL", 600);
+    Fixture.call(fixture.etcd, "lock/lock", "name", Fixture.base64("mutex"), "lease", 255);
+    open("data?store=keys&path=mutex/ff")
+        .click("Delete…")
+        .sees("live lock")
+        .has("dialog .primary:disabled");
+  }
+
+  @Test
+  void gzipIsUnpackedWithinALimit() throws Exception {
+    api.send("POST", "znodes/packed", gzip("{\"partitions\":12}")).ok();
+    api.send("POST", "znodes/inflating", gzip("0".repeat(17_000_000))).ok();
+    open("data?path=/packed")
+        .sees("\"partitions\": 12", "unpacked 17 B")
+        .inspect("gzip")
+        .click("Packed")
+        .sees("1f 8b 08");
+    browser.click("inflating").sees("unpacks to more than 16 MB", "1f 8b 08");
+  }
+
+  @Test
+  void namesShowTheirSpacesAndNumbersAreInOrder() throws Exception {
+    List.of("n10", "n9", "db", "db ", " db", "a b")
+        .forEach(name -> api.create("/names/" + name, ""));
+    open("data?path=/names/db%20").sees("n10").has("h1 .space").inspect("spaces");
+    assertThat(browser.driver.findElements(By.cssSelector(".tree .space"))).hasSize(2);
+    assertThat(browser.text()).containsSubsequence("n9", "n10");
+  }
+
+  @Test
+  void aLinkOpensTheQuotaDialog() {
+    api.create("/leaky", "");
+    open("data?path=/leaky&tab=quota&edit=true")
+        .type("[name=countHardLimit]", "5")
+        .confirm("Save")
+        .sees("Znodes, hard");
+  }
+}
