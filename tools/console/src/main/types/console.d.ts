@@ -71,6 +71,7 @@ interface Status {
   leader: string | null;
   voters: number;
   voters_up: number;
+  next_step?: string;
   verdict: {
     level: Level;
     may_fail: number | null;
@@ -81,6 +82,7 @@ interface Status {
     error?: string;
     role?: string;
     zxid?: string;
+    last_zxid?: string;
     lag?: number | null;
     clients?: number;
     outstanding?: number;

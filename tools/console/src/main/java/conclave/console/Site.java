@@ -6,6 +6,7 @@ import conclave.console.coordination.ClaimApi;
 import conclave.console.coordination.CoordinationApi;
 import conclave.console.coordination.RecipeApi;
 import conclave.console.coordination.SessionApi;
+import conclave.console.ensemble.ActivityApi;
 import conclave.console.ensemble.ClientsApi;
 import conclave.console.ensemble.EphemeralPaths;
 import conclave.console.ensemble.Members;
@@ -85,6 +86,7 @@ final class Site implements AutoCloseable {
     new PrefixApi(gateway).addTo(router);
     new LeaseApi(gateway).addTo(router);
     new ClientsApi(overseers, members).addTo(router);
+    new ActivityApi(overseers, members).addTo(router);
     new SecurityApi(overseers, members).addTo(router);
     Past past = new Past(options.archive(), overseers, gateway, workers.replays());
     new HistoryApi(past, members::lastZxid).addTo(router);

@@ -94,7 +94,9 @@ class PagesTest {
         .inspect("overview-failover");
     second.kill();
     browser.sees("No quorum");
-    open("overview").sees("No quorum", "not serving").inspect("overview-no-quorum");
+    open("overview")
+        .sees("No quorum", "not serving", "Next step", "conclave recover")
+        .inspect("overview-no-quorum");
     leader.startAgain();
     second.startAgain();
     browser
@@ -117,7 +119,7 @@ class PagesTest {
       }
       browser
           .until("more points", () -> api.get(recent).json().list("points").size() > 18)
-          .lacks("none measured")
+          .sees("Znodes: p99 of latency", "Disk: p99 of a sync")
           .inspect("overview")
           .click("Dark")
           .inspect("overview-dark")

@@ -25,6 +25,10 @@ final class ThreeServers implements AutoCloseable {
   private final Console console;
 
   ThreeServers(Path home) throws IOException {
+    this(home, Servers.class);
+  }
+
+  ThreeServers(Path home, Class<?> main) throws IOException {
     List<MemberPorts> ports = MemberPorts.free(3);
     List<Member> members = new ArrayList<>();
     for (int id = 1; id <= ports.size(); id++) {
@@ -39,7 +43,7 @@ final class ThreeServers implements AutoCloseable {
               "admin.serverPort=" + adminPort,
               "etcdClientPort=" + (id == 1 ? etcd.port().url().getPort() : 0)));
       server.writeMyId(id);
-      Servers.start(server, Servers.class.getName(), settings);
+      Servers.start(server, main.getName(), settings);
       servers.add(server);
       members.add(
           new Member(

@@ -30,8 +30,13 @@ public final class Names {
     return ofKey(key, key.length);
   }
 
-/** A quota for a user of {@code digest} is named by the hash of its password, which stays secret. */
-public static String ofTenant(String name) { return shortened(name.startsWith("digest:") ? name.replaceFirst("^(digest:[^:]*:).*", "$1***") : name); }
+  /**
+   * A quota for a user of {@code digest} is named by the hash of its password, which stays secret.
+   */
+  public static String ofTenant(String name) {
+    return shortened(
+        name.startsWith("digest:") ? name.replaceFirst("^(digest:[^:]*:).*", "$1***") : name);
+  }
 
   /** Replaces control characters, so that a name can't forge a log line. */
   static String printable(String name) {

@@ -11,7 +11,7 @@ package conclave.server.activity;
 public record Origin(Api api, String address, String user, String tenant, long session) {
   public Origin {
     user = Names.shortened(user);
-tenant = Names.ofTenant(tenant);
+    tenant = Names.ofTenant(tenant);
   }
 
   /** Returns the client as a log line names it. */

@@ -1,9 +1,9 @@
 package conclave.server.admin;
 
-import conclave.server.activity.Names;
 import conclave.replica.admission.TenantUsage;
 import conclave.server.activity.ActivityInbox;
 import conclave.server.activity.Event;
+import conclave.server.activity.Names;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -63,7 +63,11 @@ public final class SlowedTenants {
     String cause =
         use.quotaMs() > use.waitedMs() ? "by its quota" : "so that other clients get their turns";
     activity.happened(
-        Event.at(Event.Kind.LIMIT, System.nanoTime(), 1, "Client " + Names.ofTenant(name) + " is slowed " + cause));
+        Event.at(
+            Event.Kind.LIMIT,
+            System.nanoTime(),
+            1,
+            "Client " + Names.ofTenant(name) + " is slowed " + cause));
     LOG.info(
         "Client {} is slowed: it caused {} % of the load of the last {} s, and its requests waited"
             + " {} ms for their turn and {} ms because of its quota. Operations: {}, received bytes:"

@@ -1,5 +1,6 @@
 package conclave.server.transport;
 
+import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HostPort;
 import conclave.protocol.LoggedTxn;
@@ -13,6 +14,7 @@ import conclave.server.activity.Contact;
 import conclave.server.activity.Event;
 import conclave.server.activity.Flow;
 import conclave.server.activity.LoopProbe;
+import conclave.server.activity.Names;
 import conclave.server.activity.Origin;
 import conclave.server.activity.RequestTimes;
 import conclave.server.activity.SlowGate;
@@ -168,7 +170,7 @@ final class ConnectionProbe {
         request.parts(),
         part ->
             part instanceof Request.OfPath of
-                ? new Flow(client, kind, nameOf(of.op()), of.path())
+                ? new Flow(client, kind, nameOf(of.op()), pathOf(of))
                 : null,
         weight,
         bytes,
@@ -188,7 +190,8 @@ final class ConnectionProbe {
       String path =
           request.parts().stream()
               .flatMap(
-                  part -> part instanceof Request.OfPath of ? Stream.of(of.path()) : Stream.empty())
+                  part ->
+                      part instanceof Request.OfPath of ? Stream.of(pathOf(of)) : Stream.empty())
               .findFirst()
               .orElse("");
       Span backlog = isBackedUp ? new Span(unread.fromNanos(), total.untilNanos()) : unread;
@@ -239,6 +242,13 @@ final class ConnectionProbe {
         .departed(
             new Contact(origin(), state, loop.nowNanos() - silentMs * 1_000_000, detail),
             hasWritten);
+  }
+
+  /** The server completes the name of a sequential znode. */
+  private static String pathOf(Request.OfPath request) {
+    CreateMode mode =
+        request instanceof Request.Create create ? CreateMode.of(create.flags()) : null;
+    return mode != null && mode.isSequential() ? request.path() + Names.MORE : request.path();
   }
 
   private static long bytesOf(Request part) {

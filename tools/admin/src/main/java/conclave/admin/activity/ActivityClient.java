@@ -9,7 +9,6 @@ import conclave.protocol.HostPort;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
@@ -28,13 +27,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks members for their lists of activity. It needs no session and no quorum. Requests block.
  *
- * @param fallback returns the URL of a member's commands if its client port names none; or null
+ * @param given returns a member's commands; null if its client port is asked for them
  */
 public record ActivityClient(
     Target target,
     List<HostPort> servers,
     int timeoutMs,
-    Function<HostPort, @Nullable URI> fallback) {
+    Function<HostPort, @Nullable HttpEndpoint> given) {
   /** So many ids fit into the first line of a request. */
   private static final int IDS_IN_A_REQUEST = 150;
 
@@ -96,19 +95,11 @@ public record ActivityClient(
     }
   }
 
-  /** A client port that is full closes the connection, but its AdminServer still answers. */
   private @Nullable HttpEndpoint portOf(HostPort server) throws IOException {
-    URI given = fallback.apply(server);
-    try {
-      return target
-          .activityPort(server, timeoutMs)
-          .orElse(given == null ? null : target.endpointWithLogin(given));
-    } catch (IOException e) {
-      if (given == null) {
-        throw e;
-      }
-      return target.endpointWithLogin(given);
-    }
+    HttpEndpoint named = given.apply(server);
+    return named == null
+        ? target.activityPort(server, timeoutMs).orElse(null)
+        : target.withLogin(named);
   }
 
   private String reason(IOException e) {
@@ -184,6 +175,6 @@ public record ActivityClient(
             .filter(i -> answers.get(i).problem() == null)
             .mapToObj(servers::get)
             .toList();
-    return new ActivityClient(target, up, timeoutMs, fallback);
+    return new ActivityClient(target, up, timeoutMs, given);
   }
 }

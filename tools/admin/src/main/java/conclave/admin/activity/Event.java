@@ -29,6 +29,8 @@ public record Event(
     String path,
     @Nullable Client client) {
 
+  private static final String START = " Cause: this member has started";
+
   /** Returns the events of all members, the newest first. */
   public static List<Event> in(List<Answer> answers) {
     return answers.stream()
@@ -57,7 +59,10 @@ public record Event(
     String times = Amounts.number((double) count);
     String text = item.text("text");
     return switch (item.text("kind")) {
-      case "election" -> "No leader for " + longest + ". " + text + ".";
+      case "election" ->
+          text.endsWith(START)
+              ? "Started, and joined after " + longest + ". " + text.replace(START, "")
+              : "No leader for " + longest + ". " + text + ".";
       case "slow_disk" ->
           (count == 1 ? "A sync of the log took " : times + " slow syncs of the log took up to ")
               + longest
@@ -83,7 +88,7 @@ public record Event(
 
   /** Whether it is the first election of a member that has started. */
   public boolean isStart() {
-    return kind.equals("election") && text.endsWith("this member has started.");
+    return kind.equals("election") && text.startsWith("Started");
   }
 
   public Object json() {

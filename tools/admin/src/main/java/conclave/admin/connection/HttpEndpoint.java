@@ -84,6 +84,10 @@ public final class HttpEndpoint {
     return url;
   }
 
+  HttpEndpoint with(List<String> otherAuthorizations) {
+    return new HttpEndpoint(url, tls, otherAuthorizations);
+  }
+
   HttpEndpoint checkedBy(Check check) {
     HttpEndpoint checked = new HttpEndpoint(url, tls, authorizations);
     checked.pending = check;

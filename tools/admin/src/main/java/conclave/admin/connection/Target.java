@@ -159,12 +159,12 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
     Announcement announced = Announcement.parse(server, ask(server, "ensm", timeoutMs));
     return Optional.ofNullable(announced.ownCommands(options.tls() != null))
         .or(() -> Optional.ofNullable(announced.adminServer()))
-        .map(this::endpointWithLogin);
+        .map(url -> withLogin(endpoint(url)));
   }
 
-  /** Like {@link #endpoint}, for requests that carry the digest passwords. */
-  public HttpEndpoint endpointWithLogin(URI url) {
-    return new HttpEndpoint(url, options.tls(), login(url));
+  /** Returns the same port, for requests that carry the digest passwords. */
+  public HttpEndpoint withLogin(HttpEndpoint port) {
+    return port.with(login(port.url()));
   }
 
   /** Returns the headers with the digest passwords, unless these would leave TLS. */

@@ -32,7 +32,7 @@ final class MemberOptions {
       paramLabel = "PORT",
       order = 101,
       description =
-          "The AdminServers' port, for members whose client port is full or doesn't answer.")
+          "The AdminServers' port, for example while the client ports are full. Default: ask each member.")
   int adminPort;
 
   @Mixin TargetOptions connection = new TargetOptions();
@@ -74,7 +74,8 @@ final class MemberOptions {
         server ->
             adminPort == 0
                 ? null
-                : URI.create(scheme + new HostPort(server.host(), adminPort) + "/commands"));
+                : target.endpoint(
+                    URI.create(scheme + new HostPort(server.host(), adminPort) + "/commands")));
   }
 
   /** Fails unless a member has answered. */

@@ -16,11 +16,13 @@ import conclave.cli.common.PathText;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
+import conclave.cli.common.VisibleText;
 import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.history.HistoryException;
 import conclave.history.PastSubtree;
+import conclave.history.RecursiveDeletions;
 import conclave.history.UndoPlan;
 import conclave.keyspace.KeyRange;
 import conclave.protocol.Zxid;
@@ -125,6 +127,10 @@ public final class UndoCommand implements Callable<Integer> {
     try (PastSubtree past = PastSubtree.of(state, top, Memory.UNLIMITED);
         ConclaveClient client = TargetOptions.connect(target)) {
       state.release();
+      RecursiveDeletions.find(source.open(), top, Memory.UNLIMITED)
+          .warningAt(state.lastAppliedZxid())
+          .map(VisibleText::of)
+          .ifPresent(System.err::println);
       TreeSession tree = DirectSession.of(target, client, progress::showCount);
       try (Plan plan = UndoPlan.prepare(source.open(), past, tree, force)) {
         progress.clear();

@@ -41,6 +41,16 @@ public record Overseers(Visitors visitors, Predicate<Call> isEtcdRoot) {
     return client;
   }
 
+  /** Whether a visitor that has passed {@link #require} did so by its identity. Blocks. */
+  public boolean isAdministrator(GuardedClient client) {
+    Identities ids = client.identities().join();
+    return ids.isSuper()
+        || GuardedClient.ifVisible(client.acl(Paths.ROOT))
+            .join()
+            .filter(ids::isAdministrator)
+            .isPresent();
+  }
+
   /** Applications often protect only their own top znode, so an open root proves nothing. */
   private static boolean isOpenServer(GuardedClient client, List<Acl> rootAcl) {
     Protections protections = client.protections().join();

@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import conclave.admin.EnsembleProbe;
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberStatus;
+import conclave.admin.activity.Answer;
+import conclave.admin.activity.Event;
 import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
@@ -15,12 +17,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class Sampler implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Sampler.class);
   private static final int INTERVAL_MS = 2_000;
+  private static final int MAX_EVENTS = 50;
 
   /** While no visitor looks, only every n-th interval has a sample. */
   private static final int UNWATCHED_INTERVALS = 5;
@@ -43,7 +48,8 @@ public final class Sampler implements AutoCloseable {
       long timeMs,
       EnsembleReport report,
       List<Timeline.Point> points,
-      List<Timeline.Election> elections) {}
+      List<Timeline.Election> elections,
+      List<Event> events) {}
 
   private final Members members;
   private final ScheduledExecutorService thread =
@@ -58,6 +64,9 @@ public final class Sampler implements AutoCloseable {
   private @Nullable EnsembleProbe probe;
   private List<String> probedRoles = List.of();
   private long samples;
+
+  /** The last answer of each member, which stays while the member is down. */
+  private final Map<String, Answer> eventsByMember = new HashMap<>();
 
   public Sampler(Members members) {
     this.members = members;
@@ -90,6 +99,8 @@ public final class Sampler implements AutoCloseable {
         sample.report().fields(),
         "elections",
         sample.elections().stream().map(Timeline.Election::json).toList(),
+        "events",
+        sample.events().stream().map(Event::json).toList(),
         "points",
         sample.points().stream()
             .filter(point -> point.timeMs() > afterMs)
@@ -106,7 +117,8 @@ public final class Sampler implements AutoCloseable {
       long nowMs = System.currentTimeMillis();
       EnsembleReport report = report();
       timeline.add(nowMs, report);
-      Sample sample = new Sample(nowMs, report, timeline.points(), timeline.elections());
+      Sample sample =
+          new Sample(nowMs, report, timeline.points(), timeline.elections(), events(report));
       latest.complete(sample);
       latest = completedFuture(sample);
     } catch (RuntimeException e) {
@@ -132,6 +144,25 @@ public final class Sampler implements AutoCloseable {
       }
     }
     return EnsembleReport.of(servers, probe);
+  }
+
+  /** Returns the members' elections, slow disks and pauses, which name no client and no path. */
+  private List<Event> events(EnsembleReport report) {
+    Set<String> up =
+        report.servers().stream()
+            .filter(
+                each -> each.version().contains("conclave") || each.identity().position() != null)
+            .map(MemberStatus::address)
+            .collect(Collectors.toSet());
+    List<Member> all = members.all();
+    ActivityApi.clientOf(
+            all.stream().filter(each -> up.contains(each.name())).toList(), members.target())
+        .askAll("events")
+        .stream()
+        .filter(answer -> answer.problem() == null)
+        .forEach(answer -> eventsByMember.put(answer.server(), answer));
+    eventsByMember.keySet().retainAll(all.stream().map(Member::name).toList());
+    return Event.in(List.copyOf(eventsByMember.values())).stream().limit(MAX_EVENTS).toList();
   }
 
   /** By default, a server has the AdminServer's monitor, but not the word mntr. */

@@ -23,7 +23,8 @@ final class Timeline {
       @Nullable Double requestsPerS,
       @Nullable Double latencyMs,
       @Nullable Double syncMs,
-      @Nullable Long dataBytes) {
+      @Nullable Long dataBytes,
+      List<MemberPoint> members) {
     Object json() {
       return Json.object(
           "timeMs",
@@ -35,7 +36,9 @@ final class Timeline {
           "syncMs",
           syncMs,
           "dataBytes",
-          dataBytes);
+          dataBytes,
+          "members",
+          members.stream().map(MemberPoint::json).toList());
     }
   }
 
@@ -67,50 +70,36 @@ final class Timeline {
     List<MemberStatus> servers = report.servers();
     // The clock may have been set back.
     points.removeIf(point -> point.timeMs() < timeMs - RETAINED_MS || point.timeMs() >= timeMs);
-    long requests = growth(servers, "packets_received");
-    long bytes = servers.stream().mapToLong(Timeline::dataBytes).max().orElse(-1);
+    long elapsedMs = points.isEmpty() ? 0 : timeMs - points.getLast().timeMs();
+    List<MemberGrowth> members =
+        servers.stream()
+            .map(server -> new MemberGrowth(previous.get(server.address()), server))
+            .toList();
+    long bytes = servers.stream().mapToLong(MemberPoint::dataBytes).max().orElse(-1);
     points.add(
         new Point(
             timeMs,
-            requests < 0 || points.isEmpty()
-                ? null
-                : ratio(1000 * requests, timeMs - points.getLast().timeMs()),
-            ratio(
-                growth(servers, "sum_readlatency") + growth(servers, "sum_updatelatency"),
-                growth(servers, "cnt_readlatency") + growth(servers, "cnt_updatelatency")),
-            ratio(growth(servers, "sum_fsynctime"), growth(servers, "cnt_fsynctime")),
-            bytes < 0 ? null : bytes));
+            MemberGrowth.ratio(
+                1000 * MemberGrowth.sum(members, "packets_received", "cnt_etcd_latency"),
+                elapsedMs),
+            MemberGrowth.ratio(
+                MemberGrowth.sum(
+                    members, "sum_readlatency", "sum_updatelatency", "sum_etcd_latency"),
+                MemberGrowth.sum(
+                    members, "cnt_readlatency", "cnt_updatelatency", "cnt_etcd_latency")),
+            MemberGrowth.ratio(
+                MemberGrowth.sum(members, "sum_fsynctime"),
+                MemberGrowth.sum(members, "cnt_fsynctime")),
+            bytes < 0 ? null : bytes,
+            members.stream()
+                .filter(each -> MemberPoint.dataBytes(each.now()) >= 0)
+                .map(each -> MemberPoint.of(each, elapsedMs))
+                .toList()));
     previous =
         servers.stream()
             .collect(
                 Collectors.toMap(MemberStatus::address, server -> server, (first, again) -> first));
     noteLeader(timeMs, report.leader());
-  }
-
-  private static long dataBytes(MemberStatus server) {
-    long tree = server.monitored("tree_bytes");
-    return tree < 0
-        ? server.monitored("approximate_data_size")
-        : tree + Math.max(0, server.monitored("etcd_used_bytes"));
-  }
-
-  /** Sums a counter's growth over the members that haven't reset it; -1 without any. */
-  private long growth(List<MemberStatus> servers, String counter) {
-    return servers.stream()
-        .mapToLong(
-            server -> {
-              MemberStatus before = previous.get(server.address());
-              return before == null || before.monitored(counter) < 0
-                  ? -1
-                  : server.monitored(counter) - before.monitored(counter);
-            })
-        .filter(growth -> growth >= 0)
-        .reduce(Long::sum)
-        .orElse(-1);
-  }
-
-  private static @Nullable Double ratio(long sum, long count) {
-    return sum < 0 || count <= 0 ? null : Math.round(1000.0 * sum / count) / 1000.0;
   }
 
   private void noteLeader(long timeMs, @Nullable MemberStatus leader) {

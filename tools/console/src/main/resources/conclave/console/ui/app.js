@@ -11,10 +11,12 @@ import { History } from "./pages/history.js";
 import { Overview } from "./pages/overview.js";
 import { Security } from "./pages/security.js";
 import { badge, choices, empty } from "./parts/basics.js";
+import { lazy } from "./parts/lazy.js";
 import { LoginDialog, logOut } from "./parts/login.js";
 import { Failure, whenLoaded } from "./parts/states.js";
 
-const PAGES = Object.entries({ Overview, Data, Coordination, Clients, History, Security });
+const Traffic = lazy(async () => (await import("./pages/traffic.js")).Traffic);
+const PAGES = Object.entries({ Overview, Traffic, Data, Coordination, Clients, History, Security });
 const TITLES = Object.fromEntries(PAGES.map(([title]) => [title.toLowerCase(), title]));
 const THEME = "conclave-theme";
 

@@ -37,6 +37,32 @@ class TimelineTest {
   }
 
   @Test
+  void etcdsCallsCountTowardsTheRequestsAndHaveFiguresOfTheirOwn() {
+    for (int second = 0; second <= 2; second += 2) {
+      Map<String, String> metrics =
+          Map.of(
+              "packets_received",
+              "" + 10 * second,
+              "cnt_etcd_latency",
+              "" + 300 * second,
+              "etcd_keys",
+              "1",
+              "tree_bytes",
+              "500",
+              "recent_p99_etcd_latency",
+              "7");
+      timeline.add(
+          1_000L * second,
+          EnsembleReport.of(
+              List.of(new MemberStatus("a:1", null, "standalone", 0, 0, 0, "", metrics, null))));
+    }
+    Timeline.Point last = timeline.points().get(1);
+    assertThat(last.requestsPerS()).isEqualTo(310);
+    assertThat(last.members())
+        .containsExactly(new MemberPoint("a:1", 10.0, 300.0, null, 7L, null, null, null, 500));
+  }
+
+  @Test
   void aReelectionAndALossOfTheLeaderAreRecordedOnce() {
     add(1, "leader", 1, 0);
     add(2, "leader", 2, 0);

@@ -57,6 +57,7 @@ final class FlagTable {
     honour("max-request-bytes", "1572864", "`etcdMaxRequestBytes`; at most 15 MiB apply");
     honour("max-concurrent-streams", "10000", "`etcdMaxConcurrentStreams`");
     honour("watch-progress-notify-interval", "10m", "`etcdProgressNotifyInterval`");
+    honour("warning-apply-duration", "100ms", "`slowRequestMs`");
     honour("log-level", "info", "`debug`, `info`, `warn` or `error`");
     honour("log-format", "json", "`json` or `console`");
     honour("unsafe-no-fsync?", "false", "`forceSync=no`");
@@ -116,7 +117,7 @@ final class FlagTable {
     accept(
         "the log goes to standard error",
         "logger log-outputs enable-log-rotation? log-rotation-config-json"
-            + " warning-apply-duration warning-unary-request-duration");
+            + " warning-unary-request-duration");
     accept(
         "there is one set of metrics, without traces",
         "metrics enable-pprof? enable-distributed-tracing? distributed-tracing-address"

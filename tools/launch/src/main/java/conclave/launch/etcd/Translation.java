@@ -2,6 +2,7 @@ package conclave.launch.etcd;
 
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.HeapShares;
+import conclave.server.config.ServerConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -141,6 +142,10 @@ final class Translation {
     copyNumber("etcdMaxTxnOps", "max-txn-ops", 1);
     copyNumber("etcdMaxRequestBytes", "max-request-bytes", 1);
     copyNumber("etcdMaxConcurrentStreams", "max-concurrent-streams", 0);
+    long slowMs = arguments.durationMs("warning-apply-duration");
+    if (slowMs > 0 && slowMs != ServerConfig.Metrics.DEFAULT_SLOW_REQUEST_MS) {
+      settings.set("slowRequestMs", Math.min(Integer.MAX_VALUE, slowMs), "warning-apply-duration");
+    }
     long progressMs = arguments.durationMs("watch-progress-notify-interval");
     settings.set(
         "etcdProgressNotifyInterval",

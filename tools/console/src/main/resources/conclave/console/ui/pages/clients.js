@@ -147,18 +147,44 @@ function Session({ session }) {
   /** @type {Loaded<Api["ClientDetails"]>} */
   const loaded = useLoad([session], (signal) => get("client", { session }, signal), REFRESH);
   return html`<h1>Session ${session}</h1>
-    ${whenLoaded(loaded, ({ session, ephemerals, watches }) => [connectionOf(session), html`<div class="halves">${paths("Ephemeral znodes", ephemerals, session.ephemeralCount)}${paths("Watches on data", watches, session.watchCount)}</div>`])}`;
+    ${whenLoaded(loaded, ({ session, ephemerals, watches }) => [session.connection || session.ephemeralCount ? connectionOf(session) : html`<${Departed} session=${session.id} />`, html`<div class="halves">${paths("Ephemeral znodes", ephemerals, session.ephemeralCount)}${paths("Watches on data", watches, session.watchCount)}</div>`])}`;
+}
+
+/** What the members remember of a session without a connection. @param {{session: string}} props */
+function Departed({ session }) {
+  /** @type {Loaded<[Api["Authors"], Api["Activity"]]>} */
+  const loaded = useLoad([session], (signal) =>
+    Promise.all([get("authors", { session }, signal), get("activity", {}, signal)]),
+  );
+  return whenLoaded(loaded, ([authors, activity]) => {
+    const ended = activity.ended.find(({ id, api }) => id === session && api === "znodes");
+    const client = authors.sessions[0]?.client ?? ended?.client;
+    if (!ended && !client) {
+      return notice(
+        "",
+        "No server reports a connection",
+        "The session has probably ended. Search the audit logs for its id to find its user and address.",
+      );
+    }
+    const values = {
+      "Last address": code(client?.address),
+      User: client?.user || NONE,
+      Ended: time(ended?.timeMs ?? 0),
+    };
+    return [
+      notice("", ended ? "The session has ended" : "No server reports a connection", ended?.reason),
+      html`<div class="card padded">${facts(values)}</div>`,
+    ];
+  });
 }
 
 /** @param {Api["Client"]} session */
-function connectionOf({ connection, ephemeralCount }) {
+function connectionOf({ connection }) {
   if (!connection) {
     return notice(
       "",
       "No server reports a connection",
-      ephemeralCount
-        ? "The session keeps its ephemeral znodes until it expires."
-        : "The session has probably ended. Search the audit logs for its id to find its user and address.",
+      "The session keeps its ephemeral znodes until it expires.",
     );
   }
   const values = {

@@ -6,6 +6,7 @@ import { isGzip, unpack } from "../lib/gzip.js";
 import { html } from "../lib/html.js";
 import { App, useLoad, useMayWrite } from "../lib/load.js";
 import { link, linkWith, navigateOnSubmit } from "../lib/route.js";
+import { clientLink } from "../parts/activity.js";
 import { badge, choices, code, dataLink, empty, sessionLink, time } from "../parts/basics.js";
 import { Difference } from "../parts/difference.js";
 import { notice, whenLoaded } from "../parts/states.js";
@@ -56,6 +57,15 @@ export function History({ view }) {
     setResult(plan);
     loaded.reload();
   };
+  const changes = loaded.data?.changes ?? [];
+  const ids = {
+    session: [...new Set(changes.flatMap(({ session }) => session ?? []))],
+    zxid: changes
+      .filter((one) => !one.session && one.operation === "delete")
+      .map(({ zxid }) => zxid),
+  };
+  /** @type {Loaded<Api["Authors"]>} */
+  const { data: authors } = useLoad([ids], (signal) => get("authors", ids, signal));
   const atZxid = loaded.data?.atZxid;
 
   return html`<div class="row">
@@ -86,12 +96,17 @@ export function History({ view }) {
     </div>
     ${result && [notice(result.skipped.length ? "warning" : "ok", "Undo finished", `${result.written} of ${counted(result.total, "change")} written.`), skipped(result)]}
     ${moment && atZxid && notice("", `Moment: ${moment}`, ["Changes after zxid ", code(atZxid), " are not shown."], [html`<a class="button" href=${linkWith({ at: "", after: "", each: "" })}>Show the latest</a>`, mayWrite && html`<button onClick=${() => setUndo(undoTo(path, moment, atZxid))}>Undo to this moment…</button>`])}
-    ${whenLoaded(loaded, (history) => list(history, store, mayWrite ? setUndo : undefined), "Reading the log…")}
+    ${whenLoaded(loaded, (history) => list(history, store, authors, mayWrite ? setUndo : undefined), "Reading the log…")}
     ${undo && html`<${UndoDialog} ...${{ store, done, undo }} top=${path} close=${() => setUndo(null)} />`}`;
 }
 
-/** @param {Api["History"]} history @param {Store} store @param {(undo: Undo) => void} [begin] */
-function list({ changes, unreadable, notes, next }, store, begin) {
+/**
+ * @param {Api["History"]} history
+ * @param {Store} store
+ * @param {Api["Authors"] | undefined} authors
+ * @param {(undo: Undo) => void} [begin]
+ */
+function list({ changes, unreadable, notes, next }, store, authors, begin) {
   const remarks = unreadable
     ? [...notes, `ACLs hide ${counted(unreadable, "change")} from you.`]
     : notes;
@@ -102,7 +117,7 @@ function list({ changes, unreadable, notes, next }, store, begin) {
       <div class="row">
         ${time(change.timeMs)}${badge(...OPERATIONS[change.operation])}<span class="grow"
           >${path ? dataLink(path, store.id) : "Keys"}${deletion && html`<a class="count" title="Show each deletion" href=${link("history", { store: store.id, path, at: zxid, each: true })}>${counted(deletion.count, store.noun)}</a>`}</span
-        ><small>${["zxid ", code(zxid), author(change)]}</small
+        ><small>${["zxid ", code(zxid), author(change, authors)]}</small
         >${begin && html`<button disabled=${!isRestorable} onClick=${() => begin(undoOf(change, store))}>Undo…</button>`}
       </div>
       ${!deletion && html`<${ChangeDifference} change=${change} />`}
@@ -117,9 +132,11 @@ function list({ changes, unreadable, notes, next }, store, begin) {
   </section>`;
 }
 
-/** @param {Api["Change"]} change @returns the client that made it */
-function author({ session }) {
-  return session && [" by ", sessionLink(session)];
+/** @param {Api["Change"]} change @param {Api["Authors"] | undefined} authors */
+function author({ session, zxid }, authors) {
+  const known = session ? authors?.sessions : authors?.deletions;
+  const client = known?.find(({ id }) => id === (session ?? zxid))?.client;
+  return client ? [" by ", clientLink(client)] : session && [" by ", sessionLink(session)];
 }
 
 /** @param {{change: Api["Change"]}} props */

@@ -1,24 +1,21 @@
 import { get } from "../lib/api.js";
-import { clock, counted, NONE, number, size } from "../lib/format.js";
+import { clock, counted, NONE, number } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { useLoad } from "../lib/load.js";
+import { link } from "../lib/route.js";
+import { eventTable } from "../parts/activity.js";
 import { badge, Card, code, facts, table, time } from "../parts/basics.js";
-import { Chart } from "../parts/chart.js";
+import { seriesDot } from "../parts/chart.js";
 import { notice, whenLoaded } from "../parts/states.js";
+import { Causes } from "./overview/causes.js";
+import { charts } from "./overview/charts.js";
 
 /** @typedef {Omit<Api["Overview"], "status"> & {status: Status}} Sample */
 
 const SHOWN_MS = 30 * 60_000;
+const SHOWN_EVENTS = 8;
 const TIMEOUT_MS = 15_000;
 const HEADLINES = { ok: "Healthy", warning: "Needs attention", critical: "Critical" };
-
-/** @type {[string, keyof Api["Point"], (value: number) => string][]} */
-const CHARTS = [
-  ["Requests per second", "requestsPerS", number],
-  ["Mean latency", "latencyMs", (ms) => `${number(ms)} ms`],
-  ["Mean time of a disk sync", "syncMs", (ms) => `${number(ms)} ms`],
-  ["Memory for data", "dataBytes", size],
-];
 
 /** @param {AbortSignal} signal @param {Sample | undefined} previous */
 async function load(signal, previous) {
@@ -40,9 +37,15 @@ export function Overview() {
     loaded,
     (sample) => [
       verdict(sample, Boolean(loaded.error)),
-      charts(sample),
-      members(sample),
-      sample.elections.length > 0 && elections(sample.elections),
+      sample.status.next_step && notice("warning", "Next step", withCode(sample.status.next_step)),
+      sample.status.quorum && html`<${Causes} />`,
+      // Without a quorum, the members' last zxids matter more than the charts.
+      ...(sample.status.quorum
+        ? [charts(sample), members(sample)]
+        : [members(sample), charts(sample)]),
+      sample.events.length > 0
+        ? events(sample.events)
+        : sample.elections.length > 0 && elections(sample.elections),
     ],
     "Asking the members…",
   );
@@ -93,27 +96,13 @@ function findingList(findings) {
 }
 
 /** @param {Sample} sample */
-function charts({ points, status }) {
-  if (points.every((point) => point.dataBytes === null)) {
-    return (
-      status.quorum &&
-      notice(
-        "",
-        "No metrics",
-        "For charts, enable the AdminServers, or add mntr to 4lw.commands.whitelist.",
-      )
-    );
-  }
-  const timesMs = points.map((point) => point.timeMs);
-  return html`<div class="charts">
-    ${CHARTS.map(([title, name, format]) => html`<${Chart} ...${{ title, timesMs, format }} values=${points.map((point) => point[name])} />`)}
-  </div>`;
-}
-
-/** @param {Sample} sample */
 function members({ status, timeMs }) {
   const rows = table("Members", status.servers, [
-    ["Server", ({ server }) => code(server)],
+    [
+      "Server",
+      ({ server }, index) =>
+        html`<span class="row member">${seriesDot(index)}${code(server)}</span>`,
+    ],
     [
       "Role",
       ({ role, error, server }) =>
@@ -122,7 +111,7 @@ function members({ status, timeMs }) {
           : badge(role, server === status.leader ? "ok" : ""),
     ],
     ["Version", ({ version }) => version ?? NONE],
-    ["Last zxid", ({ zxid }) => code(zxid), "number"],
+    ["Last zxid", ({ zxid, last_zxid }) => code(zxid ?? last_zxid), "number"],
     ["Lag", ({ lag }) => number(lag), "number"],
     ["Connections", ({ clients }) => number(clients), "number"],
     ["Outstanding", ({ outstanding }) => number(outstanding), "number"],
@@ -132,7 +121,20 @@ function members({ status, timeMs }) {
   >`;
 }
 
-/** @param {Api["Election"][]} all */
+/** @param {string} text with commands in backticks */
+function withCode(text) {
+  return text.split("`").map((part, index) => (index % 2 ? code(part) : part));
+}
+
+/** @param {Api["ServerEvent"][]} all */
+function events(all) {
+  const more = html`<small
+    >shaded in the charts · <a href=${link("traffic", { list: "events" })}>all events</a></small
+  >`;
+  return html`<${Card} title="Events" aside=${more}>${eventTable(all.slice(0, SHOWN_EVENTS))}<//>`;
+}
+
+/** For members that report no events. @param {Api["Election"][]} all */
 function elections(all) {
   const rows = table("Elections", all, [
     ["Since", ({ timeMs }) => time(timeMs)],

@@ -1,0 +1,37 @@
+package conclave.console.ensemble;
+
+import conclave.admin.MemberStatus;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The growth of a member's counters between two samples.
+ *
+ * @param before null at its first sample
+ */
+record MemberGrowth(@Nullable MemberStatus before, MemberStatus now) {
+  /** Sums the counters that the member has, and hasn't reset; -1 without any. */
+  long of(String... counters) {
+    return known(
+        Stream.of(counters)
+            .mapToLong(
+                counter ->
+                    before == null || before.monitored(counter) < 0
+                        ? -1
+                        : now.monitored(counter) - before.monitored(counter)));
+  }
+
+  static long sum(List<MemberGrowth> members, String... counters) {
+    return known(members.stream().mapToLong(member -> member.of(counters)));
+  }
+
+  private static long known(LongStream growths) {
+    return growths.filter(growth -> growth >= 0).reduce(Long::sum).orElse(-1);
+  }
+
+  static @Nullable Double ratio(long sum, long count) {
+    return sum < 0 || count <= 0 ? null : Math.round(1000.0 * sum / count) / 1000.0;
+  }
+}

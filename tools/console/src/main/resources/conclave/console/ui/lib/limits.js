@@ -1,0 +1,38 @@
+const CLIENTS = "/zookeeper/quota/zookeeper/clients";
+
+/**
+ * Returns the name of the quota that applies to a client, or would: its tenant is such a name or
+ * its bare address.
+ * @param {string} tenant
+ */
+export function quotaName(tenant) {
+  return /^([\d.]+|[\da-f:]+(%.*)?)$/.test(tenant) ? `ip:${tenant}` : tenant;
+}
+
+/** @param {string} name of a quota for clients, or the path that they use first */
+export function limitsPath(name) {
+  const parent = name.startsWith("/")
+    ? `/zookeeper/quota${name}`
+    : `${CLIENTS}/${name.replaceAll("/", "%2F")}`;
+  return `${parent}/zookeeper_limits`;
+}
+
+/** @param {string} text of a znode with limits @param {string} name */
+export function limitIn(text, name) {
+  return new RegExp(`(?:^|[,;])\\s*${name}=(\\d+)`).exec(text)?.[1] ?? "";
+}
+
+/**
+ * Sets or removes limits, and keeps the others.
+ * @param {string} text
+ * @param {Record<string, string>} limits an empty value removes one
+ */
+export function withLimits(text, limits) {
+  const separator = /(^|[,;])(count|bytes)=/.test(text) ? ";" : ",";
+  return Object.entries(limits).reduce((result, [name, value]) => {
+    const rest = result
+      .replace(new RegExp(`(^|[,;])\\s*${name}=[^,;]*`, "g"), "")
+      .replace(/^[,;]/, "");
+    return value ? `${rest}${rest && separator}${name}=${value}` : rest;
+  }, text.trim());
+}

@@ -1,0 +1,70 @@
+import { useState } from "preact/hooks";
+import { at, hasCode, request } from "../../lib/api.js";
+import { html } from "../../lib/html.js";
+import { limitIn, limitsPath, quotaName, withLimits } from "../../lib/limits.js";
+import { useLoad } from "../../lib/load.js";
+import { Dialog, field, withValue } from "../../parts/dialog.js";
+import { whenLoaded } from "../../parts/states.js";
+
+const LIMITS = { operationsPerSecond: "Operations a second", bytesPerSecond: "Bytes a second" };
+
+/** @param {string} target @param {AbortSignal} signal @returns null if there is no such quota */
+async function read(target, signal) {
+  try {
+    const response = await request("GET", target, { query: { raw: true }, signal });
+    return { text: await response.text(), etag: response.headers.get("ETag")?.replaceAll('"', "") };
+  } catch (error) {
+    if (hasCode(error, "no-node")) {
+      return null;
+    }
+    throw error;
+  }
+}
+
+/** Sets the quota of a client. @param {{client: Api["Origin"], close: () => void}} props */
+export function LimitDialog({ client, close }) {
+  const [name, setName] = useState(quotaName(client.tenant));
+  const loaded = useLoad([name], (signal) => read(at("znodes", limitsPath(name)), signal));
+
+  /** @param {Record<string, string>} fields */
+  async function submit(fields) {
+    const target = at("znodes", limitsPath(name));
+    const before = loaded.data;
+    const body = withLimits(before?.text ?? "", fields);
+    if (before) {
+      await request(body ? "PUT" : "DELETE", target, {
+        body: body || undefined,
+        etag: before.etag,
+      });
+    } else if (body) {
+      await request("POST", target, { query: { parents: true }, body });
+    }
+  }
+
+  /** @param {{text: string} | null} quota */
+  const inputs = (quota) =>
+    html`<div class="halves" key=${quota?.text}>
+      ${Object.entries(LIMITS).map(([limit, label]) =>
+        field(
+          label,
+          html`<input
+            name=${limit}
+            type="number"
+            min="1"
+            placeholder="no limit"
+            defaultValue=${limitIn(quota?.text ?? "", limit)}
+          />`,
+        ),
+      )}
+    </div>`;
+  // The lists hide the hash in the name of a digest user's quota.
+  const disabled = loaded.data === undefined || !name || name.endsWith(":***");
+  return html`<${Dialog} title="Limit a client" action="Save" ...${{ submit, close, disabled }}
+    ><p class="muted">
+      Requests beyond the limits wait, and the sessions stay. Each member applies the limits to its
+      own clients.
+    </p>
+    ${field("Clients", html`<input class="mono" value=${name} onInput=${withValue(setName)} />`, "All of them share the quota: ip:ADDRESS, sasl:NAME, x509:NAME, digest:USER:HASH or etcd:NAME.")}
+    ${whenLoaded(loaded, inputs)}<//
+  >`;
+}
