@@ -40,6 +40,7 @@
     <module>tools/launch</module>
     <module>tools/cli</module>
     <module>tools/bench</module>
+    <module>deploy/licenses</module>
     <module>deploy/packaging</module>
     <module>testing/releases</module>
     <module>testing/compat</module>
@@ -51,6 +52,11 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- When you publish the libraries, set the address of their sources: -Dproject.repository=https://... -->
     <project.repository>file:.</project.repository>
+    <!-- The time that a server reports for its build. deploy/release.sh sets the time of the commit. -->
+    <built.on>${maven.build.timestamp}</built.on>
+    <!-- Where the modules that ship other projects' code get their licences; see deploy/licenses. -->
+    <licenses.directory>${project.build.directory}/licenses</licenses.directory>
+    <licenses.product>${project.artifactId}</licenses.product>
     <!-- Where the profile "dist" puts what bin/conclave runs. -->
     <dist.directory>${maven.multiModuleProjectDirectory}/target/dist</dist.directory>
     <!-- Tasks of CompletableFuture wait for each other in tests. On two cores, JDK 25 gives them too few threads by default. -->
@@ -71,20 +77,22 @@
     <!-- Every package says @NullMarked in its package-info; then null goes only where @Nullable lets it. -->
     <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:RequireExplicitNullMarking:ERROR</nullaway.checks>
 
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <!-- What the client brings into other projects. From 4.2.20, Netty needs a native method that the epoll library of ZooKeeper's client lacks; SamplesTest checks that. -->
+    <netty.client.version>4.2.18.Final</netty.client.version>
     <spring-security.version>7.2.0</spring-security.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>2.22.2</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <grpc.version>1.85.1</grpc.version>
     <jetcd.version>0.8.6</jetcd.version>
     <jctools.version>4.0.7</jctools.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.29.0</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <snappy.version>1.1.10.8</snappy.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <tink.version>1.24.0</tink.version>
@@ -98,7 +106,7 @@
     <selenium.version>4.53.0</selenium.version>
     <axe.version>4.11.1</axe.version>
     <junit.version>5.13.4</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.4.1</archunit.version>
@@ -242,6 +250,7 @@
       <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><version>${project.version}</version><classifier>unshaded</classifier></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-launch</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>conclave</groupId><artifactId>conclave-cli</artifactId><version>${project.version}</version></dependency>
@@ -258,6 +267,14 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes><include>LICENSE</include><include>NOTICE</include></includes>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>${clean-plugin.version}</version></plugin>
@@ -271,13 +288,39 @@
               <manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest>
               <!-- The server reports both to operators. -->
               <manifestEntries>
-                <Implementation-Vendor>${maven.build.timestamp}</Implementation-Vendor>
+                <Implementation-Vendor>${built.on}</Implementation-Vendor>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
               </manifestEntries>
             </archive>
           </configuration>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>${dependency-plugin.version}</version></plugin>
+        <!-- A module that declares this plugin first lists the jars that it ships in ${licenses.directory}/jars.txt. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>${exec-plugin.version}</version>
+          <dependencies>
+            <dependency><groupId>conclave</groupId><artifactId>conclave-licenses</artifactId><version>${project.version}</version></dependency>
+          </dependencies>
+          <executions>
+            <execution>
+              <id>licenses</id>
+              <phase>package</phase>
+              <goals><goal>java</goal></goals>
+              <configuration>
+                <mainClass>conclave.licenses.Main</mainClass>
+                <includePluginDependencies>true</includePluginDependencies>
+                <includeProjectDependencies>false</includeProjectDependencies>
+                <arguments>
+                  <argument>${licenses.product}</argument>
+                  <argument>${project.version}</argument>
+                  <argument>${licenses.directory}</argument>
+                </arguments>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <!-- Fetches protoc as an artifact for the system that builds. -->
         <plugin>
           <groupId>io.github.ascopes</groupId>

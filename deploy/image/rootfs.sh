@@ -68,7 +68,7 @@ link() {
 }
 
 add_conclave() {
-  cp -R "$archive"/{bin,lib,built,LICENSE} "$root/opt/conclave"
+  cp -R "$archive"/{bin,lib,built,LICENSE,NOTICE,THIRD-PARTY.txt,sbom.cdx.json} "$root/opt/conclave"
   chmod -R a+rX "$root/opt/conclave"
   chmod 755 "$root"/opt/conclave/bin/*
   # The class data archive is valid only for jars with unchanged times, which layers round to seconds.
@@ -124,20 +124,30 @@ add_system() {
     [ -e "$root/usr/bin/$file" ] || ln -s busybox "$root/usr/bin/$file"
   done
   cp -RL --parents /usr/lib/locale/C.[uU]* "$root"
+  # The certificates are collected from this folder's package.
+  copied+=(/usr/lib/locale/C.[uU]* /usr/share/ca-certificates/mozilla)
 }
 
 # Records the packages of the copied files, for vulnerability scanners and for their licences.
 add_package_records() {
   local file package paths=()
   for file in "${copied[@]}"; do
-    file=$(realpath "$file")
+    file=$(realpath -m "$file")
     paths+=("$file" "${file#/usr}")
   done
   for package in $(dpkg-query -S "${paths[@]}" 2>/dev/null | grep -v diversion | cut -d: -f1 | sort -u); do
-    dpkg-query -s "$package:$(dpkg --print-architecture)" >"$root/var/lib/dpkg/status.d/$package"
     file=/usr/share/doc/$package/copyright
-    [ ! -f "$file" ] || install -D -m 644 "$file" "$root$file"
+    if [ -f "$file" ]; then
+      install -D -m 644 "$file" "$root$file"
+    elif [[ $package != *jdk* ]]; then # jlink has copied the JDK's licences.
+      echo "$file is missing, and the image needs that licence: apt-get install --reinstall $package" >&2
+      exit 1
+    fi
+    { dpkg-query -s "$package:$(dpkg --print-architecture)" 2>/dev/null || dpkg-query -s "$package"; } \
+      >"$root/var/lib/dpkg/status.d/$package"
   done
+  # The packages' copyright files refer to these texts.
+  cp -R --parents /usr/share/common-licenses "$root"
 }
 
 # Without /proc, the JVM's launcher doesn't find its libraries by itself.
@@ -168,4 +178,5 @@ add_conclave
 add_java
 add_system
 add_package_records
+bash "$here/describe.sh" "$root"
 add_class_archives

@@ -12,6 +12,7 @@
   <description>The archive and the Debian package</description>
   <properties>
     <module.name>conclave.packaging</module.name>
+    <licenses.product>conclave</licenses.product>
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
@@ -30,7 +31,6 @@
       <exclusions><exclusion><groupId>io.netty</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <!-- Users' scripts expect the packages in packaging/target. -->
@@ -43,9 +43,39 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- The assembly plugin would leave the jars of an earlier build in the folder, and so in the Debian package. -->
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>unpacked</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>${unpacked}</directory></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shipped-jars</id>
+            <phase>package</phase>
+            <goals><goal>list</goal></goals>
+            <configuration>
+              <outputFile>${licenses.directory}/jars.txt</outputFile>
+              <outputEncoding>UTF-8</outputEncoding>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+              <includeScope>runtime</includeScope>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>${exec-plugin.version}</version>
         <executions>
           <execution>
             <id>pages</id>
@@ -128,7 +158,7 @@
                   <dst>/etc/conclave/zoo_sample.cfg</dst>
                 </data>
                 <data>
-                  <src>${project.basedir}/src/deb/copyright</src>
+                  <src>${licenses.directory}/copyright</src>
                   <type>file</type>
                   <dst>/usr/share/doc/conclave/copyright</dst>
                 </data>

@@ -15,6 +15,7 @@
     <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.client</module.name>
+    <netty.version>${netty.client.version}</netty.version>
     <test.forks>3</test.forks>
   </properties>
   <dependencies>

@@ -31,6 +31,37 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <!-- For the conclave command, which has Netty and conclave-http on its class path. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>unshaded</id>
+            <goals><goal>jar</goal></goals>
+            <configuration><classifier>unshaded</classifier></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shipped-jars</id>
+            <phase>package</phase>
+            <goals><goal>list</goal></goals>
+            <configuration>
+              <outputFile>${licenses.directory}/jars.txt</outputFile>
+              <outputEncoding>UTF-8</outputEncoding>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+              <includeScope>runtime</includeScope>
+              <!-- The same libraries as in the artifactSet below. -->
+              <includeGroupIds>io.netty</includeGroupIds>
+              <excludeArtifactIds>netty-transport-native-epoll</excludeArtifactIds>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
       <!-- A project with ZooKeeper's client has Netty 4.1 without its HTTP codec, and 4.2's codec fails on it: the jar brings its own Netty, under another name. -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
@@ -57,11 +88,26 @@
               <transformers>
                 <!-- Keeps the manifest of this module. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/THIRD-PARTY.txt</resource><file>${licenses.directory}/THIRD-PARTY.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/sbom.cdx.json</resource><file>${licenses.directory}/sbom.cdx.json</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource><file>${maven.multiModuleProjectDirectory}/LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource><file>${maven.multiModuleProjectDirectory}/NOTICE</file>
+                </transformer>
               </transformers>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
+                    <!-- The transformers add these texts. -->
+                    <exclude>META-INF/*LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>

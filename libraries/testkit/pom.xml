@@ -34,6 +34,26 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>shipped-jars</id>
+            <phase>package</phase>
+            <goals><goal>list</goal></goals>
+            <configuration>
+              <outputFile>${licenses.directory}/jars.txt</outputFile>
+              <outputEncoding>UTF-8</outputEncoding>
+              <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
+              <includeScope>runtime</includeScope>
+              <!-- The same libraries as in the artifactSet below. -->
+              <includeGroupIds>com.fasterxml.jackson.core,com.google.protobuf,org.springframework.security,io.netty,org.jctools</includeGroupIds>
+              <excludeArtifactIds>netty-transport-native-epoll,netty-tcnative-boringssl-static</excludeArtifactIds>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
       <!-- The server needs Netty 4.2, and projects that use the testkit may have 4.1: it brings its own, under another name. -->
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
@@ -75,6 +95,18 @@
               <transformers>
                 <!-- Keeps the manifest of this module. -->
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/THIRD-PARTY.txt</resource><file>${licenses.directory}/THIRD-PARTY.txt</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/sbom.cdx.json</resource><file>${licenses.directory}/sbom.cdx.json</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/LICENSE</resource><file>${maven.multiModuleProjectDirectory}/LICENSE</file>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                  <resource>META-INF/NOTICE</resource><file>${maven.multiModuleProjectDirectory}/NOTICE</file>
+                </transformer>
               </transformers>
               <filters>
                 <filter>
@@ -84,6 +116,9 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
+                    <!-- The transformers add these texts. -->
+                    <exclude>META-INF/*LICENSE</exclude>
+                    <exclude>META-INF/NOTICE</exclude>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/maven/**</exclude>

@@ -21,7 +21,8 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-backup</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
-    <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId></dependency>
+    <!-- Without its own copy of Netty. -->
+    <dependency><groupId>conclave</groupId><artifactId>conclave-failover</artifactId><classifier>unshaded</classifier></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-console</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-launch</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-simulator</artifactId></dependency>
@@ -37,6 +38,11 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes><include>LICENSE</include><include>NOTICE</include></includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -22,7 +22,17 @@
       <includes>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>SECURITY.md</include>
         <include>LICENSE</include>
+        <include>NOTICE</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${licenses.directory}</directory>
+      <outputDirectory>/</outputDirectory>
+      <includes>
+        <include>THIRD-PARTY.txt</include>
+        <include>sbom.cdx.json</include>
       </includes>
     </fileSet>
     <fileSet>

@@ -12,7 +12,7 @@ module conclave.testkit {
   requires jdk.management;
   requires jdk.unsupported;
   requires org.slf4j;
-  requires snappy.java;
+  requires org.xerial.snappy;
 
   exports conclave.replica;
   exports conclave.server;

@@ -9,6 +9,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -21,6 +22,8 @@ import java.util.Set;
 
 /** The operating system's file system. */
 public final class RealDisk implements Disk {
+  private static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
+
   private final FileAttribute<?>[] ofNewFiles;
 
   /** Creates new files with the system's default permissions. */
@@ -107,10 +110,21 @@ public final class RealDisk implements Disk {
 
   /**
    * On Linux and the BSDs, a directory can be opened like a file. Forcing it makes its entries
-   * durable.
+   * durable. On Windows, Java can't open a directory, so this only checks that it exists.
    */
   @Override
   public void forceDirectory(Path directory) throws IOException {
+    forceDirectory(directory, IS_WINDOWS);
+  }
+
+  /** Decides by the system and not by the failure, so that no other system ignores one. */
+  static void forceDirectory(Path directory, boolean isWindows) throws IOException {
+    if (isWindows) {
+      if (!Files.isDirectory(directory)) {
+        throw new NoSuchFileException(directory.toString());
+      }
+      return;
+    }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
       channel.force(true);
     }

@@ -47,7 +47,8 @@ class ChartTest {
     helm("lint --strict " + CHART).orFail();
     helm("lint --strict " + CHART + " " + EVERYTHING).orFail();
     helm("lint --strict " + CHART + " " + SECURE).orFail();
-    Programs.run("sh", "-c", "shellcheck ../image/*.sh ../image/etcd/*.sh " + CHART + "/*.sh")
+    Programs.run(
+            "sh", "-c", "shellcheck ../*.sh ../image/*.sh ../image/etcd/*.sh " + CHART + "/*.sh")
         .orFail();
     assertThat(RenderedChart.with("").yaml())
         .contains("conclave:" + System.getProperty("conclave.version"));

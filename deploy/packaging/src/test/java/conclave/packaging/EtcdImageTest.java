@@ -39,6 +39,11 @@ class EtcdImageTest {
   }
 
   @Test
+  void theImageHasTheLicencesOfItsContents() throws Exception {
+    LicensesTest.checkImage(BuiltImage.forEtcd(), "etcd-client", "libc6");
+  }
+
+  @Test
   void theCommandOfMilvusPassesItsProbeInsideTheContainer() throws Exception {
     String command =
         "etcd -advertise-client-urls=http://127.0.0.1:2379 -listen-client-urls http://0.0.0.0:2379 --data-dir /etcd";

@@ -49,6 +49,11 @@ class ImageTest {
   }
 
   @Test
+  void theImageHasTheLicencesOfItsContents() throws Exception {
+    LicensesTest.checkImage(BuiltImage.get(), "bash", "busybox", "curl", "libc6", "tini");
+  }
+
+  @Test
   void theOfficialVariablesFormAnEnsemble() throws Exception {
     String lines =
         "server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181 server.3=zk3:2888:3888;2181";

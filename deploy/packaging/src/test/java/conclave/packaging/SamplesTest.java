@@ -211,7 +211,7 @@ class SamplesTest {
             File.pathSeparator,
             classPath("zookeeper-first"),
             locationOf(Json.class),
-            locationOf(ConfigFile.class),
+            Libraries.jar("failover").toString(),
             locationOf(Load.class),
             locationOf(getClass()));
 

@@ -153,7 +153,7 @@ public final class TestEnsemble implements AutoCloseable {
     Files.createDirectories(data);
     Files.writeString(data.resolve("myid"), id + "\n");
     List<String> lines = new ArrayList<>();
-    lines.add("dataDir=" + data);
+    lines.add(TestServer.dataDirLine(data));
     lines.add("clientPort=" + ports(id).client());
     lines.add("clientPortAddress=127.0.0.1");
     unlessGiven(lines, "tickTime", "500");

@@ -180,7 +180,7 @@ public final class TestServer implements AutoCloseable {
 
   private void launchAt(int clientPort) throws IOException {
     List<String> lines = new ArrayList<>();
-    lines.add("dataDir=" + dataDir());
+    lines.add(dataDirLine(dataDir()));
     lines.add("clientPort=" + clientPort);
     lines.add("clientPortAddress=127.0.0.1");
     if (settings.stream().noneMatch(line -> line.startsWith("tickTime"))) {
@@ -239,6 +239,11 @@ public final class TestServer implements AutoCloseable {
       throw error;
     }
     return cause instanceof IOException io ? io : new IOException(cause);
+  }
+
+  /** In {@code zoo.cfg}, a backslash begins an escape, and Windows has one in every path. */
+  static String dataDirLine(Path directory) {
+    return "dataDir=" + directory.toString().replace("\\", "\\\\");
   }
 
   static ServerConfig load(Path file) {

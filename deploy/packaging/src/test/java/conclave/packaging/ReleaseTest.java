@@ -1,0 +1,41 @@
+package conclave.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code deploy/release.sh}, which builds the last commit and not the working tree. */
+class ReleaseTest {
+  private static final String SCRIPT = "../release.sh";
+
+  @TempDir Path dir;
+
+  @Test
+  @Tag("full")
+  void anExistingDirectoryIsRefused() throws Exception {
+    Programs.Result result = Programs.run(SCRIPT, dir);
+
+    assertThat(result.exitCode()).isEqualTo(2);
+    assertThat(result.err()).contains("already exists");
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(1800)
+  void twoReleasesOfOneCommitHaveTheSameBytes() throws Exception {
+    Programs.run(SCRIPT, dir.resolve("one")).orFail();
+    String elsewhere = "umask 077 && TZ=Asia/Tokyo LC_ALL=C exec \"$@\"";
+    Programs.run("sh", "-c", elsewhere, "sh", SCRIPT, dir.resolve("two"), "-T1").orFail();
+
+    assertThat(Files.readAllLines(dir.resolve("two/SHA256SUMS")))
+        .hasSize(6)
+        .isEqualTo(Files.readAllLines(dir.resolve("one/SHA256SUMS")));
+    ProcessBuilder check = new ProcessBuilder("sha256sum", "--check", "SHA256SUMS");
+    Programs.run(check.directory(dir.resolve("two").toFile())).orFail();
+  }
+}
