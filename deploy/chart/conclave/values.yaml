@@ -1,4 +1,4 @@
-# docs/kubernetes.md explains the chart.
+# docs/operate/kubernetes.md explains the chart.
 
 # Voters: 1, 3, 5, 7 or 9. Change it with "helm upgrade", never with "kubectl scale".
 # 0 stops all pods and keeps the members; return to the same number.
@@ -23,7 +23,7 @@ fullnameOverride: ""
 commonLabels: {}
 clusterDomain: cluster.local
 
-# Settings of docs/configuration.md, except members, ports and folders.
+# Settings of docs/reference/configuration.md, except members, ports and folders.
 config:
   tickTime: 2000
   initLimit: 10

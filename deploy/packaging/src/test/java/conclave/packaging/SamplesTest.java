@@ -298,7 +298,7 @@ class SamplesTest {
 
   @Test
   void theManualShowsTheSamples() throws Exception {
-    String page = Files.readString(Path.of("../../docs/client.md"));
+    String page = Files.readString(Path.of("../../docs/develop/client.md"));
     for (String shown :
         List.of(
             "client/src/main/java/example/Settings.java",

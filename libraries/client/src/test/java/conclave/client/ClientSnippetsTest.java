@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the code that the pages in docs/client show. */
+/** Runs the code that the pages in docs/develop/client show. */
 @Timeout(300)
 class ClientSnippetsTest {
   private TestServer server;
@@ -166,7 +166,7 @@ class ClientSnippetsTest {
     for (String page : List.of("requests.md", "sessions.md")) {
       Matcher blocks =
           Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-              .matcher(Files.readString(Path.of("../../docs/client", page)));
+              .matcher(Files.readString(Path.of("../../docs/develop/client", page)));
       while (blocks.find()) {
         shown.add(blocks.group(1).strip());
       }

@@ -105,7 +105,7 @@ class ConfigFileTest {
 
   @Test
   void theConfigurationInTheDocumentationIsValid() throws Exception {
-    Path file = Path.of("../..", "docs", "failover", "redis", "failover.yaml");
+    Path file = Path.of("../..", "docs", "operate", "failover", "redis", "failover.yaml");
     assertThat(ConfigFile.load(file, "redis2").self().address()).isEqualTo("10.0.0.2:6379");
   }
 

@@ -36,7 +36,7 @@ class FailoverSimulationTest {
     assertThat(fencings).isGreaterThan(SEEDS / 2);
   }
 
-  /** Prints a summary, which docs/simulation.md quotes. */
+  /** Prints a summary, which docs/internals/simulation.md quotes. */
   @Test
   @Tag("slow")
   void atMostOneNodeIsActiveInHundredsOfHours() {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The reaction of a recipe to a failed request. All recipes classify failures here. {@code
- * docs/recipes.md} describes the effects.
+ * docs/develop/recipes.md} describes the effects.
  */
 enum Failure {
   /**

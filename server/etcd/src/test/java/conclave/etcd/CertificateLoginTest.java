@@ -147,7 +147,7 @@ class CertificateLoginTest {
         .statusCode();
   }
 
-  /** The way back that docs/etcd/moving.md describes. */
+  /** The way back that docs/start/from-etcd.md describes. */
   @Test
   void rootSetsItsPasswordInARestoredEtcdByCertificate() throws Exception {
     Path snapshot = directory.resolve("conclave.db");

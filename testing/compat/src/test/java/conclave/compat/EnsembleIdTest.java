@@ -97,7 +97,7 @@ final class EnsembleIdTest {
     return ensemble;
   }
 
-  /** The steps of docs/migration.md. */
+  /** The steps of docs/start/from-zookeeper.md. */
   @Test
   @Tag("slow")
   void anEnsembleWithKeysGoesBackToZooKeeperWithoutThem() throws Exception {

@@ -45,7 +45,7 @@ final class ManualEnsemble implements AutoCloseable {
 
   static List<Block> blocks(String page) throws IOException {
     return Pattern.compile("(?s)```(\\w+)\n(.*?)```")
-        .matcher(Files.readString(Path.of("../../docs", page)))
+        .matcher(Files.readString(Path.of("../../docs/operate", page)))
         .results()
         .map(each -> new Block(each.group(1), each.group(2).replace("\\\n", "").lines().toList()))
         .toList();

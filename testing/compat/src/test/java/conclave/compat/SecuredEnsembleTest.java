@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The ensemble of docs/security.md: three servers, and the applications kafka and solr. */
+/** The ensemble of docs/operate/security.md: three servers, and the applications kafka and solr. */
 @Tag("full")
 @Timeout(600)
 class SecuredEnsembleTest {

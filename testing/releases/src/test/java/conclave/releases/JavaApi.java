@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The signatures of the Java API, which docs/compatibility.md defines. A type counts if its class
- * file says that it is public, which includes the types that are nested in any interface.
+ * The signatures of the Java API, which docs/reference/compatibility.md defines. A type counts if
+ * its class file says that it is public, which includes the types that are nested in any interface.
  */
 final class JavaApi implements Surface {
   static final List<String> PACKAGES =

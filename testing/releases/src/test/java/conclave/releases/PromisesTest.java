@@ -101,7 +101,7 @@ final class PromisesTest {
 
   @Test
   void theManualNamesTheApiAndItsExamplesStayInIt() throws IOException {
-    assertThat(Files.readString(ROOT.resolve("docs/compatibility.md")))
+    assertThat(Files.readString(ROOT.resolve("docs/reference/compatibility.md")))
         .contains(JavaApi.PACKAGES)
         .contains(JavaApi.SERVER);
     var api = new JavaApi().candidates();

@@ -6,7 +6,7 @@ import conclave.simulator.Fault.CrashKind;
 import conclave.simulator.Fault.Timed;
 import org.junit.jupiter.api.Test;
 
-/** Ensembles of two voters with an oracle that follows the rules of docs/ensembles.md. */
+/** Ensembles of two voters with an oracle that follows the rules of docs/operate/ensembles.md. */
 class OracleTest {
   private static final long SECOND = 1_000;
   private static final long ASK_EVERY_MS = 100;

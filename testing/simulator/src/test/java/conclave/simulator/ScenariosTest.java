@@ -491,7 +491,7 @@ class ScenariosTest {
   /**
    * Without heartbeats, an isolated member answers pings until it disconnects from its leader,
    * while the leader expires the session. If the bound changes, correct
-   * docs/decisions/certainty.md.
+   * docs/internals/decisions/certainty.md.
    */
   @Sweep({41, 42, 43, 44, 45, 46})
   void aClientOfAnIsolatedMemberIsWrongForSyncLimitAtMost(long seed) {

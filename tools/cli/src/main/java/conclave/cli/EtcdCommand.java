@@ -41,7 +41,7 @@ final class EtcdCommand implements Callable<Integer> {
       System.out.print(
           "Usage: conclave etcd [FLAG...]\n"
               + DESCRIPTION
-              + "\nSee docs/etcd/starting.md.\n\n"
+              + "\nSee docs/operate/etcd/starting.md.\n\n"
               + FlagPage.text().replace("`", ""));
       return ExitCode.OK;
     }

@@ -46,7 +46,7 @@ class ArchitectureTest {
           .map(ArchitectureTest::in)
           .toArray(String[]::new);
 
-  /** The table of docs/architecture.md: the modules that each module may use. */
+  /** The table of docs/internals/architecture.md: the modules that each module may use. */
   private static final Map<String, List<String>> ALLOWED =
       Map.ofEntries(
           Map.entry("protocol", List.of()),
@@ -163,7 +163,8 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(others)
-          .because("docs/architecture.md lets " + entry.getKey() + " use " + entry.getValue())
+          .because(
+              "docs/internals/architecture.md lets " + entry.getKey() + " use " + entry.getValue())
           .check(classes);
     }
   }
@@ -231,10 +232,10 @@ class ArchitectureTest {
     slices().matching("conclave.(**)").should().beFreeOfCycles().check(classes);
   }
 
-  /** The table of docs/architecture/threads.md lists the threads of a server. */
+  /** The table of docs/internals/threads.md lists the threads of a server. */
   @Test
   void everyThreadOfTheServerIsDocumented() throws IOException {
-    String page = Files.readString(Path.of("../../docs/architecture/threads.md"));
+    String page = Files.readString(Path.of("../../docs/internals/threads.md"));
     Pattern threadName = Pattern.compile("\"((?:conclave|tls)-[a-z-]*[a-z])-?\"");
     List<String> names = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("../../server/server/src/main/java"))) {

@@ -88,7 +88,7 @@ class ConsoleCommandTest {
             "--data=" + home.resolve("data"))) {
       String scripts =
           Pattern.compile("(?s)```sh\n(.*?)```")
-              .matcher(Files.readString(Path.of("../../docs/http-api.md")))
+              .matcher(Files.readString(Path.of("../../docs/develop/http-api.md")))
               .results()
               .map(block -> block.group(1))
               .collect(Collectors.joining());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the output of {@code conclave failover}. RedisFailoverTest tests its behaviour. */
 class FailoverCommandTest {
-  private static final String EXAMPLE = "../../docs/failover/redis/failover.yaml";
+  private static final String EXAMPLE = "../../docs/operate/failover/redis/failover.yaml";
 
   @RegisterExtension final Captured captured = new Captured();
 
@@ -47,7 +47,7 @@ class FailoverCommandTest {
     assertThat(Main.execute("failover", "--help")).isZero();
     assertThat(said())
         .contains("Usage: conclave failover", "Options:", "Signals:", "Exit status:", "Files:")
-        .contains("conclave failover --to NODE FILE", "docs/failover.md");
+        .contains("conclave failover --to NODE FILE", "docs/operate/failover.md");
     assertThat(said().lines()).allMatch(line -> line.length() <= 80);
     assertThat(Main.execute("failover", "status", "--help")).isZero();
   }
@@ -66,7 +66,8 @@ class FailoverCommandTest {
 
   @Test
   void theConfigurationsInTheManualAreValid() throws Exception {
-    List<String> blocks = List.of(Files.readString(Path.of("../../docs/failover.md")).split("```"));
+    List<String> blocks =
+        List.of(Files.readString(Path.of("../../docs/operate/failover.md")).split("```"));
     List<String> examples = blocks.stream().filter(block -> block.startsWith("yaml\n")).toList();
     assertThat(examples).hasSize(2).last().isEqualTo("yaml\n" + Files.readString(Path.of(EXAMPLE)));
     Path file = directory.resolve("toy.yaml");

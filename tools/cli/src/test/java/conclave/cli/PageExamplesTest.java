@@ -30,7 +30,7 @@ class PageExamplesTest {
 
   @Test
   void tourExamplesWork() throws IOException {
-    assertThat(run(Path.of("../../docs/getting-started.md"), "Znodes")).isGreaterThan(6);
+    assertThat(run(Path.of("../../docs/start/tour.md"), "Znodes")).isGreaterThan(6);
   }
 
   /**
@@ -39,7 +39,7 @@ class PageExamplesTest {
    */
   @Test
   void accessControlExamplesWork() throws IOException {
-    List<String> lines = code(Path.of("../../docs/security/acls.md"), "ACLs");
+    List<String> lines = code(Path.of("../../docs/operate/security/acls.md"), "ACLs");
     assertThat(lines.get(0)).startsWith("$ conclave shell ");
     String script = String.join("\n", lines.subList(1, lines.size())) + "\n";
 

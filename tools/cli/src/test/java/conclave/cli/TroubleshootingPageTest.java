@@ -31,7 +31,7 @@ class TroubleshootingPageTest {
     String sources = literals().toLowerCase(Locale.ROOT);
     List<String> unknown = new ArrayList<>();
     int count = 0;
-    for (String line : Files.readAllLines(Path.of("../../docs/troubleshooting.md"))) {
+    for (String line : Files.readAllLines(Path.of("../../docs/operate/troubleshooting.md"))) {
       String cell = line.startsWith("| ") ? line.split("\\|")[1] : "";
       for (MatchResult code : CODE.matcher(cell).results().toList()) {
         String text = code.group(1);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Permits the learners of a leader, or a follower's observers, to answer their clients, and knows
- * which activity of these clients may be unreported. See docs/decisions/certainty.md.
+ * which activity of these clients may be unreported. See docs/internals/decisions/certainty.md.
  */
 public final class Permissions implements ActivityReports {
   /** A learner that serves clients. Times are of this member's clock, except {@link #stampMs}. */

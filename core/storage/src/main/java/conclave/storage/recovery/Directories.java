@@ -50,7 +50,7 @@ final class Directories {
       if (disk.exists(database)
           || member.endsWith("member") && disk.exists(member.resolve("wal"))) {
         throw new DataDirectoryException(
-            "dataDir=%s has the data of etcd, which a server doesn't read. Stop etcd and import its keys with `conclave restore %s --config zoo.cfg` (docs/etcd/moving.md), or choose another dataDir"
+            "dataDir=%s has the data of etcd, which a server doesn't read. Stop etcd and import its keys with `conclave restore %s --config zoo.cfg` (docs/start/from-etcd.md), or choose another dataDir"
                 .formatted(options.dataDir(), database));
       }
     }

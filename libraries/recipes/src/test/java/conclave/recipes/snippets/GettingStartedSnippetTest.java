@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The code of docs/getting-started.md: snippets whose names begin with {@code tour}. */
+/** The code of docs/start/tour.md: snippets whose names begin with {@code tour}. */
 class GettingStartedSnippetTest extends SnippetTest {
   private final List<Long> tokens = new ArrayList<>();
 

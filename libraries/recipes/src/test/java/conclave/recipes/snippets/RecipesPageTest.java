@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
  * run.
  */
 class RecipesPageTest {
-  private static final Path INDEX = Path.of("../../docs/recipes.md");
-  private static final Path PAGES = Path.of("../../docs/recipes");
-  private static final Path TOUR = Path.of("../../docs/getting-started.md");
+  private static final Path INDEX = Path.of("../../docs/develop/recipes.md");
+  private static final Path PAGES = Path.of("../../docs/develop/recipes");
+  private static final Path TOUR = Path.of("../../docs/start/tour.md");
   private static final String OF_TOUR = "tour-";
   private static final Path SNIPPETS = Path.of("src/test/java/conclave/recipes/snippets");
   private static final Pattern ON_PAGE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);

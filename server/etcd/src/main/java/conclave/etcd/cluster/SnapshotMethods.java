@@ -104,7 +104,7 @@ public final class SnapshotMethods {
     List<String> users = EtcdSnapshotWriter.usersWithoutBcrypt(keyspace.auth());
     if (!users.isEmpty()) {
       LOG.warn(
-          "An etcd that is restored from this snapshot can't check the passwords of {} users{}. See docs/etcd/moving.md.",
+          "An etcd that is restored from this snapshot can't check the passwords of {} users{}. See docs/start/from-etcd.md.",
           users.size(),
           users.contains("root") ? ", including root" : "");
     }

@@ -4,7 +4,7 @@ import io.netty.util.internal.PlatformDependent;
 
 /**
  * How a server divides its heap. Znodes and keys take most of it, so the buffers for replication
- * shrink with a small heap. See docs/sizing.md.
+ * shrink with a small heap. See docs/operate/sizing.md.
  *
  * @param directBytes the memory for network buffers, outside of the heap
  */

@@ -100,7 +100,7 @@ public final class AdminRestore {
       return refused(
           503,
           "Cannot restore: this server belongs to an ensemble. Follow \"Restore an ensemble\" in"
-              + " docs/backup.md: use \"conclave restore\". Copying the snapshot to"
+              + " docs/operate/backup.md: use \"conclave restore\". Copying the snapshot to"
               + " the members locks out clients that have seen a newer zxid.");
     }
     KeysParameter keys = KeysParameter.of(request.parameters());

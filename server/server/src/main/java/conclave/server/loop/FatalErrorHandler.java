@@ -7,7 +7,7 @@ package conclave.server.loop;
 public interface FatalErrorHandler {
 
   /**
-   * @param exitCode the exit code of the process, see docs/running.md
+   * @param exitCode the exit code of the process, see docs/operate/running.md
    * @param what the message for the operator
    */
   void stop(int exitCode, String what, Throwable cause);

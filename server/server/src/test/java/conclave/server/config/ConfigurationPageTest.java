@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares docs/configuration.md with the settings that {@link ZooCfg} reads. */
+/** Compares docs/reference/configuration.md with the settings that {@link ZooCfg} reads. */
 class ConfigurationPageTest {
-  private static final Path PAGE = Path.of("../../docs/configuration.md");
+  private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`( \\\\\\*)?");
 
   /** Keys that end with a number or a name. */
@@ -80,8 +80,8 @@ class ConfigurationPageTest {
     List<Documented> settings = new ArrayList<>();
     boolean isOnCommandLine = false;
     List<String> lines = new ArrayList<>(Files.readAllLines(PAGE));
-    lines.addAll(Files.readAllLines(PAGE.resolveSibling("console/access.md")));
-    lines.addAll(Files.readAllLines(PAGE.resolveSibling("security/tls-settings.md")));
+    lines.addAll(Files.readAllLines(PAGE.resolveSibling("../operate/console/access.md")));
+    lines.addAll(Files.readAllLines(PAGE.resolveSibling("tls-settings.md")));
     for (String line : lines) {
       if (line.startsWith("#")) {
         isOnCommandLine = line.equals("## Properties of the JVM");

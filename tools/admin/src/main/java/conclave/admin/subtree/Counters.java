@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
 
-/** Raises the counters for sequential names, as docs/decisions/sequence-counters.md describes. */
+/**
+ * Raises the counters for sequential names, as docs/internals/decisions/sequence-counters.md
+ * describes.
+ */
 final class Counters {
   private static final String PROBE = "conclave-probe-";
 

@@ -26,7 +26,7 @@ public final class TargetOptions {
       paramLabel = "HOSTS",
       order = 200,
       description =
-          "Servers, as host:port,host:port/chroot. See docs/connecting.md for the default.")
+          "Servers, as host:port,host:port/chroot. See docs/reference/connecting.md for the default.")
   @Nullable String servers;
 
   @Option(

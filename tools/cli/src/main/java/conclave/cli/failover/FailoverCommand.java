@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
           + " them has stopped the old service.",
       "",
       "With --to, the active node hands over to the given one. No node is fenced, and the outage lasts"
-          + " only as long as the two hooks. docs/failover.md describes FILE, the environment of hooks,"
+          + " only as long as the two hooks. docs/operate/failover.md describes FILE, the environment of hooks,"
           + " and the rules for safe fencing."
     },
     parameterListHeading = "%n@|bold Arguments:|@%n",
@@ -85,8 +85,8 @@ import picocli.CommandLine.Spec;
       "  143  Ended immediately by a second signal.",
       "",
       "@|bold Files:|@",
-      "  docs/failover/redis/failover.yaml   A configuration for two Redis servers,",
-      "  docs/failover/redis/redis-hook      and its hooks.",
+      "  docs/operate/failover/redis/failover.yaml   A configuration for two Redis servers,",
+      "  docs/operate/failover/redis/redis-hook      and its hooks.",
       "",
       "@|bold Examples:|@",
       "  On each of two machines, from the same file:",

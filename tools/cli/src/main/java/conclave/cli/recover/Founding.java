@@ -270,7 +270,7 @@ record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Choices c
         token.members().config().members().keySet().stream().filter(id -> id != local.id).toList();
     if (others.isEmpty()) {
       dialog.print(
-          "Recovered. Start this server. It is the only voter, so add members soon (docs/lost-majority.md).");
+          "Recovered. Start this server. It is the only voter, so add members soon (docs/operate/lost-majority.md).");
       return;
     }
     dialog.print(

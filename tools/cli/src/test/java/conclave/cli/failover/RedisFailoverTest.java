@@ -26,7 +26,9 @@ class RedisFailoverTest {
     rounds(1);
   }
 
-  /** Runs only with {@code -Prelease}. The times in docs/failover.md come from this test. */
+  /**
+   * Runs only with {@code -Prelease}. The times in docs/operate/failover.md come from this test.
+   */
   @Test
   @Tag("slow")
   @Timeout(1_800)

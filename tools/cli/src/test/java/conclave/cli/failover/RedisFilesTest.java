@@ -10,9 +10,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the files in docs/failover/redis, with a fake redis-cli that prints prepared output. */
+/**
+ * Tests the files in docs/operate/failover/redis, with a fake redis-cli that prints prepared
+ * output.
+ */
 class RedisFilesTest {
-  private static final Path FILES = Path.of("../../docs/failover/redis").toAbsolutePath();
+  private static final Path FILES = Path.of("../../docs/operate/failover/redis").toAbsolutePath();
   private static final String WARNING =
       "echo 'Warning: Using a password with -a may not be safe.' >&2; ";
 

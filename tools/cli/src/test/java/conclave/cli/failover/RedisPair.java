@@ -153,7 +153,8 @@ final class RedisPair implements AutoCloseable {
 
   private Path hook() throws IOException {
     // Use the hook of the documentation, so that this test covers it.
-    Path source = Path.of("../..", "docs", "failover", "redis", "redis-hook").toAbsolutePath();
+    Path source =
+        Path.of("../..", "docs", "operate", "failover", "redis", "redis-hook").toAbsolutePath();
     String text = Files.readString(source.normalize());
     String step = "    redis REPLICAOF NO ONE || exit 1\n";
     assertThat(text).contains(step);

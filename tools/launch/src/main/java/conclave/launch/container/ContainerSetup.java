@@ -274,7 +274,7 @@ public final class ContainerSetup {
     }
     if (!unsafe.isEmpty()) {
       throw Variables.invalid(
-          "Not starting: %s would have no effect on authentication or TLS (%s). Use the settings of docs/security.md, and remove these variables."
+          "Not starting: %s would have no effect on authentication or TLS (%s). Use the settings of docs/operate/security.md, and remove these variables."
               .formatted(String.join(", ", unsafe), reason));
     }
     if (!unused.isEmpty()) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pod of the chart's StatefulSet, with the release's values at the time of its start. See
- * docs/decisions/containers.md.
+ * docs/internals/decisions/containers.md.
  *
  * @param set the StatefulSet's name
  * @param id the pod's ordinal plus one

@@ -145,7 +145,7 @@ final class Arguments {
         });
     if (!withoutEffect.isEmpty()) {
       warnings.add(
-          "These flags have no effect in Conclave (docs/etcd/flags.md): "
+          "These flags have no effect in Conclave (docs/reference/commands/etcd.md): "
               + String.join(", ", withoutEffect));
     }
   }

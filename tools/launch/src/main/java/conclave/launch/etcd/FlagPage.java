@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Describes the flags in Markdown, for the help and for docs/etcd/flags.md. */
+/** Describes the flags in Markdown, for the help and for docs/reference/commands/etcd.md. */
 public final class FlagPage {
   private FlagPage() {}
 

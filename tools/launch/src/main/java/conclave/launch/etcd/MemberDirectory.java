@@ -65,7 +65,7 @@ record MemberDirectory(Path path, Path logPath) {
             2. On each member:
                mv %s %s
                conclave restore etcd.db %s
-          See docs/etcd/moving.md.\
+          See docs/start/from-etcd.md.\
           """
               .formatted(
                   path,

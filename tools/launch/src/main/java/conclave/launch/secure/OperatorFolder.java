@@ -223,7 +223,7 @@ public final class OperatorFolder {
   public static void requireApplication(Issued issued) throws LaunchException {
     if (issued.kind() != Kind.CLIENT || issued.name().equals(Register.ADMINISTRATOR)) {
       throw usage(
-          "Only an application's access can be withdrawn. For \"%s\", see docs/security/certificates.md."
+          "Only an application's access can be withdrawn. For \"%s\", see docs/operate/security/certificates.md."
               .formatted(issued.name()));
     }
   }

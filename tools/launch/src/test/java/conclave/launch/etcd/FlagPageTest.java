@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 class FlagPageTest {
   @Test
   void theManualHasTheTable() throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/etcd/flags.md"))).endsWith(FlagPage.text());
+    assertThat(Files.readString(Path.of("../../docs/reference/commands/etcd.md")))
+        .endsWith(FlagPage.text());
   }
 }
