@@ -13,7 +13,7 @@ class FailoverMetricTest {
   @Test
   void manualListsEachMetricWithItsHelpText() throws IOException {
     Stream<String> rows =
-        Files.readAllLines(Path.of("../../docs/operate/failover/operation.md")).stream()
+        Files.readAllLines(Path.of("../../docs/reference/other-metrics.md")).stream()
             .filter(line -> line.startsWith("| `conclave_failover_"))
             .map(line -> line.replaceAll("`|\\{.*}", ""));
 

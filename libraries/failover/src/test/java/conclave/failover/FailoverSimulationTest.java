@@ -36,7 +36,7 @@ class FailoverSimulationTest {
     assertThat(fencings).isGreaterThan(SEEDS / 2);
   }
 
-  /** Prints a summary, which docs/internals/simulation.md quotes. */
+  /** Prints a summary. */
   @Test
   @Tag("slow")
   void atMostOneNodeIsActiveInHundredsOfHours() {

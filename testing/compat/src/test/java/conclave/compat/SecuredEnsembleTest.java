@@ -359,9 +359,9 @@ class SecuredEnsembleTest {
   @Tag("slow")
   void aMemberIsReplaced() throws Exception {
     for (String text : List.of("cert member zk4", "server zk4")) {
-      ensemble.follow(ManualEnsemble.line(CERTIFICATES, text));
+      ensemble.follow(ManualEnsemble.line("members.md", text));
     }
-    assertThat(ensemble.run(0, ManualEnsemble.line(CERTIFICATES, "member replace")))
+    assertThat(ensemble.run(0, ManualEnsemble.line("members.md", "member replace --profile")))
         .contains("[2, 3, 4]");
     ensemble.servers.remove(ManualEnsemble.host(1)).stop();
     // The profile still names the removed member, and not its successor.

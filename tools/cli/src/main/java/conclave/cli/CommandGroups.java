@@ -47,6 +47,10 @@ enum CommandGroups {
     this.commands = List.of(commands);
   }
 
+  String title() {
+    return title;
+  }
+
   List<String> commands() {
     return commands;
   }

@@ -7,14 +7,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes the manual pages and the completion scripts of the packages, from the commands' help. */
+/** Writes manual pages, completion scripts and the reference of commands, from their help. */
 @Command(
     name = "generate-pages",
     hidden = true,
@@ -25,32 +27,47 @@ final class GeneratePagesCommand implements Callable<Integer> {
       description = "Output directory, with the layout of /usr/share.")
   Path directory = Path.of("");
 
+  @Option(
+      names = "--reference",
+      description = "Write the manual's reference of commands into DIRECTORY instead.")
+  boolean isReference;
+
   @Override
   public Integer call() throws CommandFailure {
     try {
-      CommandLine root = Main.root();
-      write("man/man1/conclave.1", page("conclave", root));
-      for (CommandLine command : root.getSubcommands().values()) {
-        CommandSpec spec = command.getCommandSpec();
-        // The benchmarks are not in the packages.
-        if (!spec.usageMessage().hidden() && !spec.name().equals("bench")) {
-          String name = "conclave-" + spec.name();
-          write("man/man1/" + name + ".1", page(name, command));
+      if (isReference) {
+        for (Map.Entry<String, String> page : CommandReference.pages().entrySet()) {
+          write(page.getKey(), page.getValue());
         }
+      } else {
+        writeForPackages();
       }
-      write(
-          "bash-completion/completions/conclave",
-          CompletionCommand.script(CompletionCommand.Shell.bash));
-      write(
-          "zsh/vendor-completions/_conclave",
-          "#compdef conclave\nautoload -Uz bashcompinit && bashcompinit\n"
-              + CompletionCommand.script(CompletionCommand.Shell.bash)
-              + "\n_bash_complete -o default -F _complete_conclave\n");
       return ExitCode.DONE;
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.NO_CONNECTION, "Can't write to " + directory + ": " + e.getMessage() + ".", e);
     }
+  }
+
+  private void writeForPackages() throws IOException {
+    CommandLine root = Main.root();
+    write("man/man1/conclave.1", page("conclave", root));
+    for (CommandLine command : root.getSubcommands().values()) {
+      CommandSpec spec = command.getCommandSpec();
+      // The benchmarks are not in the packages.
+      if (!spec.usageMessage().hidden() && !spec.name().equals("bench")) {
+        String name = "conclave-" + spec.name();
+        write("man/man1/" + name + ".1", page(name, command));
+      }
+    }
+    write(
+        "bash-completion/completions/conclave",
+        CompletionCommand.script(CompletionCommand.Shell.bash));
+    write(
+        "zsh/vendor-completions/_conclave",
+        "#compdef conclave\nautoload -Uz bashcompinit && bashcompinit\n"
+            + CompletionCommand.script(CompletionCommand.Shell.bash)
+            + "\n_bash_complete -o default -F _complete_conclave\n");
   }
 
   /** Returns the help of a command as a manual page. */

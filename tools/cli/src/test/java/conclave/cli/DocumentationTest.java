@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.launch.LaunchException;
 import conclave.launch.etcd.EtcdStart;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,6 +28,9 @@ import picocli.CommandLine;
 /** Checks the links, the layout and the commands of the README and of all pages in docs/. */
 class DocumentationTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  private static final Path REFERENCE = ROOT.resolve("docs/reference");
+  private static final List<String> TOP_PAGES =
+      List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md");
   private static final int MAX_COLUMNS = 100;
   private static final int MAX_LINES = 250;
   private static final int DECISION_LINES = 40;
@@ -37,6 +42,10 @@ class DocumentationTest {
   private static final Pattern HISTORY = Pattern.compile("\\bnow\\b|\\b20\\d\\d-\\d\\d");
   private static final Pattern COMMAND =
       Pattern.compile("(?:\\$ )?(?:bin/)?conclave ([a-z]+(?: .*)?)");
+
+  /** A path in the manual, as messages and comments name it; or a URL, which is skipped. */
+  private static final Pattern MENTION =
+      Pattern.compile("https?://\\S+|(?<![\\w-])(docs/[\\w/.-]*\\w(?:#[\\w-]+)?)");
 
   /** A page, split into prose and code blocks. */
   private record Page(Path path, List<String> prose, List<String> code) {
@@ -76,7 +85,7 @@ class DocumentationTest {
 
   static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
-    for (String name : List.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md")) {
+    for (String name : TOP_PAGES) {
       pages.add(ROOT.resolve(name));
     }
     try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
@@ -103,6 +112,72 @@ class DocumentationTest {
     assertThat(broken).isEmpty();
   }
 
+  /** Covers messages, help texts, comments, scripts, samples, the chart, alerts and dashboards. */
+  @Test
+  void pathsInSourcesPointToExistingFilesAndHeadings() throws IOException {
+    List<String> broken = new ArrayList<>();
+    Set<String> naming = new HashSet<>();
+    for (Path file : sources()) {
+      // This charset accepts binary files, too.
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      if (text.contains("docs/")) {
+        Matcher mention = MENTION.matcher(text.replaceAll("\"\\s*\\+\\s*\"", ""));
+        while (mention.find()) {
+          String target = mention.group(1);
+          naming.add(file.getFileName().toString());
+          if (target != null && !exists(ROOT.resolve("README.md"), target)) {
+            broken.add(ROOT.relativize(file) + ": " + target);
+          }
+        }
+      }
+    }
+
+    assertThat(broken).isEmpty();
+    assertThat(naming).contains("conclave", "alerts.yml", "zoo_sample.cfg", "LockCommand.java");
+  }
+
+  /** Returns the project's files, without what builds write and what releases have recorded. */
+  private static List<Path> sources() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    TOP_PAGES.forEach(name -> sources.add(ROOT.resolve(name)));
+    for (String name : ".ci bin core deploy docs libraries server testing tools".split(" ")) {
+      addFiles(ROOT.resolve(name), sources);
+    }
+    return sources;
+  }
+
+  private static void addFiles(Path path, List<Path> files) throws IOException {
+    if (Files.isRegularFile(path)) {
+      files.add(path);
+    } else if (Files.isDirectory(path)
+        && Stream.of("target", "node_modules", "releases/src/test/resources")
+            .noneMatch(path::endsWith)) {
+      try (Stream<Path> children = Files.list(path)) {
+        for (Path child : children.toList()) {
+          addFiles(child, files);
+        }
+      }
+    }
+  }
+
+  @Test
+  void everyPageCanBeReachedFromTheIndex() throws IOException {
+    List<Path> reached = new ArrayList<>(List.of(ROOT.resolve("docs/README.md")));
+    for (int i = 0; i < reached.size(); i++) {
+      Path from = reached.get(i);
+      for (MatchResult link : LINK.matcher(Files.readString(from)).results().toList()) {
+        Path to = from.resolveSibling(link.group(1).replaceFirst("#.*", "")).normalize();
+        if (to.toString().endsWith(".md") && Files.exists(to) && !reached.contains(to)) {
+          reached.add(to);
+        }
+      }
+    }
+
+    assertThat(pages())
+        .filteredOn(page -> page.startsWith(ROOT.resolve("docs")))
+        .isSubsetOf(reached);
+  }
+
   private static boolean exists(Path from, String target) throws IOException {
     String[] parts = target.split("#", 2);
     Path file = parts[0].isEmpty() ? from : from.resolveSibling(parts[0]);
@@ -115,7 +190,7 @@ class DocumentationTest {
   void pagesStayWithinTheirLengthAndWidthLimits(Path path) throws IOException {
     List<String> lines = Files.readAllLines(path);
 
-    if (!path.endsWith("CHANGELOG.md")) {
+    if (!path.endsWith("CHANGELOG.md") && !path.startsWith(REFERENCE)) {
       assertThat(lines).hasSizeLessThanOrEqualTo(isDecision(path) ? DECISION_LINES : MAX_LINES);
     }
     assertThat(lines)
@@ -164,6 +239,10 @@ class DocumentationTest {
     List<String> wrong = new ArrayList<>();
     int count = 0;
     for (Path path : pages()) {
+      if (path.startsWith(REFERENCE.resolve("commands"))) {
+        // The help has usage lines, which are no commands.
+        continue;
+      }
       for (String line : joined(Page.read(path).code())) {
         Matcher command = COMMAND.matcher(line.strip());
         if (command.matches() && !command.group(1).startsWith("bench")) {

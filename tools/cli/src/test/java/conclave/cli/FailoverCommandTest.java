@@ -47,7 +47,7 @@ class FailoverCommandTest {
     assertThat(Main.execute("failover", "--help")).isZero();
     assertThat(said())
         .contains("Usage: conclave failover", "Options:", "Signals:", "Exit status:", "Files:")
-        .contains("conclave failover --to NODE FILE", "docs/operate/failover.md");
+        .contains("conclave failover --to NODE FILE", "configuration.md");
     assertThat(said().lines()).allMatch(line -> line.length() <= 80);
     assertThat(Main.execute("failover", "status", "--help")).isZero();
   }
@@ -65,11 +65,11 @@ class FailoverCommandTest {
   }
 
   @Test
-  void theConfigurationsInTheManualAreValid() throws Exception {
+  void theConfigurationInTheManualIsValid() throws Exception {
     List<String> blocks =
         List.of(Files.readString(Path.of("../../docs/operate/failover.md")).split("```"));
     List<String> examples = blocks.stream().filter(block -> block.startsWith("yaml\n")).toList();
-    assertThat(examples).hasSize(2).last().isEqualTo("yaml\n" + Files.readString(Path.of(EXAMPLE)));
+    assertThat(examples).hasSize(1);
     Path file = directory.resolve("toy.yaml");
     Files.writeString(file, examples.get(0).substring("yaml\n".length()));
     assertThat(Main.execute("failover", "--check", file.toString())).as(complained()).isZero();

@@ -28,11 +28,6 @@ class PageExamplesTest {
     assertThat(run(Path.of("../../README.md"), "Install and run")).isEqualTo(2);
   }
 
-  @Test
-  void tourExamplesWork() throws IOException {
-    assertThat(run(Path.of("../../docs/start/tour.md"), "Znodes")).isGreaterThan(6);
-  }
-
   /**
    * The page shows the commands of a shell session without output, so only their success is
    * checked.
@@ -53,15 +48,13 @@ class PageExamplesTest {
     assertThat(captured.out()).contains("'digest,'ann:").endsWith(": cdrwa\n");
   }
 
-  /**
-   * Runs each command that follows a prompt, except blocking ones. Returns the number of commands.
-   */
+  /** Runs each command that follows a prompt. Returns the number of commands. */
   private int run(Path page, String heading) throws IOException {
     int count = 0;
     List<String> lines = code(page, heading);
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
-      if (line.startsWith("$ ") && !line.contains(" -w ")) {
+      if (line.startsWith("$ ")) {
         List<String> output = new ArrayList<>();
         while (i + 1 < lines.size() && !lines.get(i + 1).startsWith("$ ")) {
           output.add(lines.get(++i) + "\n");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
 import conclave.recipes.Held;
-import conclave.recipes.LeaderLatch;
 import conclave.recipes.Lock;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +14,6 @@ class GettingStartedSnippetTest extends SnippetTest {
   private final List<Long> tokens = new ArrayList<>();
 
   private void bill(long token) {
-    tokens.add(token);
-  }
-
-  private void clean(long token) {
     tokens.add(token);
   }
 
@@ -34,21 +29,5 @@ class GettingStartedSnippetTest extends SnippetTest {
     // end::tour-lock
     assertThat(tokens).hasSize(1).allMatch(token -> token > 0);
     assertThat(client.blocking().getChildren("/locks/billing")).isEmpty();
-  }
-
-  @Test
-  void workRunsAfterTheElection() throws Exception {
-    String servers = servers();
-    // tag::tour-election
-    try (ConclaveClient client = ConclaveClient.connect(servers).join();
-        LeaderLatch latch = new LeaderLatch(client, "/elections/cleaner", "host-1")) {
-      latch.start();
-      Held term = latch.awaitLeadership();
-      term.lost().thenAccept(why -> System.out.println("stop: " + why));
-      clean(term.token());
-    } // closing the latch resigns
-    // end::tour-election
-    assertThat(tokens).hasSize(1).allMatch(token -> token > 0);
-    assertThat(client.blocking().getChildren("/elections/cleaner")).isEmpty();
   }
 }

@@ -49,7 +49,7 @@ class RecipesPageTest {
   void gettingStartedShowsExactlyItsSnippets() throws IOException {
     Map<String, String> snippets = snippets();
     snippets.keySet().removeIf(name -> !name.startsWith(OF_TOUR));
-    assertThat(snippets).hasSize(2);
+    assertThat(snippets).hasSize(1);
     assertShown(List.of(TOUR), snippets);
   }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Compares the manual with the declarations of the metrics. */
 class MetricsPageTest {
   private static final Path PAGE = Path.of("../../docs/reference/metrics.md");
+  private static final Path OTHER_PAGE = Path.of("../../docs/reference/other-metrics.md");
   private static final String ALWAYS_ZERO = "## Always zero";
 
   @Test
@@ -44,7 +45,7 @@ class MetricsPageTest {
     Stream<Metric> declared =
         constants("conclave.etcd.metrics.EtcdMetric", "conclave.server.http.JvmMetric");
 
-    assertThat(rows(Files.readString(Path.of("../../docs/reference/other-metrics.md"))))
+    assertThat(rows(Files.readString(OTHER_PAGE).split("## Backups")[0]))
         .containsExactlyInAnyOrderElementsOf(declared.map(MetricsPageTest::row).toList());
   }
 
@@ -87,10 +88,7 @@ class MetricsPageTest {
 
   @Test
   void alertsUseListedMetrics() throws IOException {
-    String listed =
-        Files.readString(Path.of("../../docs/reference/metrics.md"))
-            + Files.readString(Path.of("../../docs/operate/failover/operation.md"))
-            + Files.readString(Path.of("../../docs/operate/backup/follow.md"));
+    String listed = Files.readString(PAGE) + Files.readString(OTHER_PAGE);
     List<String> used =
         Files.readAllLines(Path.of("../../deploy/chart/conclave/alerts.yml")).stream()
             .filter(line -> line.strip().startsWith("expr: "))

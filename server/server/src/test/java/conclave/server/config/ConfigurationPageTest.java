@@ -80,7 +80,6 @@ class ConfigurationPageTest {
     List<Documented> settings = new ArrayList<>();
     boolean isOnCommandLine = false;
     List<String> lines = new ArrayList<>(Files.readAllLines(PAGE));
-    lines.addAll(Files.readAllLines(PAGE.resolveSibling("../operate/console/access.md")));
     lines.addAll(Files.readAllLines(PAGE.resolveSibling("tls-settings.md")));
     for (String line : lines) {
       if (line.startsWith("#")) {
@@ -88,14 +87,19 @@ class ConfigurationPageTest {
       } else if (line.startsWith("| `")) {
         String[] cells = line.split(" *\\| *", -1);
         List<MatchResult> names = CODE.matcher(cells[1]).results().toList();
+        assertThat(names).as("settings in the row %s", line).hasSize(1);
+        String name = names.get(0).group(1);
+        Source source =
+            isOnCommandLine
+                ? Source.PROPERTY
+                : names.get(0).group(2) == null ? Source.FILE_OR_PROPERTY : Source.FILE;
         List<String> defaults = codes(cells[2]);
-        for (int i = 0; i < names.size(); i++) {
-          Source source =
-              isOnCommandLine
-                  ? Source.PROPERTY
-                  : names.get(i).group(2) == null ? Source.FILE_OR_PROPERTY : Source.FILE;
-          String byDefault = defaults.isEmpty() ? null : defaults.get(defaults.size() == 1 ? 0 : i);
-          settings.add(new Documented(names.get(i).group(1), source, byDefault, cells[4]));
+        settings.add(
+            new Documented(name, source, defaults.isEmpty() ? null : defaults.get(0), cells[4]));
+        if (name.startsWith("ssl.") && !line.contains("not for `ssl.quorum.`")) {
+          String ofTwin = defaults.isEmpty() ? null : defaults.get(defaults.size() - 1);
+          settings.add(
+              new Documented(name.replace("ssl.", "ssl.quorum."), source, ofTwin, cells[4]));
         }
       }
     }

@@ -182,7 +182,7 @@ class ContinuousBackupTest extends FollowFixture {
 
   @Test
   void theManualListsEveryMetric() throws IOException {
-    String page = Files.readString(Path.of("../../docs/operate/backup/follow.md"));
+    String page = Files.readString(Path.of("../../docs/reference/other-metrics.md"));
     assertThat(BackupMetric.values())
         .allSatisfy(
             metric ->

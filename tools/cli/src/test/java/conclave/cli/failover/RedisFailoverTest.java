@@ -26,9 +26,7 @@ class RedisFailoverTest {
     rounds(1);
   }
 
-  /**
-   * Runs only with {@code -Prelease}. The times in docs/operate/failover.md come from this test.
-   */
+  /** Runs only with {@code -Prelease}. */
   @Test
   @Tag("slow")
   @Timeout(1_800)

@@ -10,7 +10,9 @@ public final class FlagPage {
   private FlagPage() {}
 
   public static String text() {
-    return "## Honoured\n\n"
+    return "These are the flags of etcd 3.5 to 3.7. Each may have the prefix `experimental-`. A start logs\n"
+        + "those without effect. A refused flag stops the start, unless it is empty or false.\n"
+        + "\n## Honoured\n\n"
         + described(Support.HONOURED)
         + "\n## Only in Conclave\n\n"
         + described(Support.OWN)

@@ -1,0 +1,38 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CommandReferenceTest {
+  private static final Path REFERENCE = Path.of("../../docs/reference/commands");
+
+  @Test
+  void theManualHasTheCurrentHelpOfEachCommand(@TempDir Path generated) throws IOException {
+    String advice = "Delete docs/reference/commands, and run: " + CommandReference.REGENERATE;
+
+    assertThat(Main.execute("generate-pages", "--reference", generated.toString())).isZero();
+
+    assertThat(generated.resolve("backup.md"))
+        .content()
+        .contains("## conclave backup follow", "--spool-limit");
+    assertThat(names(REFERENCE)).as(advice).isEqualTo(names(generated));
+    for (String name : names(generated)) {
+      assertThat(REFERENCE.resolve(name))
+          .as(advice)
+          .hasSameTextualContentAs(generated.resolve(name));
+    }
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> file.getFileName().toString()).sorted().toList();
+    }
+  }
+}
