@@ -22,6 +22,7 @@
       <includes>
         <include>README.md</include>
         <include>CHANGELOG.md</include>
+        <include>CONTRIBUTING.md</include>
         <include>SECURITY.md</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
