@@ -39,7 +39,7 @@ root=$(realpath -m "$2")
 copied=("$(command -v jlink)")
 
 # Beside what Conclave uses: agents such as Prometheus's JMX exporter, remote JMX, and jcmd for diagnosis.
-modules=java.base,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss
+modules=java.base,java.desktop,java.instrument,java.logging,java.management,java.naming,java.net.http,java.security.jgss
 modules+=,java.security.sasl,java.sql,java.xml,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.management
 modules+=,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.security.jgss,jdk.unsupported
 
@@ -98,6 +98,8 @@ add_java() {
   machine=$(uname -m)
   jlink --add-modules "$modules" --strip-debug --no-header-files --no-man-pages \
     --add-options=-Dorg.xerial.snappy.use.systemlib=true --output "$root/opt/java"
+  # The exporter needs only java.beans of java.desktop. These would bring X11, fonts and sound along.
+  rm -f "$root"/opt/java/lib/lib{awt*,fontmanager,freetype,javajpeg,jawt,jsound,lcms,mlib_image,splashscreen}.so
   (
     cd "$root/tmp"
     jar xf "$root"/opt/conclave/lib/netty-transport-native-epoll-*"${machine/aarch64/aarch_64}".jar META-INF/native

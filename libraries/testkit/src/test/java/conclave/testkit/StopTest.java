@@ -144,8 +144,12 @@ class StopTest {
               .collect(Collectors.toCollection(TreeSet::new));
       assertThat(kinds)
           .containsExactly(
-              "conclave-io-N", "conclave-log", "conclave-replica", "conclave-snapshot");
-      assertThat(running).hasSize(5);
+              "conclave-activity",
+              "conclave-io-N",
+              "conclave-log",
+              "conclave-replica",
+              "conclave-snapshot");
+      assertThat(running).hasSize(6);
     }
     Await.until("all threads end", () -> before.containsAll(conclaveThreads()));
   }

@@ -15,6 +15,7 @@ public final class ActivityThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ActivityThread.class);
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long CLOSE_MS = 1_000;
   private static final long SURVEY_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** Each znode or key delays the next survey, so that surveys take less than 1 % of a core. */
@@ -71,5 +72,10 @@ public final class ActivityThread implements AutoCloseable {
   public void close() {
     isClosed = true;
     LockSupport.unpark(thread);
+    try {
+      thread.join(CLOSE_MS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -1,0 +1,110 @@
+package conclave.admin.activity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.recipes.json.Json;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ActivityTest {
+  private static final long NOW_MS = 10_000_000;
+
+  /** Takes the members of an answer, with single quotes. */
+  private static Answer answer(String server, long clockMs, String members) {
+    String json = "{'time_ms':" + clockMs + "," + members + "}";
+    return Answer.of(server, new Item(Json.parseObject(json.replace('\'', '"'))), NOW_MS);
+  }
+
+  private static Activity of(Answer... answers) {
+    return Activity.of(List.of(answers), NOW_MS);
+  }
+
+  private static String flow(String path, int perSecond, boolean isRough, String address) {
+    return "{'kind':'read','operation':'getData','path':'%s','per_second':%d,'rough':%b,'client':{'address':'%s'}}"
+        .formatted(path, perSecond, isRough, address);
+  }
+
+  @Test
+  void trafficOfAllMembersIsSummedByPathAndHost() {
+    Activity activity =
+        of(
+            answer("a", NOW_MS, "'traffic':[" + flow("/app/x", 1_500, false, "[::1]:1") + "]"),
+            answer("b", NOW_MS, "'traffic':[" + flow("/app/x", 1_500, false, "[::1]:2") + "]"),
+            Answer.failed("c", "unreachable"));
+    assertThat(activity.hotPaths())
+        .extracting(each -> each.name() + " " + each.reads())
+        .containsExactly("/app/x 3000.0");
+    assertThat(activity.causes())
+        .extracting(Cause::text)
+        .containsExactly("::1: getData of /app/x, 3,000 a second, 0 B each.");
+    assertThat(activity.gaps()).containsExactly("c: unreachable.");
+  }
+
+  @Test
+  void singleSamplesCountOnlyTowardsTheirPrefix() {
+    String flows =
+        IntStream.range(0, 10)
+            .mapToObj(i -> flow("/app/ids/" + i, 900, true, "h:1"))
+            .collect(Collectors.joining(","));
+    assertThat(of(answer("a", NOW_MS, "'traffic':[" + flows + "]")).hotPaths())
+        .extracting(each -> each.name() + " " + each.reads())
+        .containsExactly("/app/ids/* 9000.0");
+  }
+
+  @Test
+  void lastMemberOfAClientKnowsWhyItsSessionEnded() {
+    String ended =
+        "'ended':[{'id':'0x1','time_ms':"
+            + NOW_MS
+            + ",'expired':true,'timeout_ms':4000,'owned':2,'paths':['/lock']%s}]";
+    String contact = ",'contact':{'state':'%s','heard_ms':%d,'client':{'address':'%s'}}";
+    Activity activity =
+        of(
+            answer("a", NOW_MS, ended.formatted("")),
+            answer("b", NOW_MS, ended.formatted(contact.formatted("silent", 2, "h:2"))),
+            answer("c", NOW_MS, ended.formatted(contact.formatted("disconnected", 1, "h:1"))));
+    assertThat(activity.ended()).extracting(Ended::server).containsExactly("b");
+    assertThat(activity.causes().get(0).text())
+        .startsWith(
+            "h:2 lost /lock and 1 more, because session 0x1 expired: its client was connected");
+  }
+
+  @Test
+  void leaseThatWasOnlyATimerIsNoCause() {
+    String ended =
+        "'ended':[{'api':'keys','id':'0x1','time_ms':"
+            + NOW_MS
+            + ",'expired':true,'owned':1,'paths':['k'],'contact':{'state':'%s'}}]";
+    assertThat(of(answer("a", NOW_MS, ended.formatted("granted"))).causes()).isEmpty();
+    assertThat(of(answer("a", NOW_MS, ended.formatted("silent"))).causes()).hasSize(1);
+  }
+
+  @Test
+  void wrongClockOfAMemberNeitherHidesNorRevivesItsEvents() {
+    String hung = "'events':[{'kind':'hung_disk','count':1,'time_ms':%d}]";
+    long hourMs = 3_600_000;
+    Activity activity =
+        of(
+            answer("behind", NOW_MS - hourMs, hung.formatted(NOW_MS - hourMs)),
+            answer("ahead", NOW_MS + hourMs, hung.formatted(NOW_MS)));
+    assertThat(activity.causes())
+        .singleElement()
+        .extracting(Cause::text)
+        .asString()
+        .startsWith("On behind");
+  }
+
+  @Test
+  void newMemberThatHasReceivedAllDataShowsNoGrowth() {
+    String sizes =
+        "'sizes':[{'path':'/','count':50000,'bytes':5000000,'changes':[{'seconds':%d,'count':%d}]}]";
+    assertThat(
+            of(
+                    answer("new", NOW_MS, sizes.formatted(20, 50_000)),
+                    answer("old", NOW_MS, sizes.formatted(60, 0)))
+                .causes())
+        .isEmpty();
+  }
+}

@@ -1,0 +1,55 @@
+package conclave.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.RawClient;
+import conclave.protocol.Acl;
+import conclave.protocol.Id;
+import conclave.protocol.OpCode;
+import conclave.protocol.Request;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ActivityTest {
+  private static Request create(String path, List<Acl> acl) {
+    return new Request.Create(OpCode.CREATE, path, null, acl, 0, 0);
+  }
+
+  @Test
+  void visitorOfAnOpenServerSeesNoNameThatAnAclHides() throws IOException {
+    try (Fixture fixture = new Fixture();
+        RawClient owner = RawClient.connect(fixture.server.port())) {
+      owner.auth("digest", Fixture.SUPER);
+      owner.ok(create("/app", Acl.OPEN));
+      // The console itself may list it, by its address.
+      owner.ok(create("/app/closed", List.of(new Acl(Acl.ALL, new Id("ip", "127.0.0.1")))));
+      owner.ok(create("/app/closed/hidden-name", Acl.OPEN));
+
+      assertThat(fixture.api.get("activity").ok().text())
+          .contains("/app/closed/…")
+          .doesNotContain("hidden-name");
+      assertThat(fixture.api.as(Fixture.SUPER).get("activity").ok().text())
+          .contains("/app/closed/hidden-name");
+      assertThat(
+              fixture
+                  .api
+                  .get("authors?session=0x" + Long.toHexString(owner.sessionId()))
+                  .ok()
+                  .text())
+          .contains("127.0.0.1:");
+      fixture.api.get("authors?session=1").refused("bad-request");
+    }
+  }
+
+  @Test
+  void administratorOfAProtectedServerNeedsNoConsoleWithCredentials() {
+    try (Fixture fixture = new Fixture("protect.subtrees=true")) {
+      fixture.api.as(Fixture.SUPER).create("/app", "");
+      fixture.api.get("activity").refused("forbidden");
+      fixture.api.get("authors?session=0x1").refused("forbidden");
+      assertThat(fixture.api.as(Fixture.SUPER).get("activity").column("hotPaths", "path"))
+          .contains("/app");
+    }
+  }
+}
