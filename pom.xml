@@ -66,8 +66,9 @@
     <!-- The level of tests, as JUnit tags; see the profiles and CONTRIBUTING.md. -->
     <included.tests></included.tests>
     <excluded.tests>full,slow</excluded.tests>
-    <!-- Only the libraries for other projects have Javadoc: it takes seconds a module. -->
+    <!-- Only the libraries for other projects have Javadoc, and not at the fast level: it takes seconds a module. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <libraries.javadoc.skip>true</libraries.javadoc.skip>
     <!-- The number of JVMs for the tests of a module. More than one where tests wait for processes or timeouts. -->
     <test.forks>1</test.forks>
     <!-- What "all" means on JDK 17 less "processing", "serial" and "try", by name: so a newer JDK's new warnings don't break the build. -->
@@ -357,9 +358,6 @@
             <excludedGroups>${excluded.tests}</excludedGroups>
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
-              <!-- A test with the tag "sweep" chooses its seeds by the level. -->
-              <conclave.test.included>${included.tests}</conclave.test.included>
-              <conclave.test.excluded>${excluded.tests}</conclave.test.excluded>
               <!-- A leaked buffer or a property test's random failure has to be seen and repeated. -->
               <io.netty.leakDetection.level>paranoid</io.netty.leakDetection.level>
               <!-- Without a stack trace for each access to a buffer. To trace a leak, set this to 4. -->
@@ -491,19 +489,30 @@
   <!-- Of several active profiles, the last one sets the level. -->
   <profiles>
     <profile>
+      <!-- "mvn install -DskipTests" is how users get the libraries. -->
+      <id>libraries</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties><libraries.javadoc.skip>false</libraries.javadoc.skip></properties>
+    </profile>
+    <profile>
       <!-- Adds planted faults, sweeps of seeds, and tests with other programs. A test that -Dtest names runs at this level, too. -->
       <id>full</id>
       <activation><property><name>test</name></property></activation>
-      <properties><excluded.tests>slow</excluded.tests></properties>
+      <properties>
+        <excluded.tests>slow</excluded.tests>
+        <libraries.javadoc.skip>false</libraries.javadoc.skip>
+      </properties>
     </profile>
     <profile>
       <!-- For .ci/run, after "mvn verify": runs the tests that "full" adds, on the classes that are already compiled. -->
       <id>rest-of-full</id>
       <properties>
-        <included.tests>full,sweep</included.tests>
+        <included.tests>full</included.tests>
         <excluded.tests>slow</excluded.tests>
         <maven.main.skip>true</maven.main.skip>
         <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <libraries.javadoc.skip>false</libraries.javadoc.skip>
       </properties>
       <build>
         <pluginManagement>
@@ -521,7 +530,10 @@
     <profile>
       <!-- All tests, also those that take minutes. -->
       <id>release</id>
-      <properties><excluded.tests></excluded.tests></properties>
+      <properties>
+        <excluded.tests></excluded.tests>
+        <libraries.javadoc.skip>false</libraries.javadoc.skip>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -66,7 +66,7 @@ pack_libraries() {
 
 pack_sources
 # jdeb takes the Debian version of a snapshot from SNAPSHOT.
-SNAPSHOT=$digits mvn -B -ntp -Dmaven.test.skip=true -Dspotless.check.skip=true \
+SNAPSHOT=$digits mvn -B -ntp -Dmaven.test.skip=true -Dspotless.check.skip=true -Dlibraries.javadoc.skip=false \
   "-Dproject.build.outputTimestamp=$instant" "-Dbuilt.on=$instant" "-Dbuild.time=$digits" \
   -pl deploy/packaging,libraries/bom,libraries/testkit -am "$@" verify
 cp packaging/target/{"conclave-$version.tar.gz","conclave_${version}_all.deb"} "$files"

@@ -11,7 +11,7 @@
   <name>Conclave protocol</name>
   <description>Messages and records of ZooKeeper's protocols, with their encoding</description>
   <properties>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
+    <maven.javadoc.skip>${libraries.javadoc.skip}</maven.javadoc.skip>
     <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.protocol</module.name>

@@ -11,7 +11,7 @@
   <name>Conclave failover</name>
   <description>Active and standby for any service</description>
   <properties>
-    <maven.javadoc.skip>false</maven.javadoc.skip>
+    <maven.javadoc.skip>${libraries.javadoc.skip}</maven.javadoc.skip>
     <!-- Later steps of the build add files to this jar, so each build must begin with a new one. -->
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <module.name>conclave.failover</module.name>

@@ -2,10 +2,10 @@ package conclave.keyspace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -45,15 +45,16 @@ public final class KeyEscapes {
   }
 
   public static byte[] parse(String text) {
-    ByteArrayOutputStream key = new ByteArrayOutputStream();
+    // Escapes are longer than their bytes.
+    ByteBuffer key = ByteBuffer.allocate(text.getBytes(UTF_8).length);
     Matcher escape = ESCAPE.matcher(text);
     int from = 0;
     while (escape.find()) {
-      key.writeBytes(text.substring(from, escape.start()).getBytes(UTF_8));
-      key.write(Integer.parseInt(escape.group(1), 16));
+      key.put(text.substring(from, escape.start()).getBytes(UTF_8));
+      key.put((byte) Integer.parseInt(escape.group(1), 16));
       from = escape.end();
     }
-    key.writeBytes(text.substring(from).getBytes(UTF_8));
-    return key.toByteArray();
+    key.put(text.substring(from).getBytes(UTF_8));
+    return Arrays.copyOf(key.array(), key.position());
   }
 }

@@ -1,6 +1,7 @@
 package conclave.state;
 
 import conclave.protocol.Acl;
+import conclave.protocol.Id;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.Arrays;
@@ -52,6 +53,9 @@ final class AclTable {
   private int used = 1;
   private long bytes;
 
+  /** Whether any ACL so far has denied reading to some clients. */
+  private boolean hasHiddenNames;
+
   AclTable() {
     this.lists = newLists(FIRST_NUMBERS);
     lists[OPEN] = Acl.OPEN;
@@ -87,6 +91,11 @@ final class AclTable {
     uses[number] = 1;
     numbers.put(copy, number);
     bytes += bytesOf(copy);
+    hasHiddenNames |=
+        !AclRules.isReserved(copy)
+            && copy.stream()
+                .noneMatch(
+                    entry -> entry.id().equals(Id.ANYONE) && (entry.perms() & Acl.READ) != 0);
     return number;
   }
 
@@ -114,6 +123,10 @@ final class AclTable {
         lists[number] = null;
       }
     }
+  }
+
+  boolean hasHiddenNames() {
+    return hasHiddenNames;
   }
 
   /** Approximate memory of all ACLs. */

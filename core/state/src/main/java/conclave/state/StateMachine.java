@@ -694,4 +694,9 @@ public final class StateMachine {
     hasLastDigestDiffered = true;
     notices.digestMismatch(zxid, expected, tree.digest());
   }
+
+  /** Whether any znode of this tree, also a deleted one, has had an ACL that hides its children. */
+  public boolean hasHadClosedAcls() {
+    return tree.acls.hasHiddenNames();
+  }
 }

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the generated licence files with what the packages contain. */
+@Tag("full")
 class LicensesTest {
   private static final Path ARCHIVE = Path.of(System.getProperty("conclave.unpacked"));
   private static final String VERSION = System.getProperty("conclave.version");

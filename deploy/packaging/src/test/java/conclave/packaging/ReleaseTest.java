@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code deploy/release.sh}, which builds the last commit and not the working tree. */
+@Tag("full")
 class ReleaseTest {
   private static final String SCRIPT = "../release.sh";
 

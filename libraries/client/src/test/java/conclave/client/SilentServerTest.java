@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server that accepts connections but doesn't answer, like a process stopped by SIGSTOP. */
 @Timeout(300)
+@Tag("full")
 class SilentServerTest {
   private static final int SESSION_TIMEOUT_MS = 6_000;
 

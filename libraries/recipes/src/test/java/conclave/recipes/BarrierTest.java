@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Barriers and double barriers. */
@@ -122,6 +123,7 @@ class BarrierTest extends RecipeTest {
   }
 
   @Test
+  @Tag("full")
   void memberEntersAgainAfterItLosesItsSessionOrZnode() throws Exception {
     Relay relay = relay();
     DoubleBarrier cutOff = new DoubleBarrier(clientBehind(relay), path, 2);
@@ -168,6 +170,7 @@ class BarrierTest extends RecipeTest {
 
   /** The server has deleted the old ready znode, but the member hasn't received the reply. */
   @Test
+  @Tag("full")
   void repeatedDeletionOfAnOldReadyZnodeSparesTheNewOne() throws Exception {
     direct.create(path, null, CreateMode.PERSISTENT);
     direct.create(path + "/ready", null, CreateMode.PERSISTENT);
@@ -192,6 +195,7 @@ class BarrierTest extends RecipeTest {
 
   /** The server has removed the barrier, but the client hasn't received the reply. */
   @Test
+  @Tag("full")
   void repeatedRemovalSparesABarrierRaisedAfterTheFirst() throws Exception {
     Barrier barrier = new Barrier(client(), path);
     soon(barrier.raise());
@@ -230,6 +234,7 @@ class BarrierTest extends RecipeTest {
 
   /** A fast member has entered the next round before a slow member reads the list of members. */
   @Test
+  @Tag("full")
   void nextRoundDoesNotDelayMembersOfThePreviousOne() throws Exception {
     Relay relay = relay();
     DoubleBarrier slow = new DoubleBarrier(steadyBehind(relay), path, 2);

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +116,7 @@ class GroupTest extends RecipeTest {
 
   /** The server has already removed the first member, but that member hasn't received the reply. */
   @Test
+  @Tag("full")
   void memberLeavingAfterALostReplySparesTheNextMember() throws Exception {
     Relay relay = relay();
     Membership first = soon(new Group(steadyBehind(relay), path).join("one", bytes("first")));
@@ -161,6 +163,7 @@ class GroupTest extends RecipeTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2})
+  @Tag("full")
   void membershipConvergesAfterRandomCuts(long seed) throws Exception {
     Random random = new Random(seed);
     Relay relay = relay();

@@ -287,6 +287,7 @@ class PublishSubscribeTest extends CutTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("full")
+  @Tag("full")
   void everySubscriberReceivesAllMessagesInOrderDespiteLostConnections(boolean loseSession)
       throws Exception {
     Cuts.everywhere(

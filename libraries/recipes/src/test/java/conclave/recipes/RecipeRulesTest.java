@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The rules of {@code docs/develop/recipes.md}, for all recipes, with a real server. */
+@Tag("full")
 class RecipeRulesTest extends RecipeTest {
   /** Calls whose cancellation ends only the caller's future, and not the candidate or proposal. */
   private static final Set<String> UNTIL_CLOSED =

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs caches and one-shot watches of the production client in simulations with faults. */
-@Tag("sweep")
+@Tag("full")
 class SimulatedCachesTest {
   @Test
   void cachesAndWatchesConvergeAfterFaults() {

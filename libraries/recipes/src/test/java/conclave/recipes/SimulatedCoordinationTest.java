@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs barriers, two-phase commits, publish/subscribe and other recipes in the simulations of
  * {@link SimulatedRecipesTest}.
  */
-@Tag("sweep")
+@Tag("full")
 class SimulatedCoordinationTest {
   private static final int USERS = 5;
 

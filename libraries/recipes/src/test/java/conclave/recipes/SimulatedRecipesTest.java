@@ -215,61 +215,61 @@ class SimulatedRecipesTest {
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void partitionGroupAssignsEachPartitionToOneConsumer() {
     check(SimulatedRecipesTest::partitions);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void lockHasOneHolderAtATime() {
     check(SimulatedRecipesTest::locks);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void readWriteLockNeverGrantsAWriterWithOtherHolders() {
     check(SimulatedRecipesTest::readersAndWriters);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void semaphoreGrantsNoMoreLeasesThanItsCount() {
     check(SimulatedRecipesTest::semaphores);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void leaderLatchElectsOneLeaderAtATime() {
     check(SimulatedRecipesTest::latches);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void leaderSelectorElectsOneLeaderAtATime() {
     check(SimulatedRecipesTest::selectors);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void multiLockHasOneHolderAtATime() {
     check(SimulatedRecipesTest::multiLocks);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void counterCountsEachIncrementOnce() {
     check(SimulatedRecipesTest::counters);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void queueDeliversEachItemOnce() {
     check(SimulatedRecipesTest::queues);
   }
 
   @Test
-  @Tag("sweep")
+  @Tag("full")
   void reliableQueueLosesNoItem() {
     check(SimulatedRecipesTest::reliableQueues);
   }
@@ -283,15 +283,6 @@ class SimulatedRecipesTest {
     }
   }
 
-  /** {@code mvn verify} runs only the first seed. Callers have the tag {@code sweep}. */
-  private static LongStream ofLevel(LongStream seeds) {
-    if (System.getProperty("conclave.test.excluded", "").contains("full")) {
-      return seeds.limit(1);
-    }
-    boolean firstHasRun = System.getProperty("conclave.test.included", "").contains("sweep");
-    return seeds.skip(firstHasRun ? 1 : 0);
-  }
-
   static void check(IntFunction<SimulatedWorkload> users, long... moreSeeds) {
     long only = Long.getLong("simulated.seed", -1);
     long first = only < 0 ? 1 : only;
@@ -299,7 +290,7 @@ class SimulatedRecipesTest {
     LongStream seeds =
         LongStream.concat(LongStream.range(first, first + count), LongStream.of(moreSeeds));
     List<String> broken = new ArrayList<>();
-    for (long seed : ofLevel(seeds).toArray()) {
+    for (long seed : seeds.toArray()) {
       Verdict verdict = run(seed, users, Boolean.getBoolean("simulated.trace"));
       if (!verdict.isGood()) {
         broken.add("seed " + seed + ": " + verdict.violation());

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Recipe objects that are used once and never closed leave nothing at the server. */
+@Tag("full")
 class UnclosedObjectsTest extends RecipeTest {
   private static final byte[] DATA = {1};
   private static final int OBJECTS = 50;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The AdminServer's snapshot and restore, on servers with znodes and keys of the etcd API. */
 @Timeout(300)
+@Tag("full")
 class BackupWithKeysTest {
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * reuses file descriptors immediately, so a reply must not reach another client.
  */
 @Timeout(300)
+@Tag("full")
 class ClientDisconnectTest {
   private static final int CLIENTS = 6;
   private static final int SESSIONS = 150;

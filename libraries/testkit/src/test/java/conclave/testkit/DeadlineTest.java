@@ -7,12 +7,14 @@ import conclave.protocol.Request;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Connections with an incomplete handshake or frame are closed after a time limit. */
 @Timeout(300)
+@Tag("full")
 class DeadlineTest {
   private static final int LIMIT_MS = 400;
 

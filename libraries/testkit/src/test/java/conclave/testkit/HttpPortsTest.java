@@ -24,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the AdminServer and the Prometheus port, including with malicious clients. */
 @Timeout(300)
+@Tag("full")
 class HttpPortsTest {
   private static final String[] ADMIN = {"admin.serverPort=0", "admin.serverAddress=127.0.0.1"};
 

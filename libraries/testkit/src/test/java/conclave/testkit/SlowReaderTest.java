@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  * A client that doesn't read its replies uses a limited amount of memory and delays only itself.
  */
 @Timeout(300)
+@Tag("full")
 class SlowReaderTest {
   private static final int LARGE = 900_000;
 

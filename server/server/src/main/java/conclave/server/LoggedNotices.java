@@ -53,8 +53,8 @@ final class LoggedNotices implements Notices {
           LogRate.andMore(others));
       list(
           others,
-          "The %s quota of %s for %s is exceeded at %s"
-              .formatted(hard ? "hard" : "soft", limit, what, prefix));
+          "A write exceeds the %s quota %s=%s of %s"
+              .formatted(hard ? "hard" : "soft", what, limit, prefix));
     }
   }
 

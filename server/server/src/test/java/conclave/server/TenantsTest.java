@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What operators see of each client address. */
+@Tag("full")
 class TenantsTest {
   private static final String GREEDY = "127.0.0.2";
   private static final int BYTES = 100_000;

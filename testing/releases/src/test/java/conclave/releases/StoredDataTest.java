@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The data directories of all releases open whole, and what they contain still has its effect. */
+@Tag("full")
 final class StoredDataTest {
   static Stream<Arguments> standaloneDirectories() throws IOException {
     return Release.all().stream()

@@ -24,7 +24,7 @@ class ExtensionsTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("sweep")
+  @Tag("full")
   void extensionsBreakNoGuarantee(long seed) {
     Options options = Options.of(seed, DURATION_MS).withExtensions();
     assertThat(

@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Overlapping faults of members that don't die, with the default settings and all checkers. */
 class GreyFaultsTest {
@@ -34,7 +36,9 @@ class GreyFaultsTest {
     return Simulation.run(seed, options, Script.trace());
   }
 
-  @Sweep({3, 4, 10})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 10})
   void guaranteesHold(long seed) {
     assertThat(run(seed, 120_000).violation()).isNull();
   }

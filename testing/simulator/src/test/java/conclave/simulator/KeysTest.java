@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.simulator.Fault.CrashKind;
 import conclave.simulator.Fault.Timed;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of the etcd API, whose replies, reads, leases and watches are checked. */
@@ -59,6 +60,7 @@ class KeysTest {
    * some members had compacted.
    */
   @Test
+  @Tag("full")
   void membersAreCutOffInTurn() {
     Simulation simulation = begun(21, threeMembers(21));
     for (int member = 0; member < 3; member++) {
@@ -83,6 +85,7 @@ class KeysTest {
    * here than they read, on members that pause.
    */
   @Test
+  @Tag("full")
   void watchersLagBehind() {
     Options options = threeMembers(41).withLoad(2, 20, 2).withKeyClients(12);
     Simulation simulation = begun(41, options);

@@ -9,6 +9,8 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members get the disks of other ensembles, and of copies of their own. */
 class MixUpsTest {
@@ -27,7 +29,9 @@ class MixUpsTest {
   }
 
   /** Bit 0 of the case chooses a copy, bit 1 a cold start. */
-  @Sweep({3, 2, 1, 0})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {3, 2, 1, 0})
   void aStrangerIsRefusedWhileClientsContinue(int kind) {
     Fault mixUp = new Fault.MixUp(0b100, 100 + kind, kind % 2 * 3_000, kind >= 2, 20_000);
     List<String> trace = new ArrayList<>();
@@ -45,7 +49,9 @@ class MixUpsTest {
         .anyMatch(line -> line.contains("server 3 Server") && line.contains(refusal));
   }
 
-  @Sweep({1, 2, 3, 4, 5, 6})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void nothingIsDestroyedDuringAnUpgrade(int seed) {
     assertThat(Simulation.run(seed, upgrading(seed), null).violation()).isNull();
   }

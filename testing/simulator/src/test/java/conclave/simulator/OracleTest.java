@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.simulator.Fault.CrashKind;
 import conclave.simulator.Fault.Timed;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ensembles of two voters with an oracle that follows the rules of docs/operate/ensembles.md. */
 class OracleTest {
@@ -87,7 +90,9 @@ class OracleTest {
   }
 
   /** The leader or the follower fails, one after the other. */
-  @Sweep({1, 2, 3, 4, 5, 6})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void theRemainingVoterContinues(long seed) {
     Pair pair = new Pair(seed);
     for (int round = 0; round < 4; round++) {
@@ -110,7 +115,9 @@ class OracleTest {
     pair.simulation.end();
   }
 
-  @Sweep({0, 1})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
   void aVoterWithoutPermissionDoesNotContinue(int victim) {
     Pair pair = new Pair(7);
     pair.kill(victim, pair.syncLimitMs() + 20 * SECOND);
@@ -137,7 +144,9 @@ class OracleTest {
    * A leader with the oracle's permission is paused and replaced. Afterwards, old permissions and
    * client requests are in its queue.
    */
-  @Sweep({9, 10, 11, 12})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {9, 10, 11, 12})
   void aPausedLeaderIgnoresAnOldPermission(long seed) {
     Pair pair = new Pair(seed);
     int first = pair.leader();

@@ -22,12 +22,12 @@ class ReconfigsTest {
   static Stream<Long> seeds() {
     long first = Long.getLong("simulated.seed", 1);
     int count = Integer.getInteger("simulated.seeds", 12);
-    return Sweep.Values.ofLevel(LongStream.range(first, first + count).boxed());
+    return LongStream.range(first, first + count).boxed();
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("sweep")
+  @Tag("full")
   void reconfigurationsBreakNoGuarantee(long seed) {
     Options options = Options.of(seed, DURATION_MS).withReconfigs();
     Verdict verdict = Simulation.run(seed, options, null);

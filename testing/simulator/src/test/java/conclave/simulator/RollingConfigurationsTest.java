@@ -32,12 +32,12 @@ class RollingConfigurationsTest {
   static Stream<Long> seeds() {
     long first = Long.getLong("simulated.seed", 1);
     int count = Integer.getInteger("simulated.seeds", 12);
-    return Sweep.Values.ofLevel(LongStream.range(first, first + count).boxed());
+    return LongStream.range(first, first + count).boxed();
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Tag("sweep")
+  @Tag("full")
   void neverTwoLeadersAcknowledge(long seed) {
     Options options =
         Options.plain(seed, 1)

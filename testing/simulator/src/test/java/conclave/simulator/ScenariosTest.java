@@ -11,6 +11,7 @@ import conclave.simulator.Fault.CrashKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -33,7 +34,9 @@ class ScenariosTest {
   }
 
   /** ZK-2845, ZK-1653: other members have led meanwhile. */
-  @Sweep({1, 2, 3})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
   void uncommittedTransactionsOfAnIsolatedLeaderAreTruncated(long seed) {
     Script script = new Script(seed, options());
     int old = script.leader();
@@ -48,7 +51,9 @@ class ScenariosTest {
    * ZK-1675: an isolated leader doesn't know yet that there is another one. Clients send syncs to
    * both.
    */
-  @Sweep({4, 5, 6})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5, 6})
   void aLeaderWithoutAQuorumAnswersNoSync(long seed) {
     Script script = new Script(seed, options().withLoad(10, 50, 4));
     for (int round = 0; round < 3; round++) {
@@ -58,14 +63,18 @@ class ScenariosTest {
     script.end();
   }
 
-  @Sweep({2, 4, 6, 8, 10, 12, 14, 17, 20, 24, 28, 33, 39, 46})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4, 6, 8, 10, 12, 14, 17, 20, 24, 28, 33, 39, 46})
   void aFollowerCrashesDuringADiff(int effects) {
     Script script = new Script(effects, options());
     crashDuringSynchronisation(script, effects);
   }
 
   /** ZK-3642, ZK-4541: the same with a snapshot. */
-  @Sweep({2, 5, 8, 10, 12, 14, 16, 18, 20, 23, 27, 32, 40})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 8, 10, 12, 14, 16, 18, 20, 23, 27, 32, 40})
   void aFollowerCrashesDuringASnapshot(int effects) {
     Script script = new Script(effects, options().withHistory(40, 3));
     crashDuringSynchronisation(script, effects);
@@ -84,7 +93,9 @@ class ScenariosTest {
   }
 
   /** ZK-4882, ZK-3701: a call to the disk fails. The follower exits, and restarts with all data. */
-  @Sweep({1, 2, 3, 4, 5, 6})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void theDiskOfAFollowerFails(int call) {
     Script script = new Script(call, options().withHistory(40, 20));
     int follower = script.follower();
@@ -108,7 +119,9 @@ class ScenariosTest {
   }
 
   /** ZK-5094, ZK-4837: the power fails at each call to the disk during a truncation. */
-  @Sweep({1, 2, 3, 4, 5, 6, 7, 8, 10, 12})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 10, 12})
   void aTruncationIsInterrupted(int call) {
     Script script = new Script(9, options().withHistory(40, 20));
     int old = script.leader();
@@ -147,7 +160,9 @@ class ScenariosTest {
   }
 
   /** The pause is longer than syncLimit. */
-  @Sweep({12, 13})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {12, 13})
   void aPausedLeaderStepsDown(long seed) {
     Script script = new Script(seed, options());
     int old = script.leader();
@@ -292,7 +307,9 @@ class ScenariosTest {
   }
 
   /** ZK-3600: followers learn late of commits. */
-  @Sweep({20, 21})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {20, 21})
   void aSyncShowsWritesOfOtherClients(long seed) {
     Script script = new Script(seed, options().withLoad(10, 50, 8));
     int leader = script.leader();
@@ -309,7 +326,9 @@ class ScenariosTest {
    * learner. NEWLEADER follows all of them, commits may concern held proposals, and an
    * acknowledgement may precede UPTODATE.
    */
-  @Sweep({300, 700, 1_500, 4_000})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {300, 700, 1_500, 4_000})
   void writesContinueDuringASlowSynchronisation(int bytesPerSecond) {
     for (int window : new int[] {3, 500}) {
       Script script =
@@ -331,7 +350,9 @@ class ScenariosTest {
    * ZK-4925: a member was synchronised with several packets, and then leads. It must have all
    * transactions in memory.
    */
-  @Sweep({22, 23, 24})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {22, 23, 24})
   void aSynchronisedLearnerSynchronisesOthers(long seed) {
     Script script = new Script(seed, options().withLoad(8, 40, 8));
     int leader = script.leader();
@@ -367,7 +388,9 @@ class ScenariosTest {
    * ZK-2846: an isolated leader has proposals in flight. Later it leads again, and synchronises a
    * learner from its log.
    */
-  @Sweep({26, 27})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {26, 27})
   void uncommittedTransactionsAreInNoDiff(long seed) {
     Script script = new Script(seed, options().withLoad(8, 40, 8).withHistory(400, 3));
     int old = script.leader();
@@ -394,7 +417,9 @@ class ScenariosTest {
   }
 
   /** ZK-3526: afterwards, it is a normal follower. */
-  @Sweep({29, 30})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {29, 30})
   void aMemberWithoutALeaderServesReadOnlyClients(long seed) {
     Options options = options().withLoad(9, 100, 4);
     Script script = new Script(seed, options.with(o -> o.readOnlyMode = true));
@@ -427,7 +452,9 @@ class ScenariosTest {
   }
 
   /** Followers, observers and leaders crash. */
-  @Sweep({34, 35, 36, 37})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {34, 35, 36, 37})
   void observersFollowFollowers(long seed) {
     Options options = options().withMembers(3, 2).withLoad(10, 60, 4).withHistory(60, 20);
     Script script = new Script(seed, options.with(o -> o.observerMasters = true));
@@ -493,7 +520,9 @@ class ScenariosTest {
    * while the leader expires the session. If the bound changes, correct
    * docs/internals/decisions/certainty.md.
    */
-  @Sweep({41, 42, 43, 44, 45, 46})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {41, 42, 43, 44, 45, 46})
   void aClientOfAnIsolatedMemberIsWrongForSyncLimitAtMost(long seed) {
     Options options = options().with(copy -> copy.leaderTimeoutMs = 0);
     Script script = new Script(seed, options);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates whole ensembles: every seed that has ever failed, and some new ones. */
 class SimulationTest {
@@ -100,7 +101,9 @@ class SimulationTest {
     assertThat(verdict.transactions()).as("seed %d", seed).isPositive();
   }
 
-  @Sweep({1, 2, 3})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
   void aSeedDeterminesTheSimulation(long seed) {
     Options options = Options.of(seed, 30_000);
     StringBuilder first = new StringBuilder();

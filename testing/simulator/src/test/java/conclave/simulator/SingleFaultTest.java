@@ -161,7 +161,9 @@ class SingleFaultTest {
     assertThat(epoch()).isGreaterThan(epoch);
   }
 
-  @Sweep({1, 2, 3, 4})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
   void candidateWithoutItsQuorumPortVotesForTheOnlyOtherSurvivor(long seed) {
     start(seed, calm(3, 0));
     int leader = script.leader();
@@ -171,7 +173,9 @@ class SingleFaultTest {
     assertOthersAreServed(leader, 5_000, false);
   }
 
-  @Sweep({1, 2, 3, 4})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
   void leaderWithoutItsQuorumPortIsNotElectedForEver(long seed) {
     start(seed, calm(3, 0));
     script.now(new Fault.HandOver(2));
@@ -206,7 +210,9 @@ class SingleFaultTest {
     assertOthersAreServed(down, FAULT_MS + 1_000, false);
   }
 
-  @Sweep({1, 2, 3})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
   void slowLinksDisksAndShortPausesCauseNoElection(long seed) {
     // On average, a message takes 2.25 times the first value, and a sync 1.5 times the second.
     start(
@@ -354,7 +360,9 @@ class SingleFaultTest {
     assertOthersAreServed(-1, 500, true);
   }
 
-  @Sweep({1, 2, 3})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
   void priorityZeroLeadsOnlyIfNoOtherMemberCan(long seed) {
     script = new Script(seed, calm(3, 0).with(copy -> copy.priorities = List.of(1, 1, 0)));
     int first = script.leader();
@@ -423,7 +431,9 @@ class SingleFaultTest {
     }
   }
 
-  @Sweep({1, 2})
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
   void hostedObserverSurvivesAFrozenLeaderAndFallsSilentWhenCutOff(long seed) {
     failOnce(Failure.FREEZES, seed, calm(3, 1).with(copy -> copy.observerMasters = true), true);
     script.cutOff(3, 30_000);

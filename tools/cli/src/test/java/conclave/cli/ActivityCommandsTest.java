@@ -127,6 +127,24 @@ class ActivityCommandsTest {
     assertThat(run(0, "top --json", SUPER)).contains("/closed/hidden-name");
     assertThat(run(0, "du /closed -d 2", SUPER)).contains("/closed/hidden-name/child");
     assertThat(run(1, "du /absent")).contains("does not exist");
+
+    run(0, "delete -r /closed", SUPER);
+    assertThat(run(0, "top --json")).as("after the deletion").doesNotContain("hidden-name");
+  }
+
+  @Test
+  void limitsNameTheirClientAndAFullPortItsWayAround() throws Exception {
+    start("maxClientCnxns=2", "maxTreeBytes=20000");
+    try (RawClient first = RawClient.connect(server.port());
+        RawClient second = RawClient.connect(server.port())) {
+      second.auth("digest", "hoarder:x");
+      first.ok(create("/app", "", Acl.OPEN));
+      assertThat(second.call(create("/app/large", "x".repeat(50_000), Acl.OPEN)).error())
+          .isNotZero();
+      assertThat(run(3, "top")).contains("maxClientCnxns", "--admin-port");
+      assertThat(run(0, "top causes --admin-port " + server.server().adminPort()))
+          .contains("(user hoarder) for a limit on memory", "below /app/", "maxClientCnxns=2");
+    }
   }
 
   @Test

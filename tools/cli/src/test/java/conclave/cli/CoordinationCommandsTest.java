@@ -41,6 +41,11 @@ class CoordinationCommandsTest extends CommandsAgainstAServer {
   }
 
   @Test
+  void twoDashesMayEndThePath() {
+    assertThat(run("lock", "/locks/dashes", "--", "sh", "-c", "exit 7")).isEqualTo(7);
+  }
+
+  @Test
   void lockTimeoutIsReported() throws Exception {
     try (Held held = new Lock(client, "/locks/b").acquire().get(60, TimeUnit.SECONDS)) {
       assertThat(held.isHeld()).isTrue();

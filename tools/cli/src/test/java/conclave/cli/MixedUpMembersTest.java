@@ -27,9 +27,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members with another ensemble's files, with a copy's, or with modified ones. */
+@Tag("full")
 class MixedUpMembersTest extends ThreeMembers {
   /** Runs another ensemble into a later epoch, and returns the files of its leader. */
   private Path otherEnsemble(Path startFiles) throws IOException {

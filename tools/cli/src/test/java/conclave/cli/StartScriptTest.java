@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how bin/conclave uses its environment, with a fake JVM that prints its arguments. */
 @Timeout(300)
+@Tag("full")
 class StartScriptTest {
   private static final String JMX = "-Dcom.sun.management.jmxremote";
 

@@ -155,6 +155,17 @@ class UndoCommandTest {
   }
 
   @Test
+  void aMomentInsideARecursiveDeletionIsPointedOut() {
+    create("/r", "/r/a", "/r/b");
+    client.delete("/r/a").join();
+    client.delete("/r/b").join();
+    String moment = moment();
+    client.delete("/r").join();
+    run(0, "undo", "/r", "--to", moment, "--dry-run", SERVER.connectString());
+    assertThat(captured.err()).contains("recursive deletion");
+  }
+
+  @Test
   void changesThatTheFilesLackAreNamedAndKept(@TempDir Path folder) {
     create("/c");
     String copy = folder.resolve("copy").toString();

@@ -38,6 +38,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replies that are many times larger than the port's memory. */
 @Timeout(120)
+@Tag("full")
 class LargeRepliesTest {
   private static final EtcdOptions OPTIONS =
       new EtcdOptions(Limits.DEFAULT, 1_000_000, 100, 10, 500_000, 60_000, 600_000, 3_000);

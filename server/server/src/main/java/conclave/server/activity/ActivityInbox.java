@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jctools.queues.atomic.MpscAtomicArrayQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes what the server's threads observe, for the {@link ActivityLog}. No method waits: when the
@@ -19,6 +20,7 @@ public final class ActivityInbox {
   private final ZxidTimes proposals = new ZxidTimes();
   private final ZxidTimes syncs = new ZxidTimes();
   private final long slowNanos;
+  private volatile @Nullable Event outage;
   private volatile RequestTimes.Role role = RequestTimes.Role.STANDALONE;
 
   public ActivityInbox(int slowRequestMs) {
@@ -38,6 +40,19 @@ public final class ActivityInbox {
   /** When transactions became durable. The log thread writes it. */
   public ZxidTimes syncs() {
     return syncs;
+  }
+
+  /** This member has no leader, since the beginning of this event; null when it has one again. */
+  public void leaderless(@Nullable Event since) {
+    outage = since;
+  }
+
+  /** Returns this member's present time without a leader, or null. */
+  public @Nullable Event outage(long nowNanos) {
+    Event since = outage;
+    return since == null
+        ? null
+        : Event.lasting(since.kind(), new Span(since.time().fromNanos(), nowNanos), since.text());
   }
 
   public void roleChanged(RequestTimes.Role next) {

@@ -22,6 +22,7 @@ public record Event(
   private static final int MAX_TEXT_LENGTH = 400;
 
   public enum Kind {
+    NO_LEADER,
     ELECTION,
     SLOW_DISK,
     HUNG_DISK,

@@ -15,7 +15,7 @@ public record Origin(Api api, String address, String user, String tenant, long s
   }
 
   /** Returns the client as a log line names it. */
-  String describe() {
+  public String describe() {
     return address + (user.isEmpty() ? "" : " (user " + Names.printable(user) + ")");
   }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
 
-  Map<String, @Nullable Object> of(ActivityLog.Lists lists) {
+  Map<String, @Nullable Object> of(ActivityLog.Lists lists, Stream<Event> outage) {
     return Json.object(
         "time_ms", nowMs,
         "hidden",
@@ -47,7 +47,11 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
                 .toList(),
         "ended",
             lists.endings().stream().filter(each -> viewer.sees(each.api())).map(this::of).toList(),
-        "events", lists.events().stream().filter(this::isVisible).map(this::of).toList());
+        "events",
+            Stream.concat(outage, lists.events().stream())
+                .filter(this::isVisible)
+                .map(this::of)
+                .toList());
   }
 
   private Object of(SlowRequest request) {

@@ -10,6 +10,7 @@ import conclave.keyspace.KeyEscapes;
 import conclave.protocol.Paths;
 import conclave.server.activity.ActivityLog;
 import conclave.server.activity.Api;
+import conclave.server.activity.Event;
 import conclave.server.activity.Origin;
 import conclave.server.activity.Size;
 import conclave.server.activity.SizeQuery;
@@ -116,13 +117,13 @@ public final class ActivityPages implements AutoCloseable {
       throws BadRequest {
     ActivityJson json = new ActivityJson(viewer, System.nanoTime(), System.currentTimeMillis());
     return switch (name) {
-      case "activity" -> json.of(log.lists());
+      case "activity" -> json.of(log.lists(), outage(json));
       case "events" ->
           Json.object(
               "time_ms",
               json.nowMs(),
               "events",
-              log.events().stream()
+              Stream.concat(outage(json), log.events().stream())
                   .filter(each -> each.kind().isAboutMember())
                   .map(json::of)
                   .toList());
@@ -130,6 +131,19 @@ public final class ActivityPages implements AutoCloseable {
       case "authors" -> authors(request, json);
       default -> Diagnostics.of(view);
     };
+  }
+
+  /** An election is listed when it has ended, and as this event until then. */
+  private Stream<Event> outage(ActivityJson json) {
+    Event outage = view.metrics().activity().outage(json.nowNanos());
+    return outage == null && view.isCutOff()
+        ? Stream.of(
+            Event.at(
+                Event.Kind.NO_LEADER,
+                json.nowNanos(),
+                1,
+                "no quorum confirms this member's heartbeats"))
+        : Stream.ofNullable(outage);
   }
 
   private Map<String, @Nullable Object> sizes(Map<String, String> parameters, Viewer viewer)
@@ -148,7 +162,8 @@ public final class ActivityPages implements AutoCloseable {
       throw new BadRequest(400, "path must be the path of a znode");
     }
     if (!viewer.shown(Api.ZNODES, path).equals(path)) {
-      throw new BadRequest(403, "The ACL of an ancestor hides " + path);
+      throw new BadRequest(
+          403, "An ancestor of " + path + " is missing, or its ACL hides its children");
     }
     List<Size> found =
         prefix == null
@@ -158,6 +173,8 @@ public final class ActivityPages implements AutoCloseable {
     return Json.object(
         "serving",
         view.isServing(),
+        "history_bytes",
+        prefix == null ? 0 : access.tree().keyspace().historyBytes(),
         "sizes",
         found.stream().map(size -> ActivityJson.of(api, size)).toList());
   }

@@ -11,10 +11,20 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A server's metrics, settings and threads, for a bug report. Has no data and no secrets. */
 final class Diagnostics {
+  /**
+   * The values of other flags, such as an agent's options or a plug-in's properties, may be
+   * anything.
+   */
+  private static final Pattern KNOWN_FLAG =
+      Pattern.compile(
+          "-X(?!X:On).*|--.*|-D(java|javax|jdk|sun|com\\.sun|file|io\\.netty|slf4j|logback|jute|conclave)\\..*",
+          Pattern.DOTALL);
+
   private Diagnostics() {}
 
   static Map<String, @Nullable Object> of(ServerView view) {
@@ -24,7 +34,7 @@ final class Diagnostics {
     flatten("", view.config(), settings);
     List<String> flags =
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-            .map(flag -> Secrets.hide("", flag))
+            .map(Diagnostics::withoutSecret)
             .toList();
     return Json.object(
         "version",
@@ -39,6 +49,12 @@ final class Diagnostics {
         metrics,
         "threads",
         threads());
+  }
+
+  static String withoutSecret(String flag) {
+    return KNOWN_FLAG.matcher(flag).matches()
+        ? Secrets.hide("", flag)
+        : flag.replaceFirst("(?s)=.*", "=***");
   }
 
   /** Lists what is in effect, whether it came from a file, a variable, a flag or a default. */

@@ -23,10 +23,17 @@ record Viewer(Set<Api> apis, @Nullable List<Id> ids, SharedTree tree, AuthScheme
     return apis.contains(api);
   }
 
-  /** Whether it may see the names of a znode's children. A missing znode hides none. */
+  /** Whether it may see the names of a znode's children. A deleted znode may have hidden them. */
   boolean mayList(String path) {
-    List<Acl> acl = ids == null ? null : tree.look(state -> state.acl(path));
-    return ids == null || acl == null || AclRules.permits(acl, Acl.READ, ids, schemes);
+    List<Id> reader = ids;
+    return reader == null
+        || tree.look(
+            state -> {
+              List<Acl> acl = state.acl(path);
+              return acl == null
+                  ? !state.hasHadClosedAcls()
+                  : AclRules.permits(acl, Acl.READ, reader, schemes);
+            });
   }
 
   /** Returns a path or key up to the first name that is hidden. */

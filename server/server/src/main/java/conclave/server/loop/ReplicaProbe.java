@@ -12,32 +12,26 @@ import conclave.server.activity.Ending;
 import conclave.server.activity.Event;
 import conclave.server.activity.Names;
 import conclave.server.activity.RequestTimes;
-import conclave.server.activity.Span;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /** Reports elections, and the ends of sessions and leases. Replica only. */
 final class ReplicaProbe {
   private final ActivityInbox inbox;
   private final Clock clock;
+  private final boolean leaderServes;
 
-  /** Why this member has no leader, and since when; null while it has one. */
-  private @Nullable String cause = "this member has started";
-
-  private long sinceNanos;
-
-  ReplicaProbe(ActivityInbox inbox, Clock clock) {
+  ReplicaProbe(ActivityInbox inbox, Clock clock, boolean leaderServes) {
+    this.leaderServes = leaderServes;
     this.inbox = inbox;
     this.clock = clock;
-    this.sinceNanos = clock.nanos();
   }
 
   /** The first reason counts. The later ones are those of failed attempts. */
   void roleEnded(String why) {
-    if (cause == null) {
-      cause = why;
-      sinceNanos = clock.nanos();
+    if (inbox.outage(0) == null) {
+      inbox.leaderless(
+          Event.at(Event.Kind.NO_LEADER, clock.nanos(), 1, why.replaceFirst(", phase=\\w+", "")));
     }
   }
 
@@ -48,11 +42,16 @@ final class ReplicaProbe {
     }
     inbox.roleChanged(
         role == RoleView.Kind.LEADING ? RequestTimes.Role.LEADER : RequestTimes.Role.LEARNER);
-    if (cause != null && view.serving() != Serving.NONE) {
+    Event outage = inbox.outage(clock.nanos());
+    // With leaderServes=no, a leader never serves clients.
+    if (outage != null
+        && (view.serving() != Serving.NONE
+            || role == RoleView.Kind.LEADING && !leaderServes && view.epoch() >= 0)) {
       String text =
-          "Server %s leads epoch %s. Cause: %s".formatted(view.leader(), view.epoch(), cause);
-      inbox.happened(Event.lasting(Event.Kind.ELECTION, new Span(sinceNanos, clock.nanos()), text));
-      cause = null;
+          "Server %s leads epoch %s. Cause: %s"
+              .formatted(view.leader(), view.epoch(), outage.text());
+      inbox.happened(Event.lasting(Event.Kind.ELECTION, outage.time(), text));
+      inbox.leaderless(null);
     }
   }
 

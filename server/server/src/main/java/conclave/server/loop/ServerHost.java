@@ -10,6 +10,7 @@ import conclave.protocol.Zxid;
 import conclave.replica.Delivery;
 import conclave.replica.Host;
 import conclave.replica.Peers;
+import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.state.CommitMark;
@@ -61,7 +62,10 @@ final class ServerHost implements Host {
     this.log = log;
     this.figures = figures;
     this.ensembleFigures = new EnsembleMetrics(parts.metrics().newRecorder(), parts.clock());
-    this.probe = new ReplicaProbe(parts.metrics().activity(), parts.clock());
+    ReplicaConfig.Ensemble ensemble = parts.config().ensemble();
+    this.probe =
+        new ReplicaProbe(
+            parts.metrics().activity(), parts.clock(), ensemble == null || ensemble.leaderServes());
     this.listener = listener;
     this.diskLog = new StoredTransactions(storage, parts.snapshotSizeFactor());
   }
@@ -70,6 +74,7 @@ final class ServerHost implements Host {
   void began(RoleView role) {
     if (role.role() == RoleView.Kind.LOOKING) {
       ensembleFigures.began();
+      probe.roleEnded("this member has started");
     }
   }
 

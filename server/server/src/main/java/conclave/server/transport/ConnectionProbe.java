@@ -135,7 +135,38 @@ final class ConnectionProbe {
     } else if (txn != null && submission.outcome().error() == ErrorCode.OK) {
       hasWritten = true;
       countDeletions(txn.txn());
+    } else {
+      refused(request, submission.outcome().error());
     }
+  }
+
+  /** The leader has named the limit, but only this member knows the client. */
+  private void refused(Request request, ErrorCode error) {
+    if (error != ErrorCode.QUOTA_EXCEEDED && error != ErrorCode.BAD_ARGUMENTS) {
+      return;
+    }
+    long others = loop.refusedWrites().next();
+    if (others >= 0) {
+      String path = firstPath(request);
+      String why =
+          error == ErrorCode.QUOTA_EXCEEDED
+              ? "a quota"
+              : "a limit on memory or ephemerals, or for bad arguments";
+      String text =
+          "Refused a write of %s for %s, below %s"
+              .formatted(
+                  origin().describe(),
+                  why,
+                  path.substring(0, Math.max(0, path.lastIndexOf('/'))) + "/");
+      probe.inbox().happened(Event.at(Event.Kind.LIMIT, loop.nowNanos(), 1 + others, text));
+    }
+  }
+
+  private static String firstPath(Request request) {
+    return request.parts().stream()
+        .flatMap(part -> part instanceof Request.OfPath of ? Stream.of(pathOf(of)) : Stream.empty())
+        .findFirst()
+        .orElse("");
   }
 
   private void countDeletions(Txn txn) {
@@ -187,13 +218,6 @@ final class ConnectionProbe {
       gate = new SlowGate(1);
     }
     if (gate.pass(tookNanos, total.untilNanos()) && probe.lists(tookNanos, total.untilNanos())) {
-      String path =
-          request.parts().stream()
-              .flatMap(
-                  part ->
-                      part instanceof Request.OfPath of ? Stream.of(pathOf(of)) : Stream.empty())
-              .findFirst()
-              .orElse("");
       Span backlog = isBackedUp ? new Span(unread.fromNanos(), total.untilNanos()) : unread;
       RequestTimes times =
           new RequestTimes(
@@ -204,7 +228,7 @@ final class ConnectionProbe {
               resumedNanos,
               backlog,
               loop.leaderless());
-      probe.inbox().slowRequest(origin(), nameOf(request.op()), path, times);
+      probe.inbox().slowRequest(origin(), nameOf(request.op()), firstPath(request), times);
     }
   }
 

@@ -23,6 +23,7 @@ import conclave.server.activity.SubtreeDeletions;
 import conclave.server.admin.Counter;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
+import conclave.server.admin.LogRate;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.Summary;
 import conclave.server.config.HeapShares;
@@ -84,6 +85,7 @@ final class IoLoop extends SessionLoop {
   /** When the sessions have last waited for a leader. */
   private Span leaderless = Span.NONE;
 
+  private final LogRate refusedWrites = new LogRate(this::nowNanos);
   private boolean wasPaused;
   private long nowNanos;
   private ClientPort.@Nullable Parts server;
@@ -153,6 +155,10 @@ final class IoLoop extends SessionLoop {
 
   SubtreeDeletions deletions() {
     return deletions;
+  }
+
+  LogRate refusedWrites() {
+    return refusedWrites;
   }
 
   Span leaderless() {

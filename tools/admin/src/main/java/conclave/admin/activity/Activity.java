@@ -46,7 +46,8 @@ public record Activity(
     List<Ended> ended = Ended.in(answers);
     List<Event> events = Event.in(answers);
     Causes causes = new Causes(nowMs);
-    causes.addEvents(events);
+    causes.addSilentMembers(answers);
+    causes.addEvents(events, subtrees);
     causes.addExpiries(ended);
     causes.addGrowth(subtrees, flows);
     causes.addHotPaths(hot);

@@ -82,7 +82,7 @@ public record ActivityClient(
             REFUSED
                 + (command.startsWith("sizes") && body.text("error").contains("ACL")
                     ? body.text("error")
-                    : "this needs an administrator's login or certificate"));
+                    : "this needs an administrator's certificate or correct password"));
       }
       if (body.text("error").startsWith("Unknown command") || !body.has("command")) {
         return Answer.failed(name, "no lists: they need Conclave 0.4.0 or later");

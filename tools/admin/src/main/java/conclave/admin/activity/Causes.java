@@ -48,11 +48,35 @@ final class Causes {
     }
   }
 
-  void addEvents(List<Event> events) {
+  void addSilentMembers(List<Answer> answers) {
+    for (Answer answer : answers) {
+      String problem = answer.problem();
+      if (problem != null
+          && (problem.startsWith("unreachable") || problem.startsWith("no answer"))) {
+        String advice =
+            "It is down, frozen, full or cut off, and what its clients do is missing here.";
+        add(
+            new Cause(
+                "events",
+                "silent_member",
+                0,
+                answer.server()
+                    + " doesn't answer: "
+                    + problem.replaceFirst("^unreachable: ", "")
+                    + ".",
+                advice,
+                Api.ZNODES,
+                "",
+                null));
+      }
+    }
+  }
+
+  void addEvents(List<Event> events, List<Subtree> subtrees) {
     Set<String> elections = new HashSet<>();
     for (Event event : events) {
       boolean isDeletion = event.kind().equals("deletion");
-      String advice = advice(event);
+      String advice = isDeletion && isRestored(event, subtrees) ? null : advice(event);
       // Each member reports the same election, with a gap and a cause of its own.
       boolean isRepeated =
           event.kind().equals("election")
@@ -76,6 +100,15 @@ final class Causes {
     }
   }
 
+  private static boolean isRestored(Event deletion, List<Subtree> subtrees) {
+    return subtrees.stream()
+        .anyMatch(
+            each ->
+                each.api() == deletion.api()
+                    && each.path().equals(deletion.path())
+                    && each.count() >= deletion.count());
+  }
+
   /** Returns null for an event that is too small to matter. */
   private static @Nullable String advice(Event event) {
     return switch (event.kind()) {
@@ -84,9 +117,13 @@ final class Causes {
               ? "Check the volume of dataLogDir, and what else uses it."
               : null;
       case "hung_disk" -> "Check the volumes of dataDir and dataLogDir.";
+      case "no_leader" -> "`conclave status` has the members that are missing, and the next step.";
       case "pause" ->
-          event.longestMs() >= 500 ? "Check the heap, swap and the limits for CPU." : null;
-      case "election" -> event.isStart() ? null : "The former leader's log has its side.";
+          event.longestMs() >= Event.LONG_PAUSE_MS
+              ? "Check the heap, swap and the limits for CPU."
+              : null;
+      case "election" ->
+          event.isStart() || event.isAfterOwnPause() ? null : "The members' logs have the details.";
       case "deletion" ->
           event.count() >= 10 ? "If that was a mistake, `conclave undo` brings it back." : null;
       default -> "The member's log has the details.";
@@ -104,7 +141,10 @@ final class Causes {
                     each.lost(),
                     each.name(),
                     each.reason());
-        String advice = "Look for a pause, a crash or a network fault at the client.";
+        String advice =
+            each.fault() == Ended.Fault.CLIENT
+                ? "Look for a pause, a crash or a network fault at the client."
+                : "Look at the member that the client used. A client that lists all members moves on in time.";
         add(
             new Cause(
                 "ended",
@@ -216,10 +256,16 @@ final class Causes {
         && part.shares().get(0).bytesPerSecond() >= DOMINANT * top.bytesPerSecond();
   }
 
-  /** Slow requests are a symptom, so they come last. */
+  /**
+   * Slow requests are a symptom, so they come last. The first sessions of a server and probes don't
+   * count.
+   */
   void addSlowRequests(List<SlowRequest> all) {
     List<SlowRequest> recent =
-        all.stream().filter(each -> nowMs - each.timeMs() < RECENT_MS / 3).toList();
+        all.stream()
+            .filter(each -> nowMs - each.timeMs() < RECENT_MS / 3)
+            .filter(each -> !each.path().matches("/?|/zookeeper/.*"))
+            .toList();
     Map<String, Long> waitsMs = new TreeMap<>();
     recent.forEach(
         each -> each.waitsMs().forEach((cause, ms) -> waitsMs.merge(cause, ms, Long::sum)));
@@ -230,7 +276,7 @@ final class Causes {
         Amounts.duration(recent.stream().mapToLong(SlowRequest::durationMs).max().orElseThrow());
     String cause =
         switch (Collections.max(waitsMs.entrySet(), Map.Entry.comparingByValue()).getKey()) {
-          case "turn" -> "waited for their turn";
+          case "turn" -> "waited for their turn, or for their client's quota";
           case "leader" -> "waited for the leader";
           case "disk" -> "waited for the disk";
           case "quorum" -> "waited for the other members";

@@ -23,11 +23,18 @@ public record Ended(
     long timeMs,
     boolean isExpiry,
     boolean isLoss,
+    Fault fault,
     String reason,
     long owned,
     List<String> paths,
     @Nullable String server,
     @Nullable Client client) {
+
+  /** Where the cause of an expiry is. */
+  public enum Fault {
+    CLIENT,
+    MEMBER
+  }
 
   private record Entry(Answer answer, Item item) {
     Item contact() {
@@ -55,6 +62,7 @@ public record Ended(
   private static Ended of(Entry last) {
     Item item = last.item();
     boolean isKnown = item.has("contact");
+    String stall = isKnown && item.isTrue("expired") ? stallOfMember(last) : null;
     return new Ended(
         Api.in(item),
         item.text("id"),
@@ -62,11 +70,34 @@ public record Ended(
         item.isTrue("expired"),
         item.isTrue("expired")
             && (Api.in(item) == Api.ZNODES || last.contact().text("state").equals("silent")),
-        reason(item),
+        stall != null || !isKnown || last.contact().text("state").equals("dropped")
+            ? Fault.MEMBER
+            : Fault.CLIENT,
+        stall == null
+            ? reason(item)
+            : "expired: its member " + last.answer().server() + " " + stall,
         item.number("owned"),
         item.texts("paths"),
         isKnown ? last.answer().server() : null,
         isKnown ? Client.of(last.contact().object("client")) : null);
+  }
+
+  /** A member that didn't serve for much of the timeout has seen only a silent client. */
+  private static @Nullable String stallOfMember(Entry last) {
+    long endMs = last.answer().timeMs(last.item(), "time_ms");
+    long timeoutMs = last.item().number("timeout_ms");
+    return Event.in(last.answer()).stream()
+        .filter(
+            each ->
+                each.kind().matches("pause|election|no_leader")
+                    && each.longestMs() >= timeoutMs / 2)
+        .filter(each -> each.sinceMs() < endMs && each.timeMs() > endMs - timeoutMs)
+        .max(Comparator.comparingLong(Event::longestMs))
+        .map(
+            each ->
+                (each.kind().equals("pause") ? "had paused for " : "had no leader for ")
+                    + Amounts.duration(each.longestMs()))
+        .orElse(null);
   }
 
   private static String reason(Item item) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that has happened on a member, once or repeatedly.
  *
- * @param kind {@code election}, {@code slow_disk}, {@code hung_disk}, {@code pause}, {@code limit},
- *     {@code refusal} or {@code deletion}
+ * @param kind {@code no_leader}, {@code election}, {@code slow_disk}, {@code hung_disk}, {@code
+ *     pause}, {@code limit}, {@code refusal} or {@code deletion}
  * @param sinceMs when the first occurrence began
  * @param timeMs when the last one ended
  * @param count occurrences; for a deletion, its znodes or keys
@@ -29,14 +29,57 @@ public record Event(
     String path,
     @Nullable Client client) {
 
+  /** From this length, a pause can cost a member its leader. */
+  static final long LONG_PAUSE_MS = 500;
+
+  private static final String OWN_PAUSE = "Cause: this member had paused.";
   private static final String START = " Cause: this member has started";
 
   /** Returns the events of all members, the newest first. */
   public static List<Event> in(List<Answer> answers) {
     return answers.stream()
-        .flatMap(answer -> answer.body().objects("events").stream().map(item -> of(answer, item)))
+        .flatMap(answer -> in(answer).stream())
         .sorted(Comparator.comparingLong(Event::timeMs).reversed())
         .toList();
+  }
+
+  /** Returns the events of one member. */
+  static List<Event> in(Answer answer) {
+    List<Event> events =
+        answer.body().objects("events").stream().map(item -> of(answer, item)).toList();
+    return events.stream()
+        .map(each -> each.followsPauseAmong(events) ? each.causedByPause() : each)
+        .toList();
+  }
+
+  /** A member that has paused finds its leader silent, although the leader never was. */
+  private boolean followsPauseAmong(List<Event> events) {
+    return kind.equals("election")
+        && !isStart()
+        && events.stream()
+            .anyMatch(
+                each ->
+                    each.kind.equals("pause")
+                        && each.longestMs >= LONG_PAUSE_MS
+                        && Math.abs(each.timeMs - sinceMs) < LONG_PAUSE_MS);
+  }
+
+  private Event causedByPause() {
+    return new Event(
+        server,
+        kind,
+        sinceMs,
+        timeMs,
+        count,
+        longestMs,
+        text.replaceFirst("Cause: .*", OWN_PAUSE),
+        api,
+        path,
+        client);
+  }
+
+  boolean isAfterOwnPause() {
+    return kind.equals("election") && text.endsWith(OWN_PAUSE);
   }
 
   private static Event of(Answer answer, Item item) {
@@ -63,6 +106,12 @@ public record Event(
           text.endsWith(START)
               ? "Started, and joined after " + longest + ". " + text.replace(START, "")
               : "No leader for " + longest + ". " + text + ".";
+      case "no_leader" ->
+          "It has no quorum now"
+              + (item.number("longest_ms") == 0 ? "" : ", for " + longest)
+              + ". Cause: "
+              + text
+              + ".";
       case "slow_disk" ->
           (count == 1 ? "A sync of the log took " : times + " slow syncs of the log took up to ")
               + longest

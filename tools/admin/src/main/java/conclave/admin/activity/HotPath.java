@@ -33,6 +33,9 @@ public record HotPath(
   /** A prefix isn't listed if one path or prefix in it has this much of its traffic. */
   private static final double DOMINANT = 0.9;
 
+  /** A path with less than one request a second isn't listed with so little of its prefix. */
+  private static final double NEGLIGIBLE = 0.05;
+
   /** What the list can be sorted by. */
   public enum Measure {
     LOAD(HotPath::cost),
@@ -125,6 +128,10 @@ public record HotPath(
           HotPath parent = all.get(place.parent());
           if (parent != null && hot.cost() >= DOMINANT * parent.cost()) {
             listed.remove(place.parent());
+          } else if (parent != null
+              && hot.reads() + hot.writes() + hot.events() < 1
+              && hot.cost() < NEGLIGIBLE * parent.cost()) {
+            listed.remove(place);
           }
         });
     return Measure.LOAD.rank(

@@ -27,7 +27,7 @@ public record Item(Map<?, ?> members) {
     return members.get(name) instanceof Number number ? number.doubleValue() : 0;
   }
 
-  long number(String name) {
+  public long number(String name) {
     return members.get(name) instanceof Number number ? number.longValue() : 0;
   }
 

@@ -156,7 +156,13 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    * @return empty if the server has no such port that can be reached, or is older than 0.4.0
    */
   public Optional<HttpEndpoint> activityPort(HostPort server, int timeoutMs) throws IOException {
-    Announcement announced = Announcement.parse(server, ask(server, "ensm", timeoutMs));
+    String answer = ask(server, "ensm", timeoutMs);
+    // ZooKeeper closes the connection only for a word that it doesn't know.
+    if (answer.isEmpty() && ask(server, "srvr", timeoutMs).isEmpty()) {
+      throw new IOException(
+          "it closes connections without an answer. If maxClientCnxns is reached, name its AdminServer with --admin-port; if it expects TLS, use --cacert or --profile");
+    }
+    Announcement announced = Announcement.parse(server, answer);
     return Optional.ofNullable(announced.ownCommands(options.tls() != null))
         .or(() -> Optional.ofNullable(announced.adminServer()))
         .map(url -> withLogin(endpoint(url)));

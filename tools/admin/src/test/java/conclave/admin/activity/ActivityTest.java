@@ -38,7 +38,7 @@ class ActivityTest {
         .containsExactly("/app/x 3000.0");
     assertThat(activity.causes())
         .extracting(Cause::text)
-        .containsExactly("::1: getData of /app/x, 3,000 a second, 0 B each.");
+        .endsWith("::1: getData of /app/x, 3,000 a second, 0 B each.");
     assertThat(activity.gaps()).containsExactly("c: unreachable.");
   }
 
@@ -69,6 +69,21 @@ class ActivityTest {
     assertThat(activity.causes().get(0).text())
         .startsWith(
             "h:2 lost /lock and 1 more, because session 0x1 expired: its client was connected");
+  }
+
+  @Test
+  void memberThatHasPausedBlamesNeitherItsClientNorItsLeader() {
+    String lists =
+"""
+'ended':[{'id':'0x1','time_ms':9995000,'expired':true,'timeout_ms':6000,'owned':1,'paths':['/lock'],'contact':{'state':'silent','client':{'address':'h:1'}}}],
+'events':[{'kind':'pause','count':1,'since_ms':9988000,'time_ms':9999000,'longest_ms':11000},
+{'kind':'election','since_ms':9999005,'time_ms':9999070,'text':'Server 2 leads epoch 1. Cause: the leader was silent'}]""";
+    Activity activity = of(answer("a", NOW_MS, lists));
+    assertThat(activity.causes()).extracting(Cause::kind).containsExactly("pause", "expiry");
+    assertThat(activity.causes().get(1).text())
+        .endsWith("expired: its member a had paused for 11 s.");
+    assertThat(activity.causes().get(1).advice()).startsWith("Look at the member");
+    assertThat(activity.events().get(0).text()).endsWith("Cause: this member had paused.");
   }
 
   @Test

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  */
 record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
 
+  private static final int PATH_COLUMNS = 70;
+
   /** The lists, in their order. */
   enum Section {
     CAUSES,
@@ -81,7 +83,7 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
           rate(hot.writes()),
           rate(hot.events()),
           Sizes.text(Math.round(hot.bytes())),
-          hot.name() + mark(hot.api()),
+          narrow(hot.name()) + mark(hot.api()),
           top.client().name() + " " + top.operation());
     }
     return table;
@@ -109,7 +111,7 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
           table,
           Amounts.number((double) each.count()),
           Sizes.text(each.bytes()),
-          each.api().shown(each.path()) + (each.path().isEmpty() ? "" : mark(each.api())),
+          narrow(each.api().shown(each.path())) + (each.path().isEmpty() ? "" : mark(each.api())),
           changes);
     }
     return table;
@@ -159,6 +161,15 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
 
   private <T> List<T> first(List<T> all) {
     return all.subList(0, Math.min(rows, all.size()));
+  }
+
+  /** One long path would widen every row. JSON has it in full. */
+  private static String narrow(String path) {
+    int[] all = path.codePoints().toArray();
+    int half = PATH_COLUMNS / 2;
+    return all.length <= PATH_COLUMNS
+        ? path
+        : new String(all, 0, half) + "…" + new String(all, all.length - half, half);
   }
 
   private static String mark(Api api) {

@@ -48,6 +48,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class DuCommand implements Callable<Integer> {
   private static final int MAX_DEPTH = 100;
+  private static final int NOTABLE_HISTORY_BYTES = 1 << 20;
   private static final int MAX_ROWS = 10_000;
 
   @Parameters(arity = "0..1", paramLabel = "PATH", description = "The znode or prefix.")
@@ -97,7 +98,9 @@ public final class DuCommand implements Callable<Integer> {
     List<List<Subtree>> lists =
         answers.stream().map(Subtree::in).filter(each -> !each.isEmpty()).toList();
     if (lists.isEmpty()) {
-      throw new CommandFailure(ExitCode.REFUSED, "The znode " + znode(chroot) + " does not exist.");
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "The znode " + znode(chroot) + " does not exist. For etcd's keys, add --prefix.");
     }
     print(lists.stream().filter(each -> isPrefix || each.get(0).count() > 0).toList(), chroot);
     answers.stream()
@@ -116,6 +119,12 @@ public final class DuCommand implements Callable<Integer> {
   private static @Nullable String remark(Answer answer) {
     if (answer.problem() != null) {
       return "A part is left out. " + answer.server() + ": " + answer.problem() + ".";
+    }
+    long historyBytes = answer.body().number("history_bytes");
+    if (answer.body().text("serving").equals("true") && historyBytes >= NOTABLE_HISTORY_BYTES) {
+      return "The history of all keys takes another "
+          + Sizes.text(historyBytes)
+          + ", until it is compacted.";
     }
     return answer.body().text("serving").equals("true")
         ? null

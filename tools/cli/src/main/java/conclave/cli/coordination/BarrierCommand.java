@@ -64,6 +64,11 @@ public final class BarrierCommand extends GuardedCommand {
   List<String> command = new ArrayList<>();
 
   @Override
+  List<String> command() {
+    return command;
+  }
+
+  @Override
   int run(ConclaveClient client) throws CommandFailure, InterruptedException {
     DoubleBarrier barrier = new DoubleBarrier(client, path, members);
     Duration patience = patience();

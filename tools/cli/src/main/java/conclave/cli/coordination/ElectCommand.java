@@ -88,6 +88,11 @@ public final class ElectCommand extends GuardedCommand {
   List<String> command = new ArrayList<>();
 
   @Override
+  List<String> command() {
+    return command;
+  }
+
+  @Override
   int run(ConclaveClient client) throws CommandFailure, InterruptedException {
     if (show) {
       return show(client, json);

@@ -81,6 +81,10 @@ abstract class GuardedCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
+    // Options end at the path, so the parser leaves a "--" behind it in the command.
+    if (!command().isEmpty() && command().get(0).equals("--")) {
+      command().remove(0);
+    }
     String problem = Paths.problem(path);
     if (problem != null) {
       throw new CommandFailure(ExitCode.USAGE, "\"" + path + "\": " + problem + ".");
@@ -158,6 +162,9 @@ abstract class GuardedCommand implements Callable<Integer> {
           ExitCode.USAGE, "Missing required parameter: COMMAND. See \"" + name() + " --help\".");
     }
   }
+
+  /** The words after the path; mutable. */
+  abstract List<String> command();
 
   /** Runs the command and returns the exit code. */
   abstract int run(ConclaveClient client) throws CommandFailure, InterruptedException;

@@ -97,6 +97,11 @@ public final class LockCommand extends GuardedCommand {
   List<String> command = new ArrayList<>();
 
   @Override
+  List<String> command() {
+    return command;
+  }
+
+  @Override
   @Nullable Duration patience() {
     return nonblock ? Duration.ZERO : super.patience();
   }

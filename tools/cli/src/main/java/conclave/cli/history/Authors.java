@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Asks the running members for the clients behind changes. */
@@ -55,11 +56,17 @@ final class Authors {
   /** Returns a line for each known client, and says where to find the others. */
   List<String> legend() {
     List<String> lines = new ArrayList<>();
+    Map<String, List<Long>> byClient = new LinkedHashMap<>();
     known.forEach(
         (id, client) ->
-            lines.add(
-                (isForKeys ? "The deletion 0x%x came from %s." : "Session 0x%x is %s.")
-                    .formatted(id, client.name())));
+            byClient.computeIfAbsent(client.name(), first -> new ArrayList<>()).add(id));
+    byClient.forEach(
+        (client, ids) -> {
+          String all =
+              ids.stream().map(id -> "0x" + Long.toHexString(id)).collect(Collectors.joining(", "));
+          lines.add(
+              (isForKeys ? "Deleted by %2$s: %1$s." : "Session %s is %s.").formatted(all, client));
+        });
     if (members == null && !isForKeys) {
       lines.add(
           "For a session's user and address, add --server, or see its server's audit log (audit.enable).");

@@ -125,6 +125,10 @@ public final class MemberProcess {
     }
     List<String> given = new ArrayList<>(flags("SERVER_JVMFLAGS"));
     given.addAll(flags("JVMFLAGS"));
+    // As in the start script, a flag takes precedence.
+    flags("ZK_SERVER_HEAP").stream()
+        .filter(mb -> mb.matches("\\d+"))
+        .forEach(mb -> given.add(0, "-Xmx" + mb + "m"));
     command.addAll(defaults(given));
     command.addAll(ownFlags);
     command.addAll(given);

@@ -9,6 +9,8 @@ const KINDS = {
   growth: ["Growth", "warning"],
   expiry: ["Expired", "warning"],
   slow_requests: ["Slow requests"],
+  no_leader: ["No quorum", "critical"],
+  silent_member: ["No answer", "warning"],
   election: ["Election", "warning"],
   slow_disk: ["Slow disk", "warning"],
   hung_disk: ["Hung disk", "critical"],
