@@ -53,6 +53,10 @@ class EveryCommandTest {
       Map.ofEntries(
           entry("status", () -> says(0, "2 of 3 voters are up")),
           entry("health", () -> says(1, ensemble.address(3) + ": ready")),
+          entry("top", () -> says(0, "CN=operator", "--json")),
+          entry("du", () -> says(0, znode(), "/", "-n", 500)),
+          entry("report", () -> says(0, "report.zip", dir.resolve("report.zip"))),
+          entry("history", this::history),
           entry("console", this::console),
           entry("member list", () -> says(0, "leader")),
           entry("member lead", () -> says(0, "Server 2 is the leader.", 2)),
@@ -310,5 +314,12 @@ class EveryCommandTest {
         "the files have the deletion", () -> Main.execute("get", "--from", files, path) == 1);
     run(0, "undo", path, "--from", files, "--to", zxid, "--yes");
     assertThat(run(0, "get", path)).contains("value");
+  }
+
+  private void history() throws Exception {
+    String path = znode();
+    String files = ensemble.dataDir(2).toString();
+    Await.until("the files have it", () -> Main.execute("get", "--from", files, path) == 0);
+    says(0, "CN=operator", path, "--from", files);
   }
 }

@@ -62,6 +62,10 @@ record Answer(Map<?, ?> fields) {
     return Objects.toString(fields.get(name), "");
   }
 
+  byte[] bytes(String name) {
+    return Base64.getDecoder().decode(text(name));
+  }
+
   /** Cluster ids are unsigned, and lease ids signed. */
   long number(String name) {
     return has(name) ? new BigInteger(text(name)).longValue() : 0;
@@ -98,8 +102,8 @@ record Answer(Map<?, ?> fields) {
 
   KeyValue toKeyValue() {
     return new KeyValue(
-        Base64.getDecoder().decode(text("key")),
-        Base64.getDecoder().decode(text("value")),
+        bytes("key"),
+        bytes("value"),
         number("create_revision"),
         number("mod_revision"),
         number("version"),

@@ -6,6 +6,7 @@ import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyException;
 import conclave.admin.keys.KeyLogin;
 import conclave.admin.keys.KeyPorts;
+import conclave.admin.keys.KeyUsers;
 import conclave.console.access.Credentials;
 import conclave.console.access.Credentials.Account;
 import conclave.console.access.GuardedClient;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Gateway {
   private final @Nullable KeyPorts ports;
-  private final @Nullable Grants grants;
+
   private final Visitors visitors;
   private final boolean hasTls;
 
@@ -38,7 +39,7 @@ public final class Gateway {
         etcd == null
             ? null
             : new KeyPorts(etcd.with(options -> options.withRequestTimeoutMs(Limits.REQUEST_MS)));
-    this.grants = etcd == null ? null : new Grants(etcd);
+
     this.visitors = visitors;
     this.hasTls = etcd != null && etcd.options().tls() != null;
   }
@@ -67,10 +68,11 @@ public final class Gateway {
       return ReadableKeys.of(List.of(range));
     } catch (KeyException e) {
       Account account = visitors.credentials(call).in(Credentials.Scheme.ETCD);
-      if (e.kind() != KeyException.Kind.FORBIDDEN || account == null || grants == null) {
+      if (e.kind() != KeyException.Kind.FORBIDDEN || account == null) {
         throw e;
       }
-      List<KeyRange> parts = grants.of(account).within(range);
+      List<KeyRange> parts =
+          ReadableKeys.of(new KeyUsers(keys).readableRanges(account.user())).within(range);
       if (parts.isEmpty()) {
         throw e;
       }
