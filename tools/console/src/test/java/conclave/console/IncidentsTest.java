@@ -129,7 +129,7 @@ class IncidentsTest {
         });
     Files.delete(slow);
     follow("slow syncs of the log")
-        .sees("On " + follower.connectString(), "Check the volume")
+        .sees("What happened", "Slow disk", follower.connectString())
         .inspect("traffic-events");
     browser.click("Slow requests").sees("Slow requests").inspect("traffic-slow");
     assertThat(ensemble.api.get("overview").column("events", "kind"))

@@ -33,16 +33,25 @@ async function load(signal, previous) {
 
 export function Overview() {
   const loaded = useLoad([], load, { everyMs: 1000 });
+  const hasQuorum = loaded.data?.status.quorum;
+  // Unlike the rest of the page, these lists need an administrator, and so a session.
+  /** @type {Loaded<Api["Activity"] | undefined>} */
+  const activity = useLoad(
+    [hasQuorum],
+    async (signal) => (hasQuorum ? get("activity", {}, signal) : undefined),
+    { everyMs: 5000 },
+  );
+  const limits = activity.data?.events.filter(({ kind }) => kind === "limit") ?? [];
   return whenLoaded(
     loaded,
     (sample) => [
       verdict(sample, Boolean(loaded.error)),
       sample.status.next_step && notice("warning", "Next step", withCode(sample.status.next_step)),
-      sample.status.quorum && html`<${Causes} />`,
+      html`<${Causes} activity=${activity} />`,
       // Without a quorum, the members' last zxids matter more than the charts.
       ...(sample.status.quorum
-        ? [charts(sample), members(sample)]
-        : [members(sample), charts(sample)]),
+        ? [charts(sample, limits), members(sample)]
+        : [members(sample), charts(sample, limits)]),
       sample.events.length > 0
         ? events(sample.events)
         : sample.elections.length > 0 && elections(sample.elections),

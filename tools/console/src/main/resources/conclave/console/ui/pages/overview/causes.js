@@ -1,16 +1,14 @@
 import { useContext } from "preact/hooks";
-import { get, hasCode } from "../../lib/api.js";
+import { hasCode } from "../../lib/api.js";
 import { html } from "../../lib/html.js";
-import { App, useLoad } from "../../lib/load.js";
+import { App } from "../../lib/load.js";
 import { link } from "../../lib/route.js";
 import { historyOf, kindBadge } from "../../parts/activity.js";
 import { Card, time } from "../../parts/basics.js";
 
-/** What stands out in the members' lists. It needs an administrator, unlike the rest of the page. */
-export function Causes() {
+/** @param {{activity: Loaded<Api["Activity"]>}} props */
+export function Causes({ activity: { data, error } }) {
   const { logIn } = useContext(App);
-  /** @type {Loaded<Api["Activity"]>} */
-  const { data, error } = useLoad([], (signal) => get("activity", {}, signal), { everyMs: 5000 });
   if (hasCode(error, "forbidden", "unauthenticated")) {
     return html`<p class="row muted">
       Administrators also see which clients and paths cause trouble.<button onClick=${logIn}>

@@ -49,8 +49,11 @@ const CHARTS = [
   { sources: [["Memory for data", "dataBytes"]], format: size, total: Math.max },
 ];
 
-/** @param {Omit<Api["Overview"], "status"> & {status: Status}} sample */
-export function charts({ points, status, events }) {
+/**
+ * @param {Omit<Api["Overview"], "status"> & {status: Status}} sample
+ * @param {Api["ServerEvent"][]} limits further events to mark
+ */
+export function charts({ points, status, events }, limits) {
   if (points.every((point) => point.members.length === 0)) {
     return (
       status.quorum &&
@@ -62,7 +65,10 @@ export function charts({ points, status, events }) {
     );
   }
   const timesMs = points.map((point) => point.timeMs);
-  const marks = events.map((event) => ({ ...event, text: `${event.server}: ${event.text}` }));
+  const marks = [...events, ...limits].map((event) => ({
+    ...event,
+    text: `${event.server}: ${event.text}`,
+  }));
   /** @param {Figure} figure */
   const has = (figure) => points.some(({ members }) => members.some((one) => one[figure] !== null));
   const shown = CHARTS.filter(
