@@ -69,8 +69,12 @@ final class AdminServerTest extends OneServer {
     }
     HttpResponse<String> listing = get("/commands");
     assertThat(listing.statusCode()).isEqualTo(200);
-    // Only Conclave has it.
-    assertThat(listing.body().replace(link("tenants"), "")).isEqualTo(expected.toString());
+    String shared = listing.body();
+    for (String onlyConclaves :
+        List.of("activity", "authors", "diagnostics", "events", "sizes", "tenants")) {
+      shared = shared.replace(link(onlyConclaves), "");
+    }
+    assertThat(shared).isEqualTo(expected.toString());
     assertThat(get("/commands/").body()).isEqualTo(listing.body());
   }
 
