@@ -42,6 +42,9 @@ components() {
   done
 }
 
+mapfile -t linked < <(for record in "$root"/var/lib/dpkg/status.d/*; do linked_sources "$record"; done | cut -d' ' -f1)
+[ ${#linked[@]} -eq 0 ] || bash "$(dirname "$0")/linked-licenses.sh" "$root/usr/share/doc/linked" "${linked[@]}"
+
 components | sed -i '/^  "components" : \[$/r /dev/stdin' "$home/sbom.cdx.json"
 if ! grep -q '"name": "openjdk"' "$home/sbom.cdx.json"; then
   echo "$home/sbom.cdx.json has no list of components to add to." >&2
@@ -55,6 +58,7 @@ fi
   echo
   echo "The image has files of these packages of $system $release. Their licences are in"
   echo "/usr/share/doc/PACKAGE/copyright. \"apt-get source PACKAGE=VERSION\" downloads their sources."
+  [ ${#linked[@]} -eq 0 ] || echo "What they are built with has its licence in /usr/share/doc/linked/NAME/copyright."
   echo
   for record in "$root"/var/lib/dpkg/status.d/*; do
     echo "  ${record##*/} $(field "$record" Version)"

@@ -41,6 +41,8 @@ class EtcdImageTest {
   @Test
   void theImageHasTheLicencesOfItsContents() throws Exception {
     LicensesTest.checkImage(BuiltImage.forEtcd(), "etcd-client", "libc6");
+    assertThat(BuiltImage.forEtcd().root().resolve("usr/share/doc/linked"))
+        .isDirectoryContaining("glob:**/golang-google-grpc");
   }
 
   @Test

@@ -117,6 +117,9 @@ class LicensesTest {
         .contains(packages);
     for (String name : packages) {
       assertThat(root.resolve("usr/share/doc/" + name + "/copyright")).isNotEmptyFile();
+      for (String linked : Sbom.in(home).inside(name).values("name")) {
+        assertThat(root.resolve("usr/share/doc/linked/" + linked + "/copyright")).isNotEmptyFile();
+      }
     }
     assertThat(root.resolve("opt/java/legal/java.base/ASSEMBLY_EXCEPTION")).isNotEmptyFile();
     assertThat(root.resolve("usr/share/common-licenses/GPL-2")).isNotEmptyFile();
