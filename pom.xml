@@ -91,7 +91,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>3.29.0</jline.version>
+    <jline.version>4.6.0</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
     <snappy.version>1.1.10.12</snappy.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>

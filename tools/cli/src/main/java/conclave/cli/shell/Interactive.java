@@ -33,7 +33,9 @@ final class Interactive {
 
   static int run(Commands commands, Target target, Format format, boolean debug)
       throws IOException {
-    try (Terminal terminal = TerminalBuilder.builder().system(true).nativeSignals(true).build()) {
+    // JLine would ask the terminal about grapheme clusters, and could discard keys typed meanwhile.
+    TerminalBuilder builder = TerminalBuilder.builder().graphemeCluster(false);
+    try (Terminal terminal = builder.system(true).nativeSignals(true).build()) {
       Style style = Style.of(true, System.getenv("NO_COLOR"), terminal.getType());
       TerminalConsole console = new TerminalConsole(terminal, style);
       try (Shell shell = new Shell(console, target, commands, format, debug)) {

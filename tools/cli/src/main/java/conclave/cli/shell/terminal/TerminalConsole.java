@@ -34,7 +34,7 @@ public final class TerminalConsole implements Console {
   private volatile @Nullable LineReader reader;
 
   /** The size at the start of the command. It is cached, because reading it starts a process. */
-  private Size size = new Size();
+  private Size size = Size.of(0, 0);
 
   /** The number of lines printed since the start of the result or the last page. */
   private int lines;
