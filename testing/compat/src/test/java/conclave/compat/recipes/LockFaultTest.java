@@ -125,6 +125,11 @@ final class LockFaultTest extends FaultTest {
     until(() -> resource.visits().size() >= rounds / 2);
     actors.get(0).kill();
     expire(actors.get(0));
+    // The deadline applies to each step, so it doesn't depend on the number of rounds.
+    for (int visits = rounds; visits <= 3 * rounds; visits += 20) {
+      int expected = visits;
+      until(() -> resource.visits().size() >= expected);
+    }
     for (ActorProcess actor : actors.subList(1, 4)) {
       assertThat(actor.await("looped")).isEqualTo("0");
     }
