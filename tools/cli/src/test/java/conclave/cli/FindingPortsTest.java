@@ -8,14 +8,18 @@ import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.harness.Await;
 import conclave.harness.ClosedPort;
+import conclave.testkit.Relay;
 import conclave.testkit.TestEnsemble;
 import conclave.testkit.TestServer;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -82,6 +86,26 @@ class FindingPortsTest {
       assertThat(Target.of(server.connectString()).withEtcd(List.of(elsewhere)).etcdPorts())
           .map(HttpEndpoint::url)
           .containsExactly(elsewhere);
+    }
+  }
+
+  /** A server that has just started on a busy machine needs seconds for its first request. */
+  @Test
+  @Tag("full")
+  void anAnnouncedPortHasTheTimeOfARequestToAnswer() {
+    AtomicInteger etcdPort = new AtomicInteger();
+    try (Relay slow = Relay.to(etcdPort::get);
+        TestServer server =
+            TestServer.start(
+                WITH_ETCD[0],
+                WITH_ETCD[1],
+                "etcdAdvertisedClientUrl=http://" + slow.connectString())) {
+      etcdPort.set(server.server().etcdClientPort());
+      slow.lag(Duration.ofMillis(1_600));
+
+      assertThat(Target.of(server.connectString()).etcdPorts())
+          .map(port -> port.url().getAuthority())
+          .containsExactly(slow.connectString());
     }
   }
 }

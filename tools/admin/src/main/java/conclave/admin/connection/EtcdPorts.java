@@ -61,7 +61,7 @@ final class EtcdPorts {
     Optional<Contact> contact =
         target.etcd().isEmpty()
             ? Queries.first(entries, this::contactEntry)
-            : Queries.first(named, url -> contact(target.endpoint(url)))
+            : Queries.first(named, url -> contact(target.endpoint(url), timeoutMs))
                 .or(() -> Queries.first(entries, this::contactEntry).filter(this::hasNamedHost));
     if (contact.isEmpty()) {
       if (target.etcd().isEmpty() && !obstacles.isEmpty()) {
@@ -148,15 +148,17 @@ final class EtcdPorts {
         return Optional.empty();
       }
     }
-    return contact(target.endpoint(url(entry)));
+    return contact(target.endpoint(url(entry)), timeoutMs);
   }
 
+  /** The server has just answered, so it gets the time of a request: it may be cold or busy. */
   private Optional<Contact> contactAnnounced(Announcement said) {
+    int waitMs = (int) Math.min(Integer.MAX_VALUE, target.options().requestTimeoutMs());
     Optional<Contact> contact =
         Queries.first(
             said.etcdCandidates(),
             url ->
-                contact(target.endpoint(url))
+                contact(target.endpoint(url), waitMs)
                     .filter(found -> said.etcdClusterId().equals(found.clusterId())));
     if (contact.isEmpty()) {
       obstacles.add(said.reached() + obstacle(said));
@@ -176,23 +178,23 @@ final class EtcdPorts {
   }
 
   private void requireCluster(HttpEndpoint port, @Nullable String clusterId) throws IOException {
-    if (clusterId == null || !clusterId.equals(listMembers(port).clusterId())) {
+    if (clusterId == null || !clusterId.equals(listMembers(port, timeoutMs).clusterId())) {
       throw new IOException("it belongs to another cluster");
     }
   }
 
-  private Optional<Contact> contact(HttpEndpoint port) {
+  private Optional<Contact> contact(HttpEndpoint port, int waitMs) {
     try {
-      return Optional.of(listMembers(port));
+      return Optional.of(listMembers(port, waitMs));
     } catch (IOException unreachable) {
       return Optional.empty();
     }
   }
 
   /** A server of etcd may refuse the list without a login. Its port is still usable. */
-  private Contact listMembers(HttpEndpoint port) throws IOException {
+  private Contact listMembers(HttpEndpoint port, int waitMs) throws IOException {
     try (HttpEndpoint.Response response =
-        port.post("/v3/cluster/member/list", Map.of(), "{}".getBytes(UTF_8), timeoutMs)) {
+        port.post("/v3/cluster/member/list", Map.of(), "{}".getBytes(UTF_8), waitMs)) {
       Map<?, ?> answer = response.json();
       List<URI> urls = new ArrayList<>();
       for (Object member : list(answer, "members")) {
