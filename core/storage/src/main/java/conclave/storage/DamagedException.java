@@ -10,6 +10,9 @@ import java.nio.file.Path;
 public final class DamagedException extends StorageException {
   private static final long serialVersionUID = 1L;
 
+  private static final String STANDALONE_ADVICE =
+      ". Restore them. To start anyway and LOSE the writes after ";
+
   private final Path path;
   private final long offset;
   private final long missingAfter;
@@ -62,11 +65,18 @@ public final class DamagedException extends StorageException {
             + Zxid.hex(lastZxid)
             + ", but writes up to "
             + Zxid.hex(markZxid)
-            + " were acknowledged. Log files are missing or truncated. Restore them. To start anyway"
-            + " and LOSE the writes after "
+            + " were acknowledged. Log files are missing or truncated"
+            + STANDALONE_ADVICE
             + Zxid.hex(lastZxid)
             + ", delete "
             + options.markFile());
+  }
+
+  /** The message without the advice for a standalone server: a member starts without a vote. */
+  public String messageForMember() {
+    String message = String.valueOf(getMessage());
+    int advice = message.indexOf(STANDALONE_ADVICE);
+    return advice < 0 ? message : message.substring(0, advice);
   }
 
   /** The same damage, with more sentences at the end of the message. */

@@ -87,21 +87,39 @@ final class WipedServersTest {
     }
   }
 
+  /**
+   * ZooKeeper continues without the acknowledged writes in the logs. A majority of Conclave's
+   * members waits for {@code conclave recover}; {@code RecoverCommandTest} runs that.
+   */
   @ParameterizedTest
   @MethodSource("mixes")
-  void ensembleStartsFromSnapshotsWithoutLogs(Mix mix) throws IOException {
+  void onlyZooKeeperStartsFromSnapshotsWithoutLogs(Mix mix) throws IOException {
     try (Ensemble ensemble = Ensemble.start(mix, Ensemble.spec())) {
       create(ensemble, 1, "/1");
       restart(ensemble);
-      restart(ensemble);
+      create(ensemble, 1, "/2");
+      for (int sid : ensemble.sids()) {
+        assertThat(exists(ensemble, sid, "/2")).isTrue();
+      }
       stopAll(ensemble);
       for (int sid : ensemble.sids()) {
         delete(ensemble, sid, "log");
+        ensemble.server(sid).launch();
       }
-      ensemble.restoreAll();
-      create(ensemble, 1, "/2");
-      restart(ensemble);
-      assertThat(exists(ensemble, 1, "/2")).isTrue();
+
+      if (mix.kind(1).isApache()) {
+        ensemble.awaitServing();
+        assertThat(exists(ensemble, 1, "/2")).isFalse();
+      } else {
+        Awaitility.await()
+            .atMost(Ensemble.LIMIT)
+            .until(
+                () -> ensemble.server(1).log().contains("To continue with the data that is left"));
+        assertThat(ensemble.sids()).noneMatch(ensemble::serves);
+        assertThat(ensemble.server(1).log())
+            .contains("Log files are missing or truncated")
+            .doesNotContain("To start anyway");
+      }
     }
   }
 }

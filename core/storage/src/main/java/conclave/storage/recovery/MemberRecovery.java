@@ -193,7 +193,7 @@ final class MemberRecovery {
       try {
         return attempt.get();
       } catch (DamagedException e) {
-        String why = String.valueOf(e.getMessage());
+        String why = e.messageForMember();
         boolean isExcused = copy.explains(e);
         if (isExcused) {
           warnings.add(LiveCopy.warning(e));

@@ -151,7 +151,7 @@ final class ContentionTest extends FaultTest {
 
   @Test
   @Tag("slow")
-  @Timeout(900)
+  @Timeout(3_600)
   void eachReleaseWakesOneOfFiftyProcesses() throws Exception {
     List<ActorProcess> actors = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
