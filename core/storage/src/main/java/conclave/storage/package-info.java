@@ -7,7 +7,8 @@
  * snapshot} and {@code marks}.
  *
  * <p>The formats are ZooKeeper's: see {@link conclave.storage.log.LogFormat} and {@link
- * conclave.storage.snapshot.SnapshotFormat}. A server's directories contain:
+ * conclave.storage.snapshot.SnapshotFormat}. docs/reference/files.md lists all files of a server.
+ * The main ones are:
  *
  * <pre>
  * dataLogDir/version-2/log.&lt;first zxid, hex&gt;     entries, then zeros

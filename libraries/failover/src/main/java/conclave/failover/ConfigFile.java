@@ -22,7 +22,7 @@ import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Reads a {@link FailoverConfig} from a YAML file. docs/operate/failover.md shows one with all
+ * Reads a {@link FailoverConfig} from a YAML file. docs/operate/failover/configuration.md has all
  * keys.
  */
 public final class ConfigFile {

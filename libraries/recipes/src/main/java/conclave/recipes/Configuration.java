@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed settings that several processes share. Values are validated before they are written, every
- * revision is kept, and changes are reported to listeners.
+ * Typed settings that several processes share. Values are validated before they are written, the
+ * latest revisions are kept, and changes are reported to listeners.
  *
  * <p><b>Guarantee.</b> A change is applied exactly once together with its entry in the history, or
  * not at all, even if connections or sessions are lost. The future fails if the value is not

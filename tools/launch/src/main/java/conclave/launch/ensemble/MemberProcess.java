@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -123,18 +124,24 @@ public final class MemberProcess {
         command.add(flag);
       }
     }
-    List<String> given = new ArrayList<>(flags("SERVER_JVMFLAGS"));
-    given.addAll(flags("JVMFLAGS"));
-    // As in the start script, a flag takes precedence.
-    flags("ZK_SERVER_HEAP").stream()
-        .filter(mb -> mb.matches("\\d+"))
-        .forEach(mb -> given.add(0, "-Xmx" + mb + "m"));
+    List<String> given = given(System.getenv());
     command.addAll(defaults(given));
     command.addAll(ownFlags);
     command.addAll(given);
     command.addAll(List.of("-cp", classPath()));
     command.addAll(List.of(mainClass, "server", member.config().toString()));
     return command;
+  }
+
+  /** Returns the operator's flags. As in the start script, later ones take precedence. */
+  static List<String> given(Map<String, String> environment) {
+    List<String> given = new ArrayList<>();
+    flags(environment.get("ZK_SERVER_HEAP")).stream()
+        .filter(mb -> mb.matches("\\d+"))
+        .forEach(mb -> given.add("-Xmx" + mb + "m"));
+    given.addAll(flags(environment.get("SERVER_JVMFLAGS")));
+    given.addAll(flags(environment.get("JVMFLAGS")));
+    return given;
   }
 
   /** Leaves out the library that creates certificates, which Netty would load. */
@@ -152,7 +159,7 @@ public final class MemberProcess {
     List<String> defaults = new ArrayList<>(List.of("-XX:+ExitOnOutOfMemoryError"));
     Set<String> all = new HashSet<>(given);
     for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
-      all.addAll(flags(variable));
+      all.addAll(flags(System.getenv(variable)));
     }
     if (all.stream().noneMatch(flag -> flag.matches("-XX:\\+Use[A-Z]\\w*GC"))) {
       defaults.add("-XX:+UseSerialGC");
@@ -177,8 +184,7 @@ public final class MemberProcess {
         || flag.equals("-XX:+UseCompactObjectHeaders");
   }
 
-  private static List<String> flags(String variable) {
-    String text = System.getenv(variable);
+  private static List<String> flags(@Nullable String text) {
     return text == null || text.isBlank() ? List.of() : List.of(text.strip().split("\\s+", -1));
   }
 

@@ -32,7 +32,7 @@ final class ConfigTexts {
     Site.Ports ports = site.ports();
     String address = site.isLocal() ? site.host() : "0.0.0.0";
     return """
-        # Written by "conclave init" or "conclave cert". docs/operate/security.md explains each setting.
+        # Written by "conclave init" or "conclave cert". See docs/operate/security.md.
         pathsRelativeToFile=true
         dataDir=data
         tickTime=2000
