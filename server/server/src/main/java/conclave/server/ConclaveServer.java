@@ -77,6 +77,7 @@ public final class ConclaveServer implements AutoCloseable {
   private final ServerActivity activity;
   private @Nullable OracleFile oracle;
   private @Nullable MovingClientPort movingClientPort;
+  private volatile @Nullable String etcdHost;
   private boolean closed;
 
   /**
@@ -292,6 +293,7 @@ public final class ConclaveServer implements AutoCloseable {
       throw new IllegalStateException("closed=" + closed + " etcdClientPort=" + etcdClientPort());
     }
     ServerConfig config = status.config();
+    etcdHost = listener.host();
     status.boundEtcd(
         new EtcdPort(
             config,
@@ -344,6 +346,7 @@ public final class ConclaveServer implements AutoCloseable {
         clientPort(),
         secureClientPort(),
         etcdClientPort(),
+        etcdHost,
         etcdMetricsPort(),
         adminPort(),
         metricsPort());

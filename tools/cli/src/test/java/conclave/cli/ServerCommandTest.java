@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import conclave.admin.connection.FourLetterWord;
+import conclave.cli.common.Captured;
 import conclave.cli.common.CommandFailure;
 import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +29,7 @@ import picocli.CommandLine;
 
 /** Tests the options of {@code conclave server}, and its errors for servers that can't start. */
 class ServerCommandTest {
+  @RegisterExtension final Captured captured = new Captured();
   @TempDir Path directory;
 
   @Test
@@ -156,6 +159,8 @@ class ServerCommandTest {
       assertThat(server.etcdClientPort()).isPositive();
       assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), "mntr", 10_000))
           .contains("etcd_keys\t0");
+      Main.execute("status", "--security", "--timeout", "20s", "127.0.0.1:" + server.clientPort());
+      assertThat(captured.out()).contains("127.0.0.1:" + server.etcdClientPort());
     }
   }
 

@@ -53,7 +53,7 @@ final class PortExposure {
     ServerFacts.Bound bound = facts.bound();
     add("clientPort", host(ports.client()), bound.client(), plainClients());
     add("secureClientPort", host(ports.secureClient()), bound.secureClient(), secureClients());
-    add("etcdClientPort", host(ports.etcd().port()), bound.etcd(), etcd(ports.etcd().tls()));
+    add("etcdClientPort", bound.etcdHost(), bound.etcd(), etcd(ports.etcd().tls()));
     for (EtcdListener other : ports.etcd().otherListeners()) {
       add("etcdClientUrls", other.address().host(), other.address().port(), etcd(other.tls()));
     }

@@ -4,6 +4,7 @@ import conclave.server.config.ServerConfig;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What determines a server's exposure.
@@ -23,7 +24,17 @@ public record ServerFacts(
     Map<?, ?> properties,
     Instant now) {
 
-  /** The ports on which the server listens; -1 for none. */
+  /**
+   * The ports on which the server listens; -1 for none.
+   *
+   * @param etcdHost null for all addresses. A default port for etcd isn't in the configuration.
+   */
   public record Bound(
-      int client, int secureClient, int etcd, int etcdMetrics, int admin, int metrics) {}
+      int client,
+      int secureClient,
+      int etcd,
+      @Nullable String etcdHost,
+      int etcdMetrics,
+      int admin,
+      int metrics) {}
 }
