@@ -2,6 +2,7 @@ package conclave.server.auth;
 
 import conclave.server.config.CertificateIdentity;
 import io.netty.util.NetUtil;
+import java.net.URI;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -32,6 +33,11 @@ final class CertificateNames {
   static boolean hasHost(X509Certificate certificate, String host)
       throws CertificateParsingException {
     return names(certificate, DNS).stream().anyMatch(name -> matches(name, host));
+  }
+
+  /** Returns the host names that can be looked up: those without an asterisk. */
+  static List<String> hosts(X509Certificate certificate) throws CertificateParsingException {
+    return names(certificate, DNS).stream().filter(name -> !name.contains("*")).toList();
   }
 
   /** Returns the certificate's only name of this kind; null if it has none, or several. */

@@ -21,7 +21,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * look-up finds the name, if that is enabled. ZooKeeper checks in the same order.
  *
  * <p>A client may also use a certificate for any configured member: the reverse look-up of a
- * container's address often returns another name than the configured one.
+ * container's address often returns another name than the configured one. For the same reason, the
+ * ports for members look up the names in the certificate of another host, such as that of a backup.
  *
  * <p>Look-ups may block, so the handshake's tasks must not run on an event loop.
  */
@@ -72,7 +73,7 @@ final class HostCheck extends X509ExtendedTrustManager {
   public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
     trust.checkClientTrusted(chain, authType, engine);
-    if (!isForKnownHost(chain[0])) {
+    if (!isForKnownHost(chain[0]) && !isForGuestAt(chain[0], engine.getPeerHost())) {
       checkHost(chain[0], engine.getPeerHost());
     }
   }
@@ -94,6 +95,19 @@ final class HostCheck extends X509ExtendedTrustManager {
       }
     }
     return false;
+  }
+
+  /**
+   * Whether a port for members may use DNS, and a name in the certificate has the peer's address.
+   */
+  boolean isForGuestAt(X509Certificate certificate, String peer) throws CertificateException {
+    if (!reverseLookup || knownHosts.get().isEmpty()) {
+      return false;
+    }
+    List<InetAddress> peerAddresses = addresses(peer);
+    return CertificateNames.hosts(certificate).stream()
+        .flatMap(name -> addresses(name).stream())
+        .anyMatch(peerAddresses::contains);
   }
 
   /**

@@ -138,6 +138,16 @@ class HostCheckTest {
     assertThat(hostCheck(true, Set.of("zk2", "10.0.0.1")).isForKnownHost(named)).isFalse();
   }
 
+  @Test
+  void aBackupNeedsNoReverseRecordAtThePortsForMembers() throws Exception {
+    Set<String> members = Set.of("zk2");
+
+    assertThat(hostCheck(true, members).isForGuestAt(named, "10.0.0.1")).isTrue();
+    assertThat(hostCheck(true, members).isForGuestAt(named, "10.0.0.9")).isFalse();
+    assertThat(hostCheck(false, members).isForGuestAt(named, "10.0.0.1")).isFalse();
+    assertThat(hostCheck(true, Set.of()).isForGuestAt(named, "10.0.0.1")).isFalse();
+  }
+
   /** For loopback addresses, the name localhost needs no DNS look-up. */
   @Test
   void certificateForLocalhostMatchesLoopbackAddresses() throws Exception {

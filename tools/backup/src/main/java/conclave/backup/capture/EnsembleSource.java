@@ -83,7 +83,8 @@ public final class EnsembleSource implements Source {
     throw new IOException(
         "No leader accepts the backup ("
             + String.join("; ", failures)
-            + "). The ensemble needs a quorum. If its members use TLS or SASL between them, check --config");
+            + "). The ensemble needs a quorum. If its members use TLS or SASL between them, check --config"
+            + " (docs/operate/security/certificates.md#backups); the leader logs why it refuses");
   }
 
   /** Asks for the members again if the known ones have had no leader for a while. */
