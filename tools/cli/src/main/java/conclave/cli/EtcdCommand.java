@@ -38,11 +38,7 @@ final class EtcdCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     if (has("h") || has("help")) {
-      System.out.print(
-          "Usage: conclave etcd [FLAG...]\n"
-              + DESCRIPTION
-              + "\nSee docs/operate/etcd/starting.md.\n\n"
-              + FlagPage.text().replace("`", ""));
+      System.out.print(help());
       return ExitCode.OK;
     }
     if (has("version")) {
@@ -62,6 +58,13 @@ final class EtcdCommand implements Callable<Integer> {
     } catch (LaunchException e) {
       throw new CommandFailure(e.exitCode(), e.text(), e);
     }
+  }
+
+  static String help() {
+    return "Usage: conclave etcd [FLAG...]\n"
+        + DESCRIPTION
+        + "\nSee docs/operate/etcd/starting.md.\n\n"
+        + FlagPage.text().replace("`", "");
   }
 
   private boolean has(String flag) {

@@ -6,9 +6,12 @@ import conclave.cli.common.HelpLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -51,15 +54,17 @@ final class GeneratePagesCommand implements Callable<Integer> {
 
   private void writeForPackages() throws IOException {
     CommandLine root = Main.root();
-    write("man/man1/conclave.1", page("conclave", root));
+    List<String> names = new ArrayList<>();
     for (CommandLine command : root.getSubcommands().values()) {
       CommandSpec spec = command.getCommandSpec();
       // The benchmarks are not in the packages.
       if (!spec.usageMessage().hidden() && !spec.name().equals("bench")) {
         String name = "conclave-" + spec.name();
-        write("man/man1/" + name + ".1", page(name, command));
+        names.add(name);
+        writePage(name, command, subcommands(command), List.of("conclave"));
       }
     }
+    writePage("conclave", root, "", names.stream().distinct().sorted().toList());
     write(
         "bash-completion/completions/conclave",
         CompletionCommand.script(CompletionCommand.Shell.bash));
@@ -70,18 +75,41 @@ final class GeneratePagesCommand implements Callable<Integer> {
             + "\n_bash_complete -o default -F _complete_conclave\n");
   }
 
-  /** Returns the help of a command as a manual page. */
-  private static String page(String name, CommandLine command) {
-    String help = command.getUsageMessage(Ansi.OFF);
-    // The first line of the help becomes the NAME section.
-    help = help.substring(help.indexOf("Usage:"));
-    return ".TH "
-        + name.toUpperCase(Locale.ROOT)
-        + " 1\n.SH NAME\n"
-        + escaped(name.replace("-", "\\-") + " \\- " + HelpLayout.summary(command.getCommandSpec()))
-        + "\n.SH DESCRIPTION\n.nf\n"
-        + escaped(help.strip().replace("\\", "\\e"))
-        + "\n.fi\n.SH SEE ALSO\nThe manual in /usr/share/conclave/docs\n";
+  private void writePage(String name, CommandLine command, String sections, List<String> related)
+      throws IOException {
+    write(
+        "man/man1/" + name + ".1",
+        ".TH "
+            + name.toUpperCase(Locale.ROOT)
+            + " 1\n.SH NAME\n"
+            + escaped(
+                name.replace("-", "\\-") + " \\- " + HelpLayout.summary(command.getCommandSpec()))
+            + "\n"
+            + section("DESCRIPTION", command)
+            + sections
+            + ".SH SEE ALSO\n"
+            + related.stream().map(page -> page + "(1)").collect(Collectors.joining(", "))
+            + "\n.PP\nThe manual is in the folder docs of the archive, or in /usr/share/conclave/docs.\n");
+  }
+
+  /** Returns a section for each subcommand. The map has one once for each of its aliases. */
+  private static String subcommands(CommandLine command) {
+    return command.getSubcommands().values().stream()
+        .distinct()
+        .map(each -> section(each.getCommandSpec().qualifiedName(), each) + subcommands(each))
+        .collect(Collectors.joining());
+  }
+
+  /** Returns the help of a command, without the summary before its usage. */
+  private static String section(String title, CommandLine command) {
+    String help =
+        command.getCommand() instanceof EtcdCommand
+            ? EtcdCommand.help()
+            : command.getUsageMessage(Ansi.OFF);
+    return ".SH %s\n.nf\n%s\n.fi\n"
+        .formatted(
+            title.toUpperCase(Locale.ROOT),
+            escaped(help.substring(help.indexOf("Usage:")).strip().replace("\\", "\\e")));
   }
 
   /**

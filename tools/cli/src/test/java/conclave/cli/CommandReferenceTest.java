@@ -30,6 +30,18 @@ class CommandReferenceTest {
     }
   }
 
+  @Test
+  void manualPagesHaveTheOptionsOfSubcommandsAndNameEachOther(@TempDir Path share) {
+    assertThat(Main.execute("generate-pages", share.toString())).isZero();
+
+    Path pages = share.resolve("man/man1");
+    assertThat(pages.resolve("conclave-backup.1"))
+        .content()
+        .contains(".SH CONCLAVE BACKUP FOLLOW", "--spool-limit", "conclave(1)");
+    assertThat(pages.resolve("conclave-etcd.1")).content().contains("--listen-client-urls");
+    assertThat(pages.resolve("conclave.1")).content().contains("conclave-backup(1)");
+  }
+
   private static List<String> names(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> file.getFileName().toString()).sorted().toList();
