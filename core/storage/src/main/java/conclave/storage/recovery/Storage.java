@@ -27,6 +27,7 @@ import conclave.storage.snapshot.ReceivedSnapshot;
 import conclave.storage.snapshot.SnapshotIntake;
 import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,7 +110,9 @@ public final class Storage implements AutoCloseable {
             + snapshots
             + (logs.equals(snapshots) ? "" : " or " + logs)
             + ": "
-            + cause,
+            + (cause instanceof AccessDeniedException denied
+                ? "this user may not access " + denied.getFile()
+                : cause),
         cause);
   }
 

@@ -94,7 +94,7 @@ public final class Explain {
       case NO_AUTH ->
           "Not permitted on "
               + path
-              + "; its ACL requires credentials: use --auth scheme:credentials.";
+              + "; its ACL requires credentials: use --auth scheme:credentials, or another --profile.";
       case AUTH_FAILED -> "The server refused the credentials given with --auth.";
       case INVALID_ACL ->
           "The server does not accept that ACL; use the form scheme:id:cdrwa, as in"
