@@ -52,6 +52,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- When you publish the libraries, set the address of their sources: -Dproject.repository=https://... -->
     <project.repository>file:.</project.repository>
+    <!-- When you publish the Debian package, set the address that its users write to. -->
+    <project.maintainer>The Conclave developers &lt;conclave@localhost&gt;</project.maintainer>
     <!-- The time that a server reports for its build. deploy/release.sh sets the time of the commit. -->
     <built.on>${maven.build.timestamp}</built.on>
     <!-- Where the modules that ship other projects' code get their licences; see deploy/licenses. -->

@@ -10,7 +10,11 @@
   <artifactId>conclave-packaging</artifactId>
   <name>Conclave packaging</name>
   <description>The archive and the Debian package</description>
+  <url>${deb.homepage}</url>
   <properties>
+    <!-- The Debian package has a homepage only if the build is given the address of the sources. -->
+    <deb.homepage></deb.homepage>
+    <deb.maintainer>${project.maintainer}</deb.maintainer>
     <module.name>conclave.packaging</module.name>
     <licenses.product>conclave</licenses.product>
     <maven.install.skip>true</maven.install.skip>
@@ -197,4 +201,11 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <id>published</id>
+      <activation><property><name>project.repository</name></property></activation>
+      <properties><deb.homepage>${project.repository}</deb.homepage></properties>
+    </profile>
+  </profiles>
 </project>

@@ -64,22 +64,22 @@ final class CycloneDx {
     if (!component.contained().isEmpty()) {
       json.writeArrayFieldStart("components");
       for (Work work : component.contained()) {
-        writeContained(work);
+        writeContained(work, jar.withShadedVersion(work.purl()));
       }
       json.writeEndArray();
     }
     json.writeEndObject();
   }
 
-  private void writeContained(Work work) throws IOException {
+  private void writeContained(Work work, String purl) throws IOException {
     json.writeStartObject();
     json.writeStringField("type", "library");
     json.writeStringField("name", work.name());
-    if (work.purl().contains("@")) {
-      json.writeStringField("version", work.purl().substring(work.purl().indexOf('@') + 1));
+    if (purl.contains("@")) {
+      json.writeStringField("version", purl.substring(purl.indexOf('@') + 1));
     }
-    if (!work.purl().isEmpty()) {
-      json.writeStringField("purl", work.purl());
+    if (!purl.isEmpty()) {
+      json.writeStringField("purl", purl);
     }
     writeTerms(work);
     json.writeEndObject();

@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -87,6 +88,20 @@ record Jar(String group, String artifact, String classifier, String version, Pat
       }
     }
     return texts;
+  }
+
+  /** Adds the version to the package URL of a shaded library, if the jar has its POM. */
+  String withShadedVersion(String purl) throws IOException {
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      ZipEntry entry =
+          zip.getEntry(purl.replace("pkg:maven/", "META-INF/maven/") + "/pom.properties");
+      if (entry == null) {
+        return purl;
+      }
+      Properties pom = new Properties();
+      pom.load(zip.getInputStream(entry));
+      return purl + "@" + pom.getProperty("version");
+    }
   }
 
   /** The other groups whose POMs are in the jar. Shading leaves them there. */

@@ -7,7 +7,7 @@
   license    an SPDX expression; the folder "spdx" has the text of each identifier
   copyright  the holders, separated by semicolons
   text       a file in "upstream", for a work whose jar lacks its licence or notice
-  purl       the package URL of a contained work
+  purl       the package URL of a contained work; without a version, that of its POM in the jar is added
 
   The licences and notices in a jar's META-INF are added without an entry here.
 -->
@@ -69,9 +69,9 @@
 
   <work name="snappy-java" is="org.xerial.snappy:snappy-java" license="Apache-2.0" text="snappy-java.txt"
         copyright="Taro L. Saito; The Apache Software Foundation" source="https://github.com/xerial/snappy-java"/>
-  <work name="Snappy" in="org.xerial.snappy:snappy-java" license="BSD-3-Clause" text="snappy.txt"
+  <work name="Snappy" in="org.xerial.snappy:snappy-java" purl="pkg:github/google/snappy@1.1.10" license="BSD-3-Clause" text="snappy.txt"
         copyright="2011 Google Inc." source="https://github.com/google/snappy"/>
-  <work name="Bitshuffle" in="org.xerial.snappy:snappy-java" license="MIT" text="bitshuffle.txt"
+  <work name="Bitshuffle" in="org.xerial.snappy:snappy-java" purl="pkg:github/kiyo-masui/bitshuffle@0.3.4" license="MIT" text="bitshuffle.txt"
         copyright="2014 Kiyoshi Masui" source="https://github.com/kiyo-masui/bitshuffle"/>
 
   <work name="Spring Security Crypto" is="org.springframework.security:spring-security-crypto" license="Apache-2.0"

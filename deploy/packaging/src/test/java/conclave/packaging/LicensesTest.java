@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -67,6 +69,21 @@ class LicensesTest {
   }
 
   @Test
+  void librariesInsideOtherJarsAreListedWithTheirVersions() throws IOException {
+    Sbom sbom = Sbom.in(ARCHIVE);
+    Properties snappy = new Properties();
+    try (InputStream in = ClassLoader.getSystemResourceAsStream("org/xerial/snappy/VERSION")) {
+      snappy.load(in);
+    }
+
+    assertThat(sbom.inside("snappy-java").values("version"))
+        .containsExactly(
+            snappy.getProperty("SNAPPY_VERSION"), snappy.getProperty("BITSHUFFLE_VERSION"));
+    assertThat(sbom.inside("netty-common").values("purl"))
+        .anyMatch(purl -> purl.matches("pkg:maven/org.jctools/jctools-core@[0-9.]+"));
+  }
+
+  @Test
   void theArchiveHasNettyOnce() throws IOException {
     int copies = 0;
     for (Path jar : jarsIn(ARCHIVE)) {
@@ -104,6 +121,14 @@ class LicensesTest {
     assertThat(root.resolve("usr/share/doc/conclave/copyright")).content(UTF_8).contains(patterns);
     assertThat(root.resolve("usr/share/conclave/THIRD-PARTY.txt")).isNotEmptyFile();
     assertThat(Sbom.in(root.resolve("usr/share/conclave")).components()).hasSameSizeAs(patterns);
+  }
+
+  @Test
+  @Tag("full")
+  void debiansPackageNamesNoHomepageUnlessTheBuildIsGivenOne() throws Exception {
+    assertThat(Programs.run("dpkg-deb", "--field", System.getProperty("conclave.deb")).orFail())
+        .contains("Maintainer: The Conclave developers <")
+        .doesNotContain("Homepage");
   }
 
   /** Asserts that an image lists its jars, its Java runtime and the named packages of Debian. */
