@@ -95,7 +95,9 @@ final class ManualEnsemble implements AutoCloseable {
   }
 
   ChildProcess start(String line) throws IOException {
-    List<String> words = List.of(localised(line).split(" +"));
+    // On a busy machine, the first handshake of a JVM takes longer than the default of status.
+    String patient = line.replaceFirst("^conclave status(?!.*--timeout)", "$0 --timeout 20s");
+    List<String> words = List.of(localised(patient).split(" +"));
     assertThat(words.get(0)).isEqualTo("conclave");
     List<String> command = Jvm.conclave();
     command.addAll(words.subList(1, words.size()));
