@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(1_200)
 final class LargeRequestsTest extends EnsembleTests {
   private static final int LARGE_BYTES = 3_000_000;
-  private static final int OLD = 1;
+
+  /** The highest id, to which a leader hands over when it stops. */
+  private static final int OLD = 3;
+
   private static final int NEW = 2;
 
   @ParameterizedTest
@@ -24,12 +27,13 @@ final class LargeRequestsTest extends EnsembleTests {
     ReleaseBuild.V0_3_0.ensureBuilt();
     Ensemble ensemble =
         start(
-            Mix.of("3CC"),
+            Mix.of("CC3"),
             sid ->
                 Jetcd.withPort(Ensemble.spec())
                     .withHeapMiB(256)
                     .with("etcdMaxRequestBytes", "3500000"));
-    while ((ensemble.leader() == OLD) != oldLeads) {
+    for (int stops = 0; (ensemble.leader() == OLD) != oldLeads; stops++) {
+      assertThat(stops).as("stops of the leader").isLessThan(5);
       ensemble.server(ensemble.leader()).stop();
       ensemble.leader();
       ensemble.restoreAll();
@@ -48,7 +52,7 @@ final class LargeRequestsTest extends EnsembleTests {
 
     replace(
         ensemble,
-        Mix.of("3CC").kind(OLD),
+        Target.CONCLAVE_0_3,
         ensemble
             .server(OLD)
             .spec()
