@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.harness.Await;
 import conclave.harness.ChildProcess;
 import conclave.harness.FreePorts;
+import conclave.harness.Installed;
 import conclave.harness.Jvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,10 +39,9 @@ final class EtcdHosts implements AutoCloseable {
 
   /** Returns the path of a program that {@code .ci/install-etcd} installs. */
   static String tool(String name) {
-    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
-    Path installed = Path.of(home, ".cache/conclave/etcd/bin", name);
-    assertThat(installed).as("run .ci/install-etcd").isExecutable();
-    return installed.toString();
+    String installed = Installed.program("etcd", name);
+    assertThat(Path.of(installed)).as("run .ci/install-etcd").isAbsolute();
+    return installed;
   }
 
   String expand(String text) {

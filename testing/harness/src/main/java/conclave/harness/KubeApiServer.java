@@ -69,10 +69,7 @@ public final class KubeApiServer extends ChildServer {
 
   /** Returns the command for one of Kubernetes's programs, such as {@code kubectl}. */
   public static ProcessBuilder program(String name, String... arguments) {
-    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
-    Path installed = Path.of(home, ".cache/conclave/kubernetes/bin", name);
-    ProcessBuilder command =
-        new ProcessBuilder(Files.isExecutable(installed) ? installed.toString() : name);
+    ProcessBuilder command = new ProcessBuilder(Installed.program("kubernetes", name));
     command.command().addAll(List.of(arguments));
     // Inside a pod, these name the real cluster.
     command.environment().keySet().removeIf(variable -> variable.startsWith("KUBE"));

@@ -33,10 +33,9 @@ public final class S3Server extends ChildProcess {
             "[default]\naws_access_key_id=%s\naws_secret_access_key=%s\n"
                 .formatted(ACCESS_KEY, SECRET_KEY));
     Files.createDirectories(home.resolve("objects/backups"));
-    Path installed = Path.of(System.getProperty("user.home"), ".cache/conclave/minio/bin/minio");
     ProcessBuilder command =
         new ProcessBuilder(
-            Files.exists(installed) ? installed.toString() : "minio",
+            Installed.program("minio", "minio"),
             "server",
             "--quiet",
             "--address",

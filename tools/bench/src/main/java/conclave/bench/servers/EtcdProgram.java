@@ -1,9 +1,8 @@
 package conclave.bench.servers;
 
+import conclave.harness.Installed;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 
 /** The etcd to compare with: that of {@code .ci/install-etcd}, or else the one on the PATH. */
 public final class EtcdProgram {
@@ -12,9 +11,7 @@ public final class EtcdProgram {
   private EtcdProgram() {}
 
   static String name() {
-    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
-    Path installed = Path.of(home, ".cache/conclave/etcd/bin/etcd");
-    return Files.isExecutable(installed) ? installed.toString() : "etcd";
+    return Installed.program("etcd", "etcd");
   }
 
   /**
