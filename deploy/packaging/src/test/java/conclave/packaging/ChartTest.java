@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.Await;
 import conclave.harness.FreePorts;
+import conclave.harness.Installed;
 import conclave.harness.KubeApiServer;
 import conclave.recipes.json.Json;
 import conclave.server.config.Environment;
@@ -148,10 +149,11 @@ class ChartTest {
   @Test
   @Tag("slow")
   void prometheusEvaluatesTheRulesForEachEnsemble() throws Exception {
-    Programs.run("promtool", "test", "rules", "src/test/monitoring/alerts-test.yml").orFail();
+    String promtool = Installed.program("promtool", "promtool");
+    Programs.run(promtool, "test", "rules", "src/test/monitoring/alerts-test.yml").orFail();
     Object rules = at(RenderedChart.with(EVERYTHING).object("PrometheusRule", "conclave"), "spec");
     Programs.run(
-            "promtool",
+            promtool,
             "check",
             "rules",
             Files.writeString(dir.resolve("rules.yml"), Json.line(rules)))

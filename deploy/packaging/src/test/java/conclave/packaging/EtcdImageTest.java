@@ -119,7 +119,9 @@ class EtcdImageTest {
     }
 
     Container one = servers.get(0);
-    assertThat(one.exec("etcdctl --endpoints=b:2379 put a b").err()).contains("user name is empty");
-    one.exec("etcdctl --endpoints=c:2379 --user=root:s3cret put a b").orFail();
+    // A member restarts once after it has enabled the users.
+    String put = "etcdctl --dial-timeout=60s --command-timeout=60s put a b";
+    assertThat(one.exec(put + " --endpoints=b:2379").err()).contains("user name is empty");
+    one.exec(put + " --endpoints=c:2379 --user=root:s3cret").orFail();
   }
 }

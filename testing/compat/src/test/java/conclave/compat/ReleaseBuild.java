@@ -22,7 +22,7 @@ enum ReleaseBuild {
   V0_3_0("0.3.0", "e61616da0e2f548fcd80fb2e342e8e2ac0863b57");
 
   private static final String PROPERTY = "conclave.compat.releases";
-  private static final int BUILD_MINUTES = 10;
+  private static final int BUILD_MINUTES = 18;
 
   private final String version;
   private final String commit;
