@@ -3,6 +3,7 @@ package conclave.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.harness.Heap;
 import conclave.protocol.CreateMode;
 import conclave.testkit.TestServer;
 import java.io.IOException;
@@ -170,16 +171,10 @@ class ClientLeakTest {
     client.blocking().sync("/");
   }
 
-  /** The minimum of several measurements, since garbage may be collected late. */
+  /** One more reply first, since the threads may still refer to the last one. */
   private static long usedBytes(ConclaveClient client) {
-    long least = Long.MAX_VALUE;
-    for (int i = 0; i < 4; i++) {
-      client.blocking().exists("/");
-      System.gc();
-      Runtime runtime = Runtime.getRuntime();
-      least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
-    }
-    return least;
+    client.blocking().exists("/");
+    return Heap.liveBytes();
   }
 
   private static int watches() throws IOException {

@@ -2,6 +2,7 @@ package conclave.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Heap;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import io.netty.buffer.Unpooled;
@@ -60,7 +61,7 @@ class FrameSplitterTest implements FrameSplitter.Receiver {
   void largeFrameTakesLinearTimeAndReleasesItsBuffer() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     FrameSplitter frames = new FrameSplitter(64 * MIB);
-    long bytesBefore = usedBytes();
+    long bytesBefore = Heap.liveBytes();
     long nanosBefore = threads.getCurrentThreadCpuTime();
     int length = 32 * MIB;
     frames.take(Unpooled.wrappedBuffer(ByteBuffer.allocate(4).putInt(length).flip()), this);
@@ -71,12 +72,7 @@ class FrameSplitterTest implements FrameSplitter.Receiver {
     assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - nanosBefore))
         .isLessThan(Duration.ofSeconds(2));
     assertThat(received).hasSize(1);
-    assertThat(usedBytes() - bytesBefore).isLessThan(16 * MIB);
+    assertThat(Heap.liveBytes() - bytesBefore).isLessThan(16 * MIB);
     Reference.reachabilityFence(frames);
-  }
-
-  private static long usedBytes() {
-    System.gc();
-    return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 }

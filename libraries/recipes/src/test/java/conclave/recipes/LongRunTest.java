@@ -3,6 +3,7 @@ package conclave.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
+import conclave.harness.Heap;
 import conclave.testkit.TestServer;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,10 +63,10 @@ class LongRunTest {
       run(objects, ROUNDS / 10 * 4);
       // By then, all classes are loaded and the server's buffers and tables have reached their
       // size.
-      long bytes = usedBytes();
+      long bytes = Heap.liveBytes();
       run(objects, ROUNDS / 10 * 4);
       assertThat(requests(server, objects, ROUNDS / 10)).isLessThan(tenth + tenth / 4);
-      assertThat((usedBytes() - bytes) / (ROUNDS / 2)).isLessThan(MOST_BYTES_A_ROUND);
+      assertThat((Heap.liveBytes() - bytes) / (ROUNDS / 2)).isLessThan(MOST_BYTES_A_ROUND);
       // The number of messages that a topic keeps varies.
       assertThat(znodes(client)).isLessThan(znodes + ROUNDS / 100);
       assertThat(RecipeTest.metric(server.port(), "zk_watch_count"))
@@ -104,16 +105,6 @@ class LongRunTest {
 
   private static int znodes(ConclaveClient client) {
     return client.countDescendants("/").join().orThrow();
-  }
-
-  private static long usedBytes() {
-    Runtime runtime = Runtime.getRuntime();
-    long least = Long.MAX_VALUE;
-    for (int i = 0; i < 4; i++) {
-      System.gc();
-      least = Math.min(least, runtime.totalMemory() - runtime.freeMemory());
-    }
-    return least;
   }
 
   /** The connection stays broken until the session has expired. */
