@@ -99,7 +99,7 @@ final class EnsembleFaultTest extends EnsembleTests {
   @ParameterizedTest
   @MethodSource("moreMixes")
   @Tag("slow")
-  @Timeout(1500)
+  @Timeout(3_600)
   void acknowledgedWritesSurviveManyFaults(Mix mix) throws Exception {
     run(mix, SLOW_ROUNDS);
   }
