@@ -13,6 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class ReleaseTest {
   private static final String SCRIPT = "../release.sh";
+  private static final String MAINTAINER = "Example Packagers <packages@example.org>";
+  private static final String REPOSITORY = "https://example.org/conclave";
 
   @TempDir Path dir;
 
@@ -28,15 +30,21 @@ class ReleaseTest {
   @Test
   @Tag("slow")
   @Timeout(1800)
-  void twoReleasesOfOneCommitHaveTheSameBytes() throws Exception {
-    Programs.run(SCRIPT, dir.resolve("one")).orFail();
+  void twoReleasesOfOneCommitHaveTheSameBytesAndNameTheirPublisher() throws Exception {
+    String maintainer = "-Dproject.maintainer=" + MAINTAINER;
+    String repository = "-Dproject.repository=" + REPOSITORY;
+    Path two = dir.resolve("two");
+    Programs.run(SCRIPT, dir.resolve("one"), maintainer, repository).orFail();
     String elsewhere = "umask 077 && TZ=Asia/Tokyo LC_ALL=C exec \"$@\"";
-    Programs.run("sh", "-c", elsewhere, "sh", SCRIPT, dir.resolve("two"), "-T1").orFail();
+    Programs.run("sh", "-c", elsewhere, "sh", SCRIPT, two, maintainer, repository, "-T1").orFail();
 
-    assertThat(Files.readAllLines(dir.resolve("two/SHA256SUMS")))
+    assertThat(Files.readAllLines(two.resolve("SHA256SUMS")))
         .hasSize(6)
         .isEqualTo(Files.readAllLines(dir.resolve("one/SHA256SUMS")));
     ProcessBuilder check = new ProcessBuilder("sha256sum", "--check", "SHA256SUMS");
-    Programs.run(check.directory(dir.resolve("two").toFile())).orFail();
+    Programs.run(check.directory(two.toFile())).orFail();
+    Path deb = two.resolve(Path.of(System.getProperty("conclave.deb")).getFileName());
+    assertThat(Programs.run("dpkg-deb", "--field", deb).orFail().lines())
+        .contains("Maintainer: " + MAINTAINER, "Homepage: " + REPOSITORY);
   }
 }
