@@ -13,8 +13,14 @@ final class EtcdEndpoint {
   private static final String HOST = "127.0.0.1";
   private static final int MOST_ATTEMPTS = 50;
 
+  private final ReservedPorts reserved;
+
   /** 0 until it is used, and if the server's settings have {@code etcdClientPort}. */
   private int port;
+
+  EtcdEndpoint(ReservedPorts reserved) {
+    this.reserved = reserved;
+  }
 
   /**
    * @param running fails for a stopped server
@@ -26,7 +32,7 @@ final class EtcdEndpoint {
   private int open(ConclaveServer server) {
     for (int attempt = 1; server.etcdClientPort() <= 0; attempt++) {
       try {
-        openAt(server, TestServer.freePort());
+        openAt(server, reserved.next());
       } catch (IOException e) {
         if (attempt == MOST_ATTEMPTS) {
           throw new UncheckedIOException(e);

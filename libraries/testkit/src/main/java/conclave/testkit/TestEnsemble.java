@@ -8,8 +8,6 @@ import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +47,7 @@ public final class TestEnsemble implements AutoCloseable {
   private final List<String> settings;
   private final LongFunction<Disk> disks;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+  private final ReservedPorts reserved = new ReservedPorts();
   private final SortedMap<Long, Ports> ports = new TreeMap<>();
   private final SortedMap<Long, ConclaveServer> running = new TreeMap<>();
 
@@ -125,25 +124,11 @@ public final class TestEnsemble implements AutoCloseable {
     }
   }
 
-  private void choosePorts(int size) throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    try {
-      for (int i = 0; i < 3 * size; i++) {
-        sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      }
-      for (int i = 0; i < size; i++) {
-        ports.put(
-            i + 1L,
-            new Ports(
-                sockets.get(3 * i).getLocalPort(),
-                sockets.get(3 * i + 1).getLocalPort(),
-                sockets.get(3 * i + 2).getLocalPort(),
-                new EtcdEndpoint()));
-      }
-    } finally {
-      for (ServerSocket socket : sockets) {
-        socket.close();
-      }
+  private void choosePorts(int size) throws BindException {
+    for (long id = 1; id <= size; id++) {
+      ports.put(
+          id,
+          new Ports(reserved.next(), reserved.next(), reserved.next(), new EtcdEndpoint(reserved)));
     }
   }
 
@@ -326,6 +311,7 @@ public final class TestEnsemble implements AutoCloseable {
 
   private void abandon() {
     stopAll();
+    reserved.close();
     TestServer.delete(home);
   }
 

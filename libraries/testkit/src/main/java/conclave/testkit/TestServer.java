@@ -10,8 +10,6 @@ import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  * sockets, files, threads.
  */
 public final class TestServer implements AutoCloseable {
-  private static final int FIRST_PORT = 16_000;
-  private static final int LAST_PORT = 32_000;
   private static final int MOST_ATTEMPTS = 50;
   private static final long PAUSE_NANOS = 100_000_000;
 
@@ -43,7 +38,8 @@ public final class TestServer implements AutoCloseable {
   private final Disk disk;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final FatalErrorHandler fatalErrors;
-  private final EtcdEndpoint etcd = new EtcdEndpoint();
+  private final ReservedPorts reserved = new ReservedPorts();
+  private final EtcdEndpoint etcd = new EtcdEndpoint(reserved);
   private @Nullable ConclaveServer server;
 
   /** 0 before the first start. */
@@ -75,14 +71,18 @@ public final class TestServer implements AutoCloseable {
    *     failure instead
    */
   static TestServer start(Disk disk, @Nullable FatalErrorHandler fatalErrors, String... settings) {
+    TestServer test = null;
     try {
-      TestServer test =
+      test =
           new TestServer(
               Files.createTempDirectory("conclave-test"), List.of(settings), disk, fatalErrors);
       test.launch();
       return test;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (IOException | RuntimeException e) {
+      if (test != null) {
+        test.abandon();
+      }
+      throw e instanceof IOException io ? new UncheckedIOException(io) : (RuntimeException) e;
     }
   }
 
@@ -139,16 +139,21 @@ public final class TestServer implements AutoCloseable {
   /** Stops the server and deletes its data. Fails if the server had an internal error. */
   @Override
   public void close() {
-    stop();
-    delete(home);
+    abandon();
     if (!failures.isEmpty()) {
       throw new AssertionError("the server failed", failures.get(0));
     }
   }
 
+  private void abandon() {
+    stop();
+    reserved.close();
+    delete(home);
+  }
+
   private void launch() throws IOException {
     for (int attempt = 1; ; attempt++) {
-      int chosen = port == 0 ? freePort() : port;
+      int chosen = port == 0 ? reserved.next() : port;
       try {
         launchAt(chosen);
         port = chosen;
@@ -158,22 +163,6 @@ public final class TestServer implements AutoCloseable {
           throw e;
         }
         LockSupport.parkNanos(PAUSE_NANOS);
-      }
-    }
-  }
-
-  /**
-   * Below the range for outgoing connections, one of which could take the port while the server is
-   * stopped.
-   */
-  static int freePort() {
-    while (true) {
-      int candidate = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
-      try (ServerSocket probe = new ServerSocket(candidate, 1, InetAddress.getLoopbackAddress())) {
-        return probe.getLocalPort();
-      } catch (IOException taken) {
-        // The port is in use; try the next one.
-        continue;
       }
     }
   }

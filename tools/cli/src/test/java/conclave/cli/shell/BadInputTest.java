@@ -8,6 +8,7 @@ import conclave.cli.common.ExitCode;
 import conclave.cli.shell.session.Format;
 import conclave.cli.shell.session.Shell;
 import conclave.client.SessionState;
+import conclave.harness.ClosedPort;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.Relay;
 import conclave.testkit.TestServer;
@@ -89,9 +90,8 @@ class BadInputTest {
         .contains("is not a connection string", "host:port,host:port/chroot");
     assertThat(failing(ExitCode.USAGE, "-server", "host:2181//x", "ls", "/"))
         .contains("empty segment");
-    try (ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      String nobody = "127.0.0.1:" + closed.getLocalPort();
-      closed.close();
+    try (ClosedPort closed = new ClosedPort()) {
+      String nobody = closed.address();
       assertThat(failing(ExitCode.NO_CONNECTION, nobody, "-e", "ls /"))
           .contains(nobody + " (connection refused)", "conclave server");
     }
