@@ -87,7 +87,7 @@ final class ClientCommand implements Callable<Integer> {
     if (inFlight < 1) {
       throw peers.wrong("--in-flight must be at least 1");
     }
-    peers.requireRealDisk();
+    peers.checkDirectories();
     // The server is always Conclave's; ZooKeeper's jars are only for its client.
     List<Implementation> needed = new ArrayList<>(List.of(Implementation.CONCLAVE));
     needed.addAll(implementations());

@@ -148,7 +148,7 @@ final class CompareCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    peers.requireRealDisk();
+    peers.checkDirectories();
     if (rounds < 1) {
       throw peers.wrong("--rounds must be at least 1");
     }

@@ -195,13 +195,23 @@ final class PeerOptions {
   }
 
   /**
-   * Refuses a directory in memory, where fsync costs nothing, which would distort the comparison.
+   * Refuses missing directories, and data in memory, where fsync costs nothing, which would distort
+   * the comparison.
    */
-  void requireRealDisk() throws IOException {
+  void checkDirectories() throws IOException {
+    requireDirectory("--java-home", javaHome);
+    requireDirectory("--json", json.toAbsolutePath().resolveSibling(""));
+    requireDirectory("--work-dir", workDirectory);
     String type = Files.getFileStore(workDirectory).type();
     if (type.equals("tmpfs") || type.equals("ramfs")) {
       throw wrong(
           workDirectory + " is a " + type + ": set --work-dir to a directory on a real disk");
+    }
+  }
+
+  private void requireDirectory(String option, Path directory) {
+    if (!Files.isDirectory(directory)) {
+      throw wrong("no directory " + directory + ": create it, or change " + option);
     }
   }
 

@@ -3,6 +3,8 @@ package conclave.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class MainTest {
   @Test
@@ -24,5 +26,12 @@ final class MainTest {
     assertThat(Main.execute("client", "--in-flight", "0")).isEqualTo(2);
     assertThat(Main.execute("client", "--client", "apache", "--apache-lib", "/nowhere"))
         .isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--work-dir", "--json", "--java-home"})
+  void aMissingDirectoryIsAWrongArgument(String option) {
+    assertThat(Main.execute("compare", "--server", "conclave", option, "/nowhere/a")).isEqualTo(2);
+    assertThat(Main.execute("client", "--client", "conclave", option, "/nowhere/a")).isEqualTo(2);
   }
 }
