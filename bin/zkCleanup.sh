@@ -17,11 +17,10 @@ home=${bin%/*}
 # shellcheck source=bin/zkEnv.sh
 . "$bin/zkEnv.sh"
 require_config
-data=$(setting dataDir "$config")
+read_settings "$config"
 if [ -z "$data" ]; then
   # An empty path would mean the current directory.
   echo "dataDir is missing in $config." >&2
   exit 1
 fi
-logs=$(setting dataLogDir "$config")
-exec "$bin/conclave" purge "${logs:-$data}" "$data" "$@"
+exec "$bin/conclave" purge "${data_logs:-$data}" "$data" "$@"

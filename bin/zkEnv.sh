@@ -38,21 +38,11 @@ require_config() {
   fi
 }
 
-# Prints the value of the setting $1 in the file $2, without surrounding spaces. If it occurs twice, the last value
-# applies. Like the server, accepts a byte-order mark, and a colon or a space for the equals sign.
-setting() {
-  local line name value='' entry='^[[:space:]]*([^=:[:space:]]+)[[:space:]]*[=:]?[[:space:]]*(.*)$'
-  while IFS= read -r line || [ -n "$line" ]; do
-    if [[ ${line#$'\xef\xbb\xbf'} =~ $entry ]] && [ "${BASH_REMATCH[1]}" = "$1" ]; then
-      value=${BASH_REMATCH[2]}
-      value=${value%"${value##*[![:space:]]}"}
-    fi
-  done <"$2"
-  # The server's rule for variables, such as CONCLAVE_CLIENT_PORT.
-  shopt -s nocasematch
-  for name in ${!CONCLAVE_@}; do
-    [[ ${name//_/} != "conclave${1//./}" || -z ${!name} || ${!name} == tcp://* ]] || value=${!name}
-  done
-  shopt -u nocasematch
-  printf '%s\n' "$value"
+# Sets `data`, `data_logs`, `address`, `port` and `secure` to the values that a server reads from the file $1 and from
+# its variables. A missing value is empty. Exits if the program can't run.
+# shellcheck disable=SC2034
+read_settings() {
+  local lines
+  lines=$("$home/bin/conclave" script-settings "$1" </dev/null) || exit 1
+  { read -r data; read -r data_logs; read -r address; read -r port; read -r secure; } <<<"$lines"
 }

@@ -39,7 +39,6 @@ config_name=${2:-}
 
 find_pid_file() {
   if [ -z "${ZOOPIDFILE:-}" ]; then
-    data=$(setting dataDir "$config")
     if [ -z "$data" ]; then
       echo "dataDir is missing in $config. Set it, or set ZOOPIDFILE to a file for the process id." >&2
       exit 1
@@ -103,9 +102,9 @@ is_our_server() {
   if [ ! -f "$its_config" ] || [ ! -r "$its_config" ] || [ "$its_config" -ef "$config" ]; then
     return 0
   fi
-  its_data=$(setting dataDir "$its_config")
+  its_data=$(read_settings "$its_config" && echo "$data") || exit 1
   if [ "$(path_of "$1" "$its_data")/zookeeper_server.pid" -ef "$ZOOPIDFILE" ] ||
-    [ "$(path_of "$1" "$its_data")" -ef "$(setting dataDir "$config")" ]; then
+    [ "$(path_of "$1" "$its_data")" -ef "$data" ]; then
     return 0
   fi
   # With ZOOPIDFILE, "stop" needs no configuration file.
@@ -132,7 +131,6 @@ read_pid() {
 # If root started the server, the service's user couldn't write to the new files later.
 refuse_to_start_a_service_as_root() {
   local owner
-  data=$(setting dataDir "$config")
   if [ "$EUID" -eq 0 ] && [ -d /run/systemd/system ] && [ -d "$data" ] && [ ! -O "$data" ]; then
     read -r _ _ owner _ < <(ls -ld -- "$data")
     echo "$data belongs to $owner. Start the server as that user, or its service: systemctl start conclave" >&2
@@ -216,45 +214,13 @@ stop() {
   echo STOPPED
 }
 
-# Sets `address`, `port` and `secure` for this server's clients, from clientPort or from the end of its server.N line in
-# either configuration file.
-find_client_port() {
-  local dynamic id='' line
-  secure=false
-  address=$(setting clientPortAddress "$config")
-  port=$(setting clientPort "$config")
-  if [ -z "$port" ]; then
-    data=$(setting dataDir "$config")
-    [ ! -r "$data/myid" ] || read -r id <"$data/myid" || true
-    dynamic=$(setting dynamicConfigFile "$config")
-    line=$(setting "server.${id//[!0-9]/}" "${dynamic:-$config}")
-    case $line in
-      *\;*)
-        port=${line##*;}
-        port=${port##*:}
-        address=${line##*;}
-        case $address in
-          *:*) address=${address%:*} ;;
-          *) address= ;;
-        esac
-        ;;
-    esac
-  fi
-  if [ -z "$port" ]; then
-    port=$(setting secureClientPort "$config")
-    address=$(setting secureClientPortAddress "$config")
-    secure=true
-  fi
-  address=${address#[}
-  address=${address%]}
-  case $address in
-    '' | 0.0.0.0 | ::) address=localhost ;;
-  esac
-}
-
 status() {
   local mode='' line
-  find_client_port
+  case $address in
+    '' | 0.0.0.0 | :: | '[::]') address=localhost ;;
+  esac
+  address=${address#[}
+  address=${address%]}
   if [ -z "$port" ]; then
     echo "clientPort is missing in $config." >&2
     exit 1
@@ -283,6 +249,7 @@ status() {
 case $action in
   start)
     require_config
+    read_settings "$config"
     start
     ;;
   start-foreground)
@@ -291,15 +258,18 @@ case $action in
     ;;
   stop)
     require_config
+    read_settings "$config"
     stop
     ;;
   restart)
     require_config
+    read_settings "$config"
     stop
     start
     ;;
   status)
     require_config
+    read_settings "$config"
     status
     ;;
   version) exec "$bin/conclave" --version ;;

@@ -1,5 +1,6 @@
 package conclave.failover;
 
+import conclave.protocol.DurationText;
 import conclave.protocol.FileText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -9,8 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -24,7 +23,6 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
  * #done} refuses unknown keys.
  */
 final class YamlMap {
-  private static final Pattern DURATION = Pattern.compile("(\\d{1,12})\\s*(ms|s|m|h)");
 
   private final Path file;
   private final String path;
@@ -126,21 +124,15 @@ final class YamlMap {
     String what =
         "a time from " + shown(leastMs) + " to " + shown(mostMs) + ", such as 500ms, 10s or 2m";
     String text = scalar(key, node, what);
-    Matcher matcher = DURATION.matcher(text);
-    long ms = matcher.matches() ? Long.parseLong(matcher.group(1)) * unitMs(matcher.group(2)) : -1;
-    if (ms < leastMs || ms > mostMs) {
-      throw wrong(node, named(key) + " is \"" + text + "\"; expected " + what);
+    try {
+      long ms = DurationText.parse(text, null).toMillis();
+      if (ms >= leastMs && ms <= mostMs) {
+        return ms;
+      }
+    } catch (IllegalArgumentException e) {
+      // Refused below, like a time out of range.
     }
-    return ms;
-  }
-
-  private static long unitMs(String unit) {
-    return switch (unit) {
-      case "ms" -> 1;
-      case "s" -> 1_000;
-      case "m" -> 60_000;
-      default -> 3_600_000;
-    };
+    throw wrong(node, named(key) + " is \"" + text + "\"; expected " + what);
   }
 
   static String shown(long ms) {

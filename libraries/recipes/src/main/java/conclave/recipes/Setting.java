@@ -1,5 +1,6 @@
 package conclave.recipes;
 
+import conclave.protocol.DurationText;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -7,15 +8,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A named value of a {@link Configuration}: its type, default and conditions. It is stored as
  * readable text.
  */
 public final class Setting<T> {
-  private static final Pattern DURATION = Pattern.compile("(-?\\d+)\\s*(ms|s|m|h|d)");
 
   private record Check<T>(Predicate<T> holds, String what) {}
 
@@ -144,18 +142,12 @@ public final class Setting<T> {
   }
 
   private static Duration parseDuration(String text) {
-    Matcher matcher = DURATION.matcher(text);
-    if (!matcher.matches()) {
+    if (text.matches("[+-]?[Pp].*")) {
       return Duration.parse(text);
     }
-    long count = Long.parseLong(matcher.group(1));
-    return switch (matcher.group(2)) {
-      case "ms" -> Duration.ofMillis(count);
-      case "s" -> Duration.ofSeconds(count);
-      case "m" -> Duration.ofMinutes(count);
-      case "h" -> Duration.ofHours(count);
-      default -> Duration.ofDays(count);
-    };
+    return text.startsWith("-")
+        ? DurationText.parse(text.substring(1), null).negated()
+        : DurationText.parse(text, null);
   }
 
   /** The duration in the largest unit that gives a whole number. */

@@ -6,6 +6,7 @@ import conclave.consensus.Membership;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.Zxid;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.config.StaticFile;
 import conclave.storage.RealDisk;
 import conclave.storage.WholeFile;
@@ -83,7 +84,7 @@ public final class StoredMembers {
       new RealDisk().rename(pendingFile, Path.of(pendingFile + suffix));
     }
     if (members.voters().size() == 1) {
-      text = StaticFile.with("standaloneEnabled", "false", text);
+      text = StaticFile.with(Settings.STANDALONE_ENABLED.name(), "false", text);
     }
     if (config.ensemble().reconfigEnabled()) {
       Path dynamic = DynamicConfiguration.beside(file, Long.toHexString(Zxid.beginOf(epoch)));
@@ -108,8 +109,11 @@ public final class StoredMembers {
       return text;
     }
     String host = client.host();
-    String withPort = StaticFile.with("clientPort", String.valueOf(client.port()), text);
-    return host == null ? withPort : StaticFile.with("clientPortAddress", host, withPort);
+    String withPort =
+        StaticFile.with(Settings.CLIENT_PORT.name(), String.valueOf(client.port()), text);
+    return host == null
+        ? withPort
+        : StaticFile.with(Settings.CLIENT_PORT_ADDRESS.name(), host, withPort);
   }
 
   private static void write(Path path, String text, Path model) throws IOException {

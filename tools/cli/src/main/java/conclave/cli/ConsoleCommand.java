@@ -18,6 +18,7 @@ import conclave.server.Signals;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ConsoleSettings;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.config.ZooCfg;
 import java.io.IOException;
 import java.net.BindException;
@@ -158,26 +159,33 @@ final class ConsoleCommand implements Callable<Integer> {
   private ServerConfig settings() throws ConfigException, CommandFailure {
     Map<String, String> settings =
         new LinkedHashMap<>(
-            Map.of("dataDir", "unused", "clientPort", "0", "client.certReload", "true"));
+            Map.of(
+                Settings.DATA_DIR.name(),
+                "unused",
+                Settings.CLIENT_PORT.name(),
+                "0",
+                Settings.CLIENT_CERT_RELOAD.name(),
+                "true"));
     BiConsumer<String, @Nullable Object> set =
         (name, value) -> {
           if (value != null) {
             settings.put(name, value.toString());
           }
         };
-    set.accept("console.port", port);
-    set.accept("console.address", listen);
-    set.accept("console.readOnly", readOnly);
-    set.accept("console.origins", String.join(",", origins));
-    set.accept("console.corsOrigins", String.join(",", corsOrigins));
-    set.accept("console.ssl", keyStore != null);
-    set.accept("console.needClientAuth", clientAuthorities != null);
+    set.accept(Settings.CONSOLE_PORT.name(), port);
+    set.accept(Settings.CONSOLE_ADDRESS.name(), listen);
+    set.accept(Settings.CONSOLE_READ_ONLY.name(), readOnly);
+    set.accept(Settings.CONSOLE_ORIGINS.name(), String.join(",", origins));
+    set.accept(Settings.CONSOLE_CORS_ORIGINS.name(), String.join(",", corsOrigins));
+    set.accept(Settings.CONSOLE_SSL.name(), keyStore != null);
+    set.accept(Settings.CONSOLE_NEED_CLIENT_AUTH.name(), clientAuthorities != null);
     set.accept("ssl.keyStore.location", keyStore);
     set.accept("ssl.keyStore.passwordPath", passwordFile);
     set.accept("ssl.trustStore.location", clientAuthorities);
     Map<String, String> properties = new HashMap<>();
     for (String name :
-        List.of("jute.maxbuffer", "zookeeper.DigestAuthenticationProvider.digestAlg")) {
+        List.of(
+            Settings.JUTE_MAXBUFFER.name(), "zookeeper.DigestAuthenticationProvider.digestAlg")) {
       String value = connection.property(name);
       if (value != null) {
         properties.put(name, value);

@@ -3,6 +3,7 @@ package conclave.cli;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HelpLayout;
+import conclave.server.config.SettingsPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes manual pages, completion scripts and the reference of commands, from their help. */
+/** Writes manual pages, completion scripts and the generated parts of the reference. */
 @Command(
     name = "generate-pages",
     hidden = true,
@@ -35,10 +36,17 @@ final class GeneratePagesCommand implements Callable<Integer> {
       description = "Write the manual's reference of commands into DIRECTORY instead.")
   boolean isReference;
 
+  @Option(
+      names = "--tables",
+      description = "Update the generated tables of the reference pages in DIRECTORY instead.")
+  boolean isTables;
+
   @Override
   public Integer call() throws CommandFailure {
     try {
-      if (isReference) {
+      if (isTables) {
+        updateTables();
+      } else if (isReference) {
         for (Map.Entry<String, String> page : CommandReference.pages().entrySet()) {
           write(page.getKey(), page.getValue());
         }
@@ -49,6 +57,12 @@ final class GeneratePagesCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.NO_CONNECTION, "Can't write to " + directory + ": " + e.getMessage() + ".", e);
+    }
+  }
+
+  private void updateTables() throws IOException {
+    for (String name : SettingsPage.NAMES) {
+      write(name, SettingsPage.withCurrentTables(Files.readString(directory.resolve(name))));
     }
   }
 

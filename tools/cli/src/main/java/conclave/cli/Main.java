@@ -87,6 +87,9 @@ public final class Main {
     if (first.equals("container") && rest.length == 0) {
       return withoutParser(new ContainerCommand());
     }
+    if (first.equals(ScriptSettingsCommand.NAME) && rest.length == 1) {
+      return withoutParser(new ScriptSettingsCommand(Path.of(rest[0])));
+    }
     HealthCommand probe = first.equals("health") ? HealthCommand.withoutParser(rest) : null;
     if (probe != null) {
       return withoutParser(probe);

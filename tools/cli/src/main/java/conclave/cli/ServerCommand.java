@@ -16,6 +16,7 @@ import conclave.server.config.EtcdListener;
 import conclave.server.config.EtcdMember;
 import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.config.ZooCfg;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.StorageException;
@@ -230,24 +231,25 @@ final class ServerCommand implements Callable<Integer> {
   ServerConfig withoutFile() throws CommandFailure {
     Map<String, String> properties = systemProperties();
     Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("dataDir", String.valueOf(data == null ? DEFAULT_DATA : data));
-    settings.put("clientPort", String.valueOf(port == null ? DEFAULT_PORT : port));
+    settings.put(Settings.DATA_DIR.name(), String.valueOf(data == null ? DEFAULT_DATA : data));
+    settings.put(Settings.CLIENT_PORT.name(), String.valueOf(port == null ? DEFAULT_PORT : port));
     if (listen != null) {
-      settings.put("clientPortAddress", listen);
+      settings.put(Settings.CLIENT_PORT_ADDRESS.name(), listen);
       // The AdminServer can replace all data, so it must not be more accessible than the client
       // port.
-      if (!properties.containsKey("zookeeper.admin.serverAddress")) {
-        settings.put("admin.serverAddress", listen);
+      if (!properties.containsKey(Settings.ADMIN_SERVER_ADDRESS.property())) {
+        settings.put(Settings.ADMIN_SERVER_ADDRESS.name(), listen);
       }
     }
     if (consolePort != null && !consolePort.equals(OFF)) {
-      settings.put("console.port", consolePort);
+      settings.put(Settings.CONSOLE_PORT.name(), consolePort);
     }
     if (etcdPort != null && !etcdPort.equals(OFF)) {
-      settings.put("etcdClientPort", etcdPort);
+      settings.put(Settings.ETCD_CLIENT_PORT.name(), etcdPort);
     }
-    if (!properties.containsKey("zookeeper.4lw.commands.whitelist")) {
-      settings.put("4lw.commands.whitelist", String.join(",", FourLetterWordNames.READ_ONLY));
+    if (!properties.containsKey(Settings.FOUR_LETTER_WORDS.property())) {
+      settings.put(
+          Settings.FOUR_LETTER_WORDS.name(), String.join(",", FourLetterWordNames.READ_ONLY));
     }
     try {
       return ZooCfg.withoutFile(
@@ -260,11 +262,11 @@ final class ServerCommand implements Callable<Integer> {
   /** The settings that flags have set, which variables don't replace. */
   private Set<String> keysOfFlags() {
     Map<String, @Nullable Object> flags = new HashMap<>();
-    flags.put("clientPort", port);
-    flags.put("dataDir", data);
-    flags.put("clientPortAddress", listen);
-    flags.put("etcdClientPort", etcdPort);
-    flags.put("console.port", consolePort);
+    flags.put(Settings.CLIENT_PORT.name(), port);
+    flags.put(Settings.DATA_DIR.name(), data);
+    flags.put(Settings.CLIENT_PORT_ADDRESS.name(), listen);
+    flags.put(Settings.ETCD_CLIENT_PORT.name(), etcdPort);
+    flags.put(Settings.CONSOLE_PORT.name(), consolePort);
     flags.values().removeIf(Objects::isNull);
     return flags.keySet();
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the scripts with pid files and locks whose ids belong to other processes. The JVM is a
- * script that prints its arguments.
+ * script that prints its arguments, except when the scripts ask for settings.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @EnabledOnOs(OS.LINUX)
@@ -39,7 +39,15 @@ class RecordedProcessesTest {
   void install() throws IOException {
     Scripts.copyTo(home);
     write("jdk/release", "JAVA_VERSION=\"17.0.1\"\n");
-    Path java = write("jdk/bin/java", "#!/bin/sh\necho \"$@\"\n");
+    Path java =
+        write(
+            "jdk/bin/java",
+            """
+        #!/bin/bash
+        [[ $* == *" script-settings "* ]] || exec echo "$@"
+        exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' "${@: -3}"
+        """
+                .formatted(System.getProperty("java.home"), System.getProperty("java.class.path")));
     assertThat(java.toFile().setExecutable(true)).isTrue();
     write("zoo.cfg", "dataDir=" + home.resolve("data") + "\n");
     pidFile = write("data/zookeeper_server.pid", "");
@@ -134,6 +142,11 @@ class RecordedProcessesTest {
     write("java.env", "\ufeffJVMFLAGS=-Da=1\r\nexport ZK_CLIENT_HEAP=64\r\n");
     assertThat(run("zkCleanup.sh -n 3")).contains("-Xmx64m").endsWith(" purge /a b /c -n 3\n");
     assertThat(run("conclave server zoo.cfg")).contains(" -Da=1 ");
+
+    write("member/zoo.cfg", "pathsRelativeToFile=true\ndataDir=data\n");
+    environment.put("ZOOCFG", "member/zoo.cfg");
+    assertThat(run("zkCleanup.sh -n 3")).endsWith("/member/data -n 3\n");
+    environment.remove("ZOOCFG");
 
     write("zoo.cfg", "clientPort=2181\n");
     assertThat(run("zkCleanup.sh -n 3")).contains("dataDir is missing").doesNotContain("purge");

@@ -24,23 +24,23 @@ public record ConsoleSettings(
       new ConsoleSettings(null, false, false, false, List.of(), List.of());
 
   static ConsoleSettings read(SettingLookup options, @Nullable Listener port) {
-    boolean tls = options.inFile("console.ssl").flag(false);
-    Setting clientAuth = options.inFile("console.needClientAuth");
-    boolean needClientAuth = clientAuth.flag(false);
+    boolean tls = options.get(Settings.CONSOLE_SSL);
+    SettingText clientAuth = options.text(Settings.CONSOLE_NEED_CLIENT_AUTH);
+    boolean needClientAuth = options.get(Settings.CONSOLE_NEED_CLIENT_AUTH);
     // Without a trust store, every certificate of a public authority would be accepted.
-    if (needClientAuth && !(tls && options.property("ssl.trustStore.location").isGiven())) {
+    if (needClientAuth && !(tls && options.text(Settings.TRUST_STORE.location()).isGiven())) {
       clientAuth.refuse("set console.ssl and ssl.trustStore.location as well");
     }
     return new ConsoleSettings(
         EtcdSettings.localByDefault(port),
-        options.inFile("console.readOnly").flag(false),
+        options.get(Settings.CONSOLE_READ_ONLY),
         tls,
         needClientAuth,
-        urls(options.inFile("console.origins")),
-        urls(options.inFile("console.corsOrigins")));
+        urls(options.text(Settings.CONSOLE_ORIGINS)),
+        urls(options.text(Settings.CONSOLE_CORS_ORIGINS)));
   }
 
-  private static List<URI> urls(Setting setting) {
+  private static List<URI> urls(SettingText setting) {
     try {
       return setting.list().stream().map(ConsoleSettings::url).toList();
     } catch (IllegalArgumentException e) {

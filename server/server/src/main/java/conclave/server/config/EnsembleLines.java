@@ -42,15 +42,15 @@ final class EnsembleLines {
 
   static EnsembleLines read(SettingLookup options, Rules rules) {
     EnsembleLines lines = new EnsembleLines();
-    options.inFileStarting("server.").forEach((id, line) -> lines.server(id, line, rules));
+    options.family(Settings.SERVER_N).forEach((id, line) -> lines.server(id, line, rules));
     Map<Long, Long> groupOfServer = new HashMap<>();
-    options.inFileStarting("group").forEach((id, line) -> lines.group(id, line, groupOfServer));
-    options.inFileStarting("weight").forEach(lines::weight);
+    options.family(Settings.GROUP_N).forEach((id, line) -> lines.group(id, line, groupOfServer));
+    options.family(Settings.WEIGHT_N).forEach(lines::weight);
     lines.checkGroups(options, groupOfServer);
     return lines;
   }
 
-  private void server(String idText, Setting line, Rules rules) {
+  private void server(String idText, SettingText line, Rules rules) {
     Long id = number(idText);
     if (id == null) {
       line.refuse("use server.N with a number N");
@@ -144,7 +144,7 @@ final class EnsembleLines {
     return port.intValue();
   }
 
-  private void group(String idText, Setting line, Map<Long, Long> groupOfServer) {
+  private void group(String idText, SettingText line, Map<Long, Long> groupOfServer) {
     Long group = idText.startsWith(".") ? number(idText.substring(1)) : null;
     if (group == null) {
       line.refuse("use group.N with a number N");
@@ -169,13 +169,14 @@ final class EnsembleLines {
     groups.put(group, Set.copyOf(members));
   }
 
-  private void weight(String idText, Setting line) {
+  private void weight(String idText, SettingText line) {
     Long server = idText.startsWith(".") ? number(idText.substring(1)) : null;
     if (server == null) {
       line.refuse("use weight.N with a server's id N");
       return;
     }
-    weights.put(server, line.whole(1, 0));
+    SettingType<Long> votes = Settings.WEIGHT_N.type;
+    weights.put(server, votes.parser().parse(line, votes.fallback()));
   }
 
   private void checkGroups(SettingLookup options, Map<Long, Long> groupOfServer) {

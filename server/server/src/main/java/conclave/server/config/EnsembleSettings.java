@@ -7,7 +7,6 @@ import conclave.server.config.ServerConfig.QuorumSecurity;
 import conclave.server.config.ServerConfig.QuorumSockets;
 import conclave.server.config.ServerConfig.QuorumTiming;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -31,19 +30,8 @@ final class EnsembleSettings {
   record Result(Ensemble ensemble, Directories directories) {}
 
   Result read(Directories given) {
-    options.inFile("electionAlg").choice("3", Map.of("3", "3"), "use 3 (fast leader election)");
-    boolean multiAddress = options.property("multiAddress.enabled").flag(false);
-    Path dynamicFile = options.inFile("dynamicConfigFile").path();
-    EnsembleLines.Rules rules =
-        new EnsembleLines.Rules(multiAddress, EtcdSettings.hasName(options));
-    EnsembleLines lines = EnsembleLines.read(options, rules);
-    if (dynamicFile != null) {
-      if (!lines.servers.isEmpty() || !lines.groups.isEmpty() || !lines.weights.isEmpty()) {
-        options.problem(
-            "with dynamicConfigFile, all server, group and weight lines belong in " + dynamicFile);
-      }
-      lines = dynamicLines(dynamicFile, rules);
-    }
+    options.get(Settings.ELECTION_ALG);
+    EnsembleLines lines = lines();
     Directories directories =
         new Directories(
             given.dataDir(),
@@ -51,46 +39,60 @@ final class EnsembleSettings {
             given.dataDirAutocreate(),
             given.dbAutocreate(),
             ServerIds.find(given.serverId(), lines.servers.values(), options));
-    Map<String, Boolean> peerTypes = Map.of("observer", true, "participant", false);
-    boolean peerTypeObserver =
-        options.inFile("peerType").choice(false, peerTypes, "use participant or observer");
+    boolean peerTypeObserver = options.get(Settings.PEER_TYPE).equals("observer");
     EnsembleServer self = lines.servers.get(directories.serverId());
     Ensemble ensemble =
         new Ensemble(
             Collections.unmodifiableSortedMap(lines.servers),
             Collections.unmodifiableSortedMap(lines.groups),
             Collections.unmodifiableSortedMap(lines.weights),
-            dynamicFile,
-            options.inFile("standaloneEnabled").flag(true),
-            options.inFile("reconfigEnabled").flag(false),
+            options.find(Settings.DYNAMIC_CONFIG_FILE),
+            options.get(Settings.STANDALONE_ENABLED),
+            options.get(Settings.RECONFIG_ENABLED),
             self == null ? peerTypeObserver : self.observer(),
-            options.property("leaderServes").yesNo(true),
+            options.get(Settings.LEADER_SERVES),
             syncEnabled(),
             quorumTiming(),
-            quorumSockets(multiAddress),
+            quorumSockets(),
             quorumSecurity(),
-            options.inFile("oraclePath").path());
+            options.find(Settings.ORACLE_PATH));
     checkEnsemble(ensemble, directories);
     checkOracle(ensemble);
     return new Result(ensemble, directories);
   }
 
+  /** Returns the members from the static file, or from the dynamic file that it names. */
+  EnsembleLines lines() {
+    boolean multiAddress = options.get(Settings.MULTI_ADDRESS_ENABLED);
+    Path dynamicFile = options.find(Settings.DYNAMIC_CONFIG_FILE);
+    EnsembleLines.Rules rules =
+        new EnsembleLines.Rules(multiAddress, EtcdSettings.hasName(options));
+    EnsembleLines lines = EnsembleLines.read(options, rules);
+    if (dynamicFile == null) {
+      return lines;
+    }
+    if (!lines.servers.isEmpty() || !lines.groups.isEmpty() || !lines.weights.isEmpty()) {
+      options.problem(
+          "with dynamicConfigFile, all server, group and weight lines belong in " + dynamicFile);
+    }
+    return dynamicLines(dynamicFile, rules);
+  }
+
   private boolean syncEnabled() {
-    boolean inFile = options.inFile("syncEnabled").flag(true);
+    boolean inFile = options.get(Settings.SYNC_ENABLED);
     // As in ZooKeeper, the longer name takes precedence.
-    return options.property("observer.syncEnabled").flag(inFile);
+    return options.get(Settings.OBSERVER_SYNC_ENABLED, inFile);
   }
 
   private EnsembleLines dynamicLines(Path dynamicFile, EnsembleLines.Rules rules) {
-    String name = String.valueOf(dynamicFile.getFileName());
-    String text;
+    PropertiesText text;
     try {
-      text = Files.readString(dynamicFile, StandardCharsets.ISO_8859_1);
+      text = PropertiesText.read(dynamicFile);
     } catch (IOException e) {
-      options.inFile("dynamicConfigFile").refuse("use a readable file (" + e + ")");
+      options.text(Settings.DYNAMIC_CONFIG_FILE).refuse("use a readable file (" + e + ")");
       return new EnsembleLines();
     }
-    SettingLookup dynamic = new SettingLookup(PropertiesText.parse(name, text), Map.of());
+    SettingLookup dynamic = new SettingLookup(text, Map.of());
     if (dynamic.inFile("version").isGiven()) {
       dynamic.inFile("version").refuse("remove it; the file's name contains the version");
     }
@@ -102,7 +104,7 @@ final class EnsembleSettings {
           .problems()
           .add(
               "%s:%s: %s is not allowed here: only server, group and weight lines are"
-                  .formatted(name, entry.line(), entry.key()));
+                  .formatted(text.fileName(), entry.line(), entry.key()));
     }
     return lines;
   }
@@ -126,7 +128,7 @@ final class EnsembleSettings {
         && ensemble.isDistributed()
         && (ensemble.voters() != 2 || !ensemble.groups().isEmpty())) {
       options
-          .inFile("oraclePath")
+          .text(Settings.ORACLE_PATH)
           .warn("has no effect: it applies only to ensembles of two voters without groups");
     }
   }
@@ -166,9 +168,7 @@ final class EnsembleSettings {
     Path next = file.resolveSibling(file.getFileName() + ".dynamic.next");
     try {
       return Files.exists(next)
-          && PropertiesText.parse("", Files.readString(next, StandardCharsets.ISO_8859_1))
-              .entries()
-              .stream()
+          && PropertiesText.read(next).entries().stream()
               .anyMatch(entry -> entry.key().equals("server." + serverId));
     } catch (IOException e) {
       options.problems().add(next + ": the file cannot be read: " + e);
@@ -177,78 +177,80 @@ final class EnsembleSettings {
   }
 
   private QuorumTiming quorumTiming() {
-    int initLimit = options.inFile("initLimit").integer(0, 0);
-    int connect = options.inFile("connectToLearnerMasterLimit").integer(0, 0);
-    Setting minInterval = options.property("fastleader.minNotificationInterval").lenient();
-    int minIntervalMs = minInterval.integer(200, 1);
-    Setting maxInterval = options.property("fastleader.maxNotificationInterval").lenient();
-    int maxIntervalMs = maxInterval.integer(60_000, 1);
+    int initLimit = options.get(Settings.INIT_LIMIT);
+    int connect = options.get(Settings.CONNECT_TO_LEARNER_MASTER_LIMIT);
+    SettingText minInterval = options.text(Settings.FASTLEADER_MIN_NOTIFICATION_INTERVAL);
+    int minIntervalMs = options.get(Settings.FASTLEADER_MIN_NOTIFICATION_INTERVAL);
+    SettingText maxInterval = options.text(Settings.FASTLEADER_MAX_NOTIFICATION_INTERVAL);
+    int maxIntervalMs = options.get(Settings.FASTLEADER_MAX_NOTIFICATION_INTERVAL);
     if (maxIntervalMs < minIntervalMs) {
       SettingLookup.either(maxInterval, minInterval)
           .warn("makes the maximum interval shorter than the minimum; both are " + minIntervalMs);
     }
     return new QuorumTiming(
         initLimit,
-        options.inFile("syncLimit").integer(0, 0),
+        options.get(Settings.SYNC_LIMIT),
         connect == 0 ? initLimit : connect,
-        options.property("leader.maxTimeToWaitForEpoch").lenient().integer(-1, -1),
+        options.get(Settings.LEADER_MAX_TIME_TO_WAIT_FOR_EPOCH),
         minIntervalMs,
         Math.max(minIntervalMs, maxIntervalMs),
-        options.property("observer.reconnectDelayMs").lenient().integer(0, 0),
-        options.property("observer.election.DelayMs").lenient().integer(200, 0),
-        options.property("leaderConnectDelayDuringRetryMs").lenient().integer(100, 0),
-        options.property("electionPauseMs").integer(QuorumTiming.DEFAULT_ELECTION_PAUSE_MS, 0),
-        options.property("leaderTimeoutMs").integer(QuorumTiming.DEFAULT_LEADER_TIMEOUT_MS, 0),
-        options.property("leaderPriority").integer(QuorumTiming.DEFAULT_LEADER_PRIORITY, 0));
+        options.get(Settings.OBSERVER_RECONNECT_DELAY_MS),
+        options.get(Settings.OBSERVER_ELECTION_DELAY_MS),
+        options.get(Settings.LEADER_CONNECT_DELAY_DURING_RETRY_MS),
+        options.get(Settings.ELECTION_PAUSE_MS),
+        options.get(Settings.LEADER_TIMEOUT_MS),
+        options.get(Settings.LEADER_PRIORITY));
   }
 
-  private QuorumSockets quorumSockets(boolean multiAddress) {
-    Setting snapshots = options.property("leader.maxConcurrentSnapSyncs").lenient();
-    snapshots.integer(10, 1);
+  private QuorumSockets quorumSockets() {
+    SettingText snapshots = options.text(Settings.LEADER_MAX_CONCURRENT_SNAP_SYNCS);
+    options.get(Settings.LEADER_MAX_CONCURRENT_SNAP_SYNCS);
     if (snapshots.isGiven()) {
       snapshots.warn("has no effect: a leader sends one snapshot at a time");
     }
     return new QuorumSockets(
-        options.property("cnxTimeout").integer(5000, 1),
-        options.property("quorumCnxnTimeoutMs").lenient().integer(-1, -1),
-        options.property("electionPortBindRetry").lenient().integer(3, 0),
-        options.inFile("quorumListenOnAllIPs").flag(false),
-        multiAddress,
-        options.property("multiAddress.reachabilityCheckEnabled").flag(true),
-        options.property("multiAddress.reachabilityCheckTimeoutMs").decimal().integer(1000, 1),
-        options.property("tcpKeepAlive").lenient().flag(false),
-        options.property("leader.maxConcurrentDiffSyncs").lenient().integer(100, 1),
+        options.get(Settings.CNX_TIMEOUT),
+        options.get(Settings.QUORUM_CNXN_TIMEOUT_MS),
+        options.get(Settings.ELECTION_PORT_BIND_RETRY),
+        options.get(Settings.QUORUM_LISTEN_ON_ALL_IPS),
+        options.get(Settings.MULTI_ADDRESS_ENABLED),
+        options.get(Settings.MULTI_ADDRESS_REACHABILITY_CHECK_ENABLED),
+        options.get(Settings.MULTI_ADDRESS_REACHABILITY_CHECK_TIMEOUT_MS),
+        options.get(Settings.TCP_KEEP_ALIVE),
+        options.get(Settings.LEADER_MAX_CONCURRENT_DIFF_SYNCS),
         observerMasterBytes(),
-        options.property("forceSnapshotSync").lenient().flag(false));
+        options.get(Settings.FORCE_SNAPSHOT_SYNC));
   }
 
   private int observerMasterBytes() {
-    Setting setting = options.property("observerMaster.sizeLimit").lenient();
+    SettingText setting = options.text(Settings.OBSERVER_MASTER_SIZE_LIMIT);
     return (int)
         MemorySettings.capped(
-            setting, setting.integer(32 << 20, 1), HeapShares.OF_THIS_JVM.maxBufferBytes());
+            setting,
+            options.get(Settings.OBSERVER_MASTER_SIZE_LIMIT),
+            HeapShares.OF_THIS_JVM.maxBufferBytes());
   }
 
-  private QuorumSecurity quorumSecurity() {
-    boolean enabled = options.inFile("quorum.auth.enableSasl").flag(false);
-    Setting server = options.inFile("quorum.auth.serverRequireSasl");
-    Setting learner = options.inFile("quorum.auth.learnerRequireSasl");
-    boolean serverRequires = server.flag(false);
-    boolean learnerRequires = learner.flag(false);
+  QuorumSecurity quorumSecurity() {
+    boolean enabled = options.get(Settings.QUORUM_AUTH_ENABLE_SASL);
+    SettingText server = options.text(Settings.QUORUM_AUTH_SERVER_REQUIRE_SASL);
+    SettingText learner = options.text(Settings.QUORUM_AUTH_LEARNER_REQUIRE_SASL);
+    boolean serverRequires = options.get(Settings.QUORUM_AUTH_SERVER_REQUIRE_SASL);
+    boolean learnerRequires = options.get(Settings.QUORUM_AUTH_LEARNER_REQUIRE_SASL);
     if (!enabled && (serverRequires || learnerRequires)) {
       (serverRequires ? server : learner).refuse("it requires quorum.auth.enableSasl=true");
     } else if (serverRequires && !learnerRequires) {
       server.refuse("it requires quorum.auth.learnerRequireSasl=true");
     }
     return new QuorumSecurity(
-        options.inFile("sslQuorum").flag(false),
-        new TlsSettings(options).forQuorum(),
+        options.get(Settings.SSL_QUORUM),
+        TlsSettings.forQuorum(options),
         enabled,
         serverRequires,
         learnerRequires,
-        options.inFile("quorum.auth.learner.saslLoginContext").text("QuorumLearner"),
-        options.inFile("quorum.auth.server.saslLoginContext").text("QuorumServer"),
-        options.inFile("quorum.auth.kerberos.servicePrincipal").text("zkquorum/localhost"),
-        options.property("kerberos.canonicalizeHostNames").lenient().flag(false));
+        options.get(Settings.QUORUM_AUTH_LEARNER_SASL_LOGIN_CONTEXT),
+        options.get(Settings.QUORUM_AUTH_SERVER_SASL_LOGIN_CONTEXT),
+        options.get(Settings.QUORUM_AUTH_KERBEROS_SERVICE_PRINCIPAL),
+        options.get(Settings.KERBEROS_CANONICALIZE_HOST_NAMES));
   }
 }

@@ -3,7 +3,6 @@ package conclave.server.config;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings in {@code CONCLAVE_*} variables, which take precedence over file and properties. */
 public final class Environment {
-  private static final String PREFIX = "CONCLAVE_";
+  static final String PREFIX = "CONCLAVE_";
 
   /** The variable with a member's id. */
   public static final String MY_ID = "CONCLAVE_MY_ID";
@@ -58,12 +57,12 @@ public final class Environment {
   private void add(String name, SettingNames names) {
     String key = names.keyOf(name.substring(PREFIX.length()));
     if (key == null) {
-      String near = names.nearest(name.substring(PREFIX.length()));
+      Setting<?> near = names.nearest(name.substring(PREFIX.length()));
       warnings.add(
           "The variable "
               + name
               + " names no setting of this server, and is ignored"
-              + (near == null ? "" : "; did you mean " + variableFor(near) + "?"));
+              + (near == null ? "" : "; did you mean " + near.variable() + "?"));
       return;
     }
     Variable earlier =
@@ -73,11 +72,6 @@ public final class Environment {
       warnings.add(
           "%s and %s both set %s; the latter applies".formatted(earlier.name(), name, key));
     }
-  }
-
-  private static String variableFor(String key) {
-    return PREFIX
-        + key.replaceAll("([a-z])([A-Z])", "$1_$2").replace('.', '_').toUpperCase(Locale.ROOT);
   }
 
   /** Returns the variables of this process. */

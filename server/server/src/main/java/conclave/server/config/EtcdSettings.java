@@ -17,7 +17,7 @@ final class EtcdSettings {
 
   /** Whether the server is started as etcd. */
   static boolean hasName(SettingLookup options) {
-    return options.inFile("etcdName").textOrNull() != null;
+    return options.find(Settings.ETCD_NAME) != null;
   }
 
   /**
@@ -29,38 +29,39 @@ final class EtcdSettings {
       @Nullable Listener port,
       @Nullable Listener metricsPort,
       long quotaBytes) {
-    Setting tls = options.inFile("sslEtcd");
+    boolean tls = options.get(Settings.SSL_ETCD);
     List<EtcdListener> clients =
-        listeners(options.inFile("etcdClientUrls"), port, tls.flag(false), "etcdClientPort");
-    Setting metricsUrls = options.inFile("etcdMetricsUrls");
-    List<EtcdListener> metrics = listeners(metricsUrls, metricsPort, false, "etcdMetricsPort");
+        listeners(options.text(Settings.ETCD_CLIENT_URLS), port, tls, Settings.ETCD_CLIENT_PORT);
+    SettingText metricsUrls = options.text(Settings.ETCD_METRICS_URLS);
+    List<EtcdListener> metrics =
+        listeners(metricsUrls, metricsPort, false, Settings.ETCD_METRICS_PORT);
     if (clients.isEmpty() && !metrics.isEmpty()) {
-      SettingLookup.either(metricsUrls, options.inFile("etcdMetricsPort"))
+      SettingLookup.either(metricsUrls, options.text(Settings.ETCD_METRICS_PORT))
           .refuse("set etcdClientPort as well, or remove this");
     }
-    if (tls.flag(false) && clients.stream().anyMatch(each -> !each.tls())) {
-      tls.refuse("use https:// in etcdClientUrls instead");
+    if (tls && clients.stream().anyMatch(each -> !each.tls())) {
+      options.text(Settings.SSL_ETCD).refuse("use https:// in etcdClientUrls instead");
     }
     EtcdMember member = member(options, !clients.isEmpty());
     return new Etcd(
         clients.isEmpty() ? null : clients.get(0).address(),
-        clients.isEmpty() ? tls.flag(false) : clients.get(0).tls(),
+        clients.isEmpty() ? tls : clients.get(0).tls(),
         clients.stream().skip(1).toList(),
         metrics,
-        advertised(options.inFile("etcdAdvertisedClientUrl"), member != null),
+        advertised(options.text(Settings.ETCD_ADVERTISED_CLIENT_URL), member != null),
         quotaBytes,
-        options.property("etcdMaxConcurrentStreams").integer(10_000, 1),
-        options.property("etcdMaxWatchers").integer(100_000, 1),
-        options.property("etcdProgressNotifyInterval").integer(600_000, 1),
+        options.get(Settings.ETCD_MAX_CONCURRENT_STREAMS),
+        options.get(Settings.ETCD_MAX_WATCHERS),
+        options.get(Settings.ETCD_PROGRESS_NOTIFY_INTERVAL),
         RetentionSettings.read(options),
-        options.property("etcdMaxTxnOps").integer(Limits.DEFAULT.operations(), 1),
-        maxRequestBytes(options.property("etcdMaxRequestBytes")),
-        options.inFile("etcdCertificateUsers").flag(true),
+        options.get(Settings.ETCD_MAX_TXN_OPS),
+        maxRequestBytes(options),
+        options.get(Settings.ETCD_CERTIFICATE_USERS),
         member);
   }
 
   private static List<EtcdListener> listeners(
-      Setting urls, @Nullable Listener port, boolean tls, String portKey) {
+      SettingText urls, @Nullable Listener port, boolean tls, Setting<?> portKey) {
     Listener local = localByDefault(port);
     if (local == null) {
       return urls(urls).stream().map(EtcdUrl::listener).toList();
@@ -71,7 +72,7 @@ final class EtcdSettings {
     return List.of(new EtcdListener(local, tls));
   }
 
-  private static List<EtcdUrl> urls(Setting setting) {
+  private static List<EtcdUrl> urls(SettingText setting) {
     List<EtcdUrl> urls =
         setting.list().stream().map(EtcdUrl::parse).filter(Objects::nonNull).toList();
     if (urls.size() < setting.list().size()) {
@@ -81,32 +82,33 @@ final class EtcdSettings {
   }
 
   private static @Nullable EtcdMember member(SettingLookup options, boolean hasPort) {
-    Setting name = options.inFile("etcdName");
-    Setting token = options.inFile("etcdClusterToken");
-    Setting exists = options.inFile("etcdClusterExists");
-    Setting peers = options.inFile("etcdPeerUrls");
+    SettingText name = options.text(Settings.ETCD_NAME);
+    SettingText token = options.text(Settings.ETCD_CLUSTER_TOKEN);
+    SettingText exists = options.text(Settings.ETCD_CLUSTER_EXISTS);
+    SettingText peers = options.text(Settings.ETCD_PEER_URLS);
     if (!hasName(options)) {
       Stream.of(token, exists, peers)
-          .filter(Setting::isGiven)
+          .filter(SettingText::isGiven)
           .forEach(each -> each.refuse("set etcdName as well, or remove this"));
       return null;
     }
-    if (!hasPort || options.inFile("standaloneEnabled").flag(true)) {
+    if (!hasPort || options.get(Settings.STANDALONE_ENABLED)) {
       name.refuse("set etcdClientUrls and standaloneEnabled=false as well");
     }
     List<EtcdUrl> urls = urls(peers);
-    if (urls.stream().anyMatch(url -> url.tls() != options.inFile("sslQuorum").flag(false))) {
+    if (urls.stream().anyMatch(url -> url.tls() != options.get(Settings.SSL_QUORUM))) {
       peers.refuse("use https:// with sslQuorum=true, and http:// without it");
     }
     return new EtcdMember(
         name.text(""),
         token.text(""),
-        exists.flag(false),
+        options.get(Settings.ETCD_CLUSTER_EXISTS),
         urls.stream().map(url -> url.listener().address()).toList());
   }
 
-  private static int maxRequestBytes(Setting setting) {
-    long bytes = setting.whole(Etcd.DEFAULT_REQUEST_BYTES, 1);
+  private static int maxRequestBytes(SettingLookup options) {
+    SettingText setting = options.text(Settings.ETCD_MAX_REQUEST_BYTES);
+    long bytes = options.get(Settings.ETCD_MAX_REQUEST_BYTES);
     long fittingBytes =
         Math.max(Etcd.DEFAULT_REQUEST_BYTES, HeapShares.OF_THIS_JVM.etcdPortBytes() / 4);
     if (bytes > MAX_REQUEST_BYTES && fittingBytes >= MAX_REQUEST_BYTES) {
@@ -122,7 +124,7 @@ final class EtcdSettings {
   }
 
   /** Older members would take a list for one URL. */
-  private static @Nullable String advertised(Setting setting, boolean mayBeList) {
+  private static @Nullable String advertised(SettingText setting, boolean mayBeList) {
     List<String> urls = setting.list();
     if (urls.size() > 1 && !mayBeList
         || urls.stream().map(EtcdUrl::parse).anyMatch(Objects::isNull)) {

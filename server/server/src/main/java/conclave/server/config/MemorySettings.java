@@ -21,12 +21,12 @@ final class MemorySettings {
   MemorySettings(SettingLookup options, HeapShares shares) {
     this.options = options;
     this.shares = shares;
-    keyBytes = share("etcdQuotaBackendBytes", shares.keyBytes(), 1);
-    treeBytes = share("maxTreeBytes", shares.treeBytes(), 1);
+    keyBytes = share(Settings.ETCD_QUOTA_BACKEND_BYTES, shares.keyBytes(), 1);
+    treeBytes = share(Settings.MAX_TREE_BYTES, shares.treeBytes(), 1);
     if (shares.areBothChosen(treeBytes, keyBytes)
         && treeBytes + keyBytes > shares.maxShareBytes()) {
       options
-          .property("maxTreeBytes")
+          .text(Settings.MAX_TREE_BYTES)
           .warn(
               "doesn't fit beside etcdQuotaBackendBytes; znodes and keys share %d bytes. For more, raise %s"
                   .formatted(shares.maxShareBytes(), HEAP));
@@ -39,11 +39,14 @@ final class MemorySettings {
     long byDefault = shares.heapBytes() / 4;
     long bufferBytes = shares.clientBufferBytes();
     if (bufferBytes >= shares.maxShareBytes()) {
-      return share("maxUnreadBytes", byDefault, 1);
+      return share(Settings.MAX_UNREAD_BYTES, byDefault, 1);
     }
-    Setting setting = options.property("maxUnreadBytes");
     long bytes =
-        capped(setting, setting.whole(byDefault, 1), bufferBytes, "-XX:MaxDirectMemorySize");
+        capped(
+            options.text(Settings.MAX_UNREAD_BYTES),
+            options.get(Settings.MAX_UNREAD_BYTES, byDefault),
+            bufferBytes,
+            "-XX:MaxDirectMemorySize");
     raisedBytes += Math.max(0, bytes - byDefault);
     return bytes;
   }
@@ -51,32 +54,37 @@ final class MemorySettings {
   /** The limits of one connection need no cap, because those of all connections apply, too. */
   private ClientMemory readClients() {
     long heapBytes = shares.heapBytes();
-    Setting budget = options.property("maxMemoryBytes");
+    SettingText budget = options.text(Settings.MAX_MEMORY_BYTES);
     return new ClientMemory(
-        options.property("maxAuthInfoBytes").integer(64 * 1024, 1),
-        options.property("maxClientWatchBytes").whole(heapBytes / 8, 1),
-        share("maxWatchBytes", heapBytes / 4, 1),
-        options.property("maxClientRequestBytes").whole(16 << 20, 1),
-        share("maxRequestBytes", heapBytes / 16, 1),
-        share("maxSessions", heapBytes / 4096, MemoryBudget.CONNECTION_BYTES),
+        options.get(Settings.MAX_AUTH_INFO_BYTES),
+        options.get(Settings.MAX_CLIENT_WATCH_BYTES, heapBytes / 8),
+        share(Settings.MAX_WATCH_BYTES, heapBytes / 4, 1),
+        options.get(Settings.MAX_CLIENT_REQUEST_BYTES),
+        share(Settings.MAX_REQUEST_BYTES, heapBytes / 16, 1),
+        share(Settings.MAX_SESSIONS, heapBytes / 4096, MemoryBudget.CONNECTION_BYTES),
         // Last, when all raised limits are known.
         capped(
-            budget, budget.whole(shares.roomBytes(0) + raisedBytes, 1), shares.maxBudgetBytes()));
+            budget,
+            options.get(Settings.MAX_MEMORY_BYTES, shares.roomBytes(0) + raisedBytes),
+            shares.maxBudgetBytes()));
   }
 
-  private long share(String key, long byDefault, int unitBytes) {
-    Setting setting = options.property(key);
-    long limit = capped(setting, setting.whole(byDefault, 1), shares.maxShareBytes() / unitBytes);
+  private long share(Setting<Long> setting, long byDefault, int unitBytes) {
+    long limit =
+        capped(
+            options.text(setting),
+            options.get(setting, byDefault),
+            shares.maxShareBytes() / unitBytes);
     raisedBytes += Math.max(0, limit - byDefault) * unitBytes;
     return limit;
   }
 
   /** Returns the value, or the most that the heap allows. Warns if it lowers a given value. */
-  static long capped(Setting setting, long value, long most) {
+  static long capped(SettingText setting, long value, long most) {
     return capped(setting, value, most, HEAP);
   }
 
-  private static long capped(Setting setting, long value, long most, String jvmFlag) {
+  private static long capped(SettingText setting, long value, long most, String jvmFlag) {
     if (value > most && setting.isGiven()) {
       setting.warn(
           "doesn't fit into this server's memory; using %d. For more, raise %s"

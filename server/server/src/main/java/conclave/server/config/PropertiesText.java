@@ -3,6 +3,9 @@ package conclave.server.config;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -33,6 +36,12 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
 
   /** An odd number of backslashes before a line end. */
   private static final Pattern CONTINUATION = Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*+\\\\[\r\n]");
+
+  /** Properties files are Latin-1, with escapes for other characters. */
+  static PropertiesText read(Path file) throws IOException {
+    return parse(
+        String.valueOf(file.getFileName()), Files.readString(file, StandardCharsets.ISO_8859_1));
+  }
 
   static PropertiesText parse(String fileName, String text) {
     PropertiesText result = new PropertiesText(fileName, new ArrayList<>(), new ArrayList<>());

@@ -25,10 +25,10 @@ public record Protection(
 
   static Protection read(SettingLookup options) {
     return new Protection(
-        options.inFile("protect.root").flag(false),
-        options.inFile("protect.subtrees").flag(false),
-        options.inFile("protect.snapshots").flag(false),
-        options.inFile("protect.commands").flag(false),
-        options.inFile("protect.keys").flag(false));
+        options.get(Settings.PROTECT_ROOT),
+        options.get(Settings.PROTECT_SUBTREES),
+        options.get(Settings.PROTECT_SNAPSHOTS),
+        options.get(Settings.PROTECT_COMMANDS),
+        options.get(Settings.PROTECT_KEYS));
   }
 }

@@ -1,19 +1,19 @@
 package conclave.server.config;
 
 import conclave.keyspace.Retention;
+import conclave.protocol.DurationText;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /** Reads the settings for automatic compaction, which take the values of etcd's flags. */
 final class RetentionSettings {
   private static final Pattern COUNT = Pattern.compile("\\d{1,12}");
-  private static final Pattern PART = Pattern.compile("(\\d{1,9}(?:\\.\\d+)?)(ms|s|m|h)");
-  private static final long HOUR_MS = 3_600_000;
 
   private RetentionSettings() {}
 
   static Retention read(SettingLookup options) {
-    Setting mode = options.property("etcdAutoCompactionMode");
-    Setting amount = options.property("etcdAutoCompactionRetention");
+    SettingText mode = options.text(Settings.ETCD_AUTO_COMPACTION_MODE);
+    SettingText amount = options.text(Settings.ETCD_AUTO_COMPACTION_RETENTION);
     String name = mode.textOrNull();
     String text = amount.textOrNull();
     if (name == null || name.equals("periodic")) {
@@ -33,31 +33,16 @@ final class RetentionSettings {
     return Retention.DEFAULT;
   }
 
-  private static Retention periodic(Setting setting, String text) {
-    long ms = 0;
-    if (COUNT.matcher(text).matches()) {
-      ms = Long.parseLong(text) * HOUR_MS;
-    } else if (!text.isEmpty() && PART.matcher(text).replaceAll("").isEmpty()) {
-      ms =
-          (long)
-              Math.ceil(
-                  PART.matcher(text)
-                      .results()
-                      .mapToDouble(
-                          part -> Double.parseDouble(part.group(1)) * unitMs(part.group(2)))
-                      .sum());
-    } else {
+  private static Retention periodic(SettingText setting, String text) {
+    try {
+      Duration period = DurationText.parseAsEtcd(text, Duration.ofHours(1));
+      // Rounded up, because 0 keeps all.
+      return period.isZero()
+          ? new Retention.All()
+          : new Retention.Periodic(period.plusNanos(999_999).toMillis());
+    } catch (IllegalArgumentException e) {
       setting.refuse("use a period such as 30m or 1h30m, a number of hours, or 0 to keep all");
+      return Retention.DEFAULT;
     }
-    return ms == 0 ? new Retention.All() : new Retention.Periodic(ms);
-  }
-
-  private static long unitMs(String unit) {
-    return switch (unit) {
-      case "h" -> HOUR_MS;
-      case "m" -> 60_000;
-      case "s" -> 1_000;
-      default -> 1;
-    };
   }
 }

@@ -22,39 +22,37 @@ final class SecuritySettings {
   }
 
   Security read(Ports ports, Tls clientTls) {
-    boolean saslRequired = options.property("sessionRequireClientSASLAuth").flag(false);
+    boolean saslRequired = options.get(Settings.SESSION_REQUIRE_CLIENT_SASL_AUTH);
     SortedSet<String> schemes = authSchemes(ports, clientTls);
-    String algorithm = digestAlgorithm(options.property("DigestAuthenticationProvider.digestAlg"));
+    String algorithm = digestAlgorithm();
     Set<String> saslSuperUsers = new LinkedHashSet<>();
     options
-        .propertiesStarting("superUser")
+        .family(Settings.SUPER_USER_N)
         .forEach((rest, user) -> saslSuperUsers.add(user.text("")));
-    Setting section = options.property("sasl.serverconfig");
+    SettingText section = options.text(Settings.SASL_SERVERCONFIG);
     return new Security(
         schemes,
         algorithm,
-        options.property("DigestAuthenticationProvider.superDigest").textOrNull(),
-        options.property("X509AuthenticationProvider.superUser").textOrNull(),
-        section.text("Server"),
-        section.isGiven() || options.onCommandLine("java.security.auth.login.config").isGiven(),
+        options.find(Settings.DIGEST_SUPER_DIGEST),
+        options.find(Settings.X509_SUPER_USER),
+        options.get(Settings.SASL_SERVERCONFIG),
+        section.isGiven() || options.text(Settings.JAVA_SECURITY_AUTH_LOGIN_CONFIG).isGiven(),
         Collections.unmodifiableSet(saslSuperUsers),
-        options.property("SASLAuthenticationProvider.superPassword").secret(),
-        options.property("letAnySaslUserDoX").textOrNull(),
-        options.property("allowSaslFailedClients").lenient().flag(false),
+        options.find(Settings.SASL_SUPER_PASSWORD),
+        options.find(Settings.LET_ANY_SASL_USER_DO_X),
+        options.get(Settings.ALLOW_SASL_FAILED_CLIENTS),
         saslRequired,
         enforcedSchemes(saslRequired, schemes),
-        Set.copyOf(options.property("ensembleAuthName").list()),
+        Set.copyOf(options.get(Settings.ENSEMBLE_AUTH_NAME)),
         new Kerberos(
-            options.property("kerberos.removeHostFromPrincipal").lenient().flag(false),
-            options.property("kerberos.removeRealmFromPrincipal").lenient().flag(false),
-            authToLocal(options.property("security.auth_to_local"))),
+            options.get(Settings.KERBEROS_REMOVE_HOST_FROM_PRINCIPAL),
+            options.get(Settings.KERBEROS_REMOVE_REALM_FROM_PRINCIPAL),
+            authToLocal(options.text(Settings.SECURITY_AUTH_TO_LOCAL))),
         Protection.read(options),
-        options
-            .property("X509AuthenticationProvider.identity")
-            .constant(CertificateIdentity.SUBJECT, "use subject, cn, dns or uri"));
+        options.get(Settings.X509_IDENTITY));
   }
 
-  private static AuthToLocal authToLocal(Setting rules) {
+  private static AuthToLocal authToLocal(SettingText rules) {
     try {
       return rules.isGiven() ? AuthToLocal.parse(rules.text("")) : AuthToLocal.DEFAULT;
     } catch (IllegalArgumentException e) {
@@ -65,12 +63,14 @@ final class SecuritySettings {
     }
   }
 
-  private static String digestAlgorithm(Setting setting) {
-    String algorithm = setting.text("SHA1");
+  private String digestAlgorithm() {
+    String algorithm = options.get(Settings.DIGEST_DIGEST_ALG);
     try {
       MessageDigest.getInstance(algorithm);
     } catch (NoSuchAlgorithmException e) {
-      setting.refuse("use a digest algorithm of this JVM, such as SHA1 or SHA-256");
+      options
+          .text(Settings.DIGEST_DIGEST_ALG)
+          .refuse("use a digest algorithm of this JVM, such as SHA1 or SHA-256");
     }
     return algorithm;
   }
@@ -78,10 +78,10 @@ final class SecuritySettings {
   private SortedSet<String> authSchemes(Ports ports, Tls clientTls) {
     SortedSet<String> schemes = new TreeSet<>();
     schemes.add("ip");
-    if (options.property("DigestAuthenticationProvider.enabled").lenient().flag(true)) {
+    if (options.get(Settings.DIGEST_ENABLED)) {
       schemes.add("digest");
     }
-    SortedMap<String, Setting> providers = options.propertiesStarting("authProvider.");
+    SortedMap<String, SettingText> providers = options.family(Settings.AUTH_PROVIDER_N);
     providers.forEach(
         (name, className) -> {
           String scheme =
@@ -95,7 +95,7 @@ final class SecuritySettings {
         });
     // As in ZooKeeper, a TLS port without a configured provider uses x509.
     boolean tlsIsUsed = ports.secureClient() != null || clientTls.portUnification();
-    Setting ofTls = providers.get(clientTls.authProvider());
+    SettingText ofTls = providers.get(clientTls.authProvider());
     if (tlsIsUsed && ofTls != null && !ApacheClasses.AUTH_PROVIDERS.containsKey(ofTls.text(""))) {
       ofTls.refuse(
           "this class checks the clients of the TLS port, and this server doesn't support it; remove it"
@@ -105,7 +105,7 @@ final class SecuritySettings {
         schemes.add("x509");
       } else {
         options
-            .property("ssl.authProvider")
+            .text(Settings.SSL_AUTH_PROVIDER)
             .refuse("use a scheme with an authProvider.<scheme>, or remove it to use x509");
       }
     }
@@ -113,9 +113,9 @@ final class SecuritySettings {
   }
 
   private SortedSet<String> enforcedSchemes(boolean saslRequired, Set<String> known) {
-    Setting enabled = options.property("enforce.auth.enabled");
-    boolean enforced = enabled.flag(false);
-    Setting setting = options.property("enforce.auth.schemes");
+    SettingText enabled = options.text(Settings.ENFORCE_AUTH_ENABLED);
+    boolean enforced = options.get(Settings.ENFORCE_AUTH_ENABLED);
+    SettingText setting = options.text(Settings.ENFORCE_AUTH_SCHEMES);
     SortedSet<String> schemes = new TreeSet<>();
     if (saslRequired) {
       schemes.add("sasl");
@@ -125,7 +125,8 @@ final class SecuritySettings {
         enabled.refuse("it requires at least one scheme in enforce.auth.schemes");
       }
     }
-    Setting wanted = saslRequired ? options.property("sessionRequireClientSASLAuth") : setting;
+    SettingText wanted =
+        saslRequired ? options.text(Settings.SESSION_REQUIRE_CLIENT_SASL_AUTH) : setting;
     for (String scheme : schemes) {
       if (!known.contains(scheme)) {
         wanted.refuse(

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param file the configuration file, null if there is none
  * @param extraProperties unknown keys of the file, as {@code zookeeper.<key>} properties
  * @param warnings to be logged at startup, one line each
+ * @param values for {@link #get}, so that a new setting needs no component
  */
 public record ServerConfig(
     @Nullable Path file,
@@ -42,7 +43,69 @@ public record ServerConfig(
     Metrics metrics,
     Ensemble ensemble,
     SortedMap<String, String> extraProperties,
-    List<String> warnings) {
+    List<String> warnings,
+    SettingValues values) {
+
+  /** A configuration for which {@link #get} returns the defaults. */
+  public ServerConfig(
+      @Nullable Path file,
+      Ports ports,
+      Directories directories,
+      Timing timing,
+      Limits limits,
+      ConnectionThrottle connectionThrottle,
+      RequestThrottle requestThrottle,
+      Storage storage,
+      Snapshots snapshots,
+      Purge purge,
+      Features features,
+      Containers containers,
+      Security security,
+      Tls clientTls,
+      SortedSet<String> enabledWords,
+      AdminServer adminServer,
+      Metrics metrics,
+      Ensemble ensemble,
+      SortedMap<String, String> extraProperties,
+      List<String> warnings) {
+    this(
+        file,
+        ports,
+        directories,
+        timing,
+        limits,
+        connectionThrottle,
+        requestThrottle,
+        storage,
+        snapshots,
+        purge,
+        features,
+        containers,
+        security,
+        clientTls,
+        enabledWords,
+        adminServer,
+        metrics,
+        ensemble,
+        extraProperties,
+        warnings,
+        SettingValues.DEFAULTS);
+  }
+
+  /**
+   * Returns the value of one of the {@link Settings}, or its default. If a component has the same
+   * setting, use the component: it has the value after limits and other settings are applied.
+   *
+   * @throws IllegalStateException if the setting has no fixed default; use {@link #find}
+   */
+  public <T> T get(Setting<T> setting) {
+    return Objects.requireNonNullElse(find(setting), setting.byDefault());
+  }
+
+  /** Returns the value of a setting, or null if it has neither a value nor a fixed default. */
+  public <T> @Nullable T find(Setting<T> setting) {
+    return values.find(setting);
+  }
 
   /**
    * The default configuration: one plain client port on all addresses, and ticks of two seconds.
@@ -105,7 +168,8 @@ public record ServerConfig(
         metrics,
         others,
         extraProperties,
-        otherWarnings);
+        otherWarnings,
+        values);
   }
 
   /**
@@ -798,9 +862,6 @@ public record ServerConfig(
       int electionPauseMs,
       int leaderTimeoutMs,
       int leaderPriority) {
-    static final int DEFAULT_ELECTION_PAUSE_MS = 3000;
-    static final int DEFAULT_LEADER_TIMEOUT_MS = 800;
-    static final int DEFAULT_LEADER_PRIORITY = 1;
 
     /** With the defaults of {@code leaderTimeoutMs} and {@code leaderPriority}. */
     public QuorumTiming(
@@ -825,8 +886,8 @@ public record ServerConfig(
           observerElectionDelayMs,
           leaderConnectDelayDuringRetryMs,
           electionPauseMs,
-          DEFAULT_LEADER_TIMEOUT_MS,
-          DEFAULT_LEADER_PRIORITY);
+          Settings.LEADER_TIMEOUT_MS.byDefault(),
+          Settings.LEADER_PRIORITY.byDefault());
     }
 
     /** With the default of {@code electionPauseMs}. */
@@ -850,7 +911,7 @@ public record ServerConfig(
           observerReconnectDelayMs,
           observerElectionDelayMs,
           leaderConnectDelayDuringRetryMs,
-          DEFAULT_ELECTION_PAUSE_MS);
+          Settings.ELECTION_PAUSE_MS.byDefault());
     }
   }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.storage.Disk;
 import conclave.storage.WholeFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -14,6 +16,27 @@ import java.util.OptionalLong;
 /** Finds a member's id where the file {@code myid} is missing, and records it there. */
 public final class ServerIds {
   private ServerIds() {}
+
+  /**
+   * A standalone server needs {@code myid} only to find its client port in a {@code server.N} line.
+   */
+  static long inFile(Path dataDir, SettingLookup options) {
+    Path myId = dataDir.resolve("myid");
+    if (!Files.isRegularFile(myId)) {
+      return ZooCfg.NO_SERVER_ID;
+    }
+    try {
+      List<String> lines = Files.readAllLines(myId, StandardCharsets.ISO_8859_1);
+      // Some editors and shells write UTF-16 or a byte-order mark.
+      String line = lines.isEmpty() ? "" : lines.get(0);
+      return Long.parseLong(line.replaceAll("^[\u00ef\u00bb\u00bf\u00ff\u00fe]+|\0", "").strip());
+    } catch (NumberFormatException e) {
+      options.problems().add(myId + ": the first line must contain only this server's id");
+    } catch (IOException e) {
+      options.problems().add(myId + ": the file cannot be read: " + e);
+    }
+    return ZooCfg.NO_SERVER_ID;
+  }
 
   /** Returns the id from the file, else from {@code CONCLAVE_MY_ID}, else by the host name. */
   static long find(

@@ -1,233 +1,99 @@
 package conclave.server.config;
 
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A setting's value as text, with its place. Methods convert it to a type. An invalid value is
- * added to the problems and replaced by the default, so that all problems are reported together.
+ * The declaration of a setting; {@link Settings} has all of them.
  *
- * @param place precedes the name in a message: {@code zoo.cfg:3: } or {@code -D}
- * @param numbers the syntax of whole numbers
- * @param isLenient whether an invalid value is only a warning
- * @param base where a relative path begins; null for the working directory
+ * @param <T> the type of its value
  */
-record Setting(
-    String place,
-    String name,
-    @Nullable String text,
-    Numbers numbers,
-    boolean isLenient,
-    List<String> problems,
-    List<String> warnings,
-    @Nullable Path base) {
-
-  /**
-   * ZooKeeper parses the file's own settings with {@code Integer.parseInt}, but properties with
-   * {@code Integer.getInteger}, which accepts {@code 0x10} and reads {@code 010} as eight.
-   */
-  enum Numbers {
-    DECIMAL,
-    DECODED
+public final class Setting<T> {
+  /** Where a setting can be given. All sources except {@link #EXTERNAL} also have a variable. */
+  enum Source {
+    FILE,
+    /** The file, or {@code -Dzookeeper.NAME}. */
+    FILE_OR_PROPERTY,
+    /** The file, {@code -Dzookeeper.NAME}, or {@code -DNAME}. */
+    FILE_OR_ANY_PROPERTY,
+    /** Only {@code -DNAME}. */
+    PROPERTY,
+    /** Only {@code -DNAME}, which the JVM, a library or the command line reads. */
+    EXTERNAL
   }
 
-  boolean isGiven() {
-    return text != null;
+  private final String name;
+  final SettingType<T> type;
+  final Source source;
+  final boolean isLenient;
+  final boolean isDecimal;
+  final String help;
+  final String note;
+  final @Nullable String familyPrefix;
+  final @Nullable String wrongName;
+  final @Nullable Setting<T> twin;
+  private final @Nullable EtcdFlag etcdFlag;
+
+  Setting(String name, SettingType<T> type, Declaration<T> declared, @Nullable Setting<T> twin) {
+    this.name = name;
+    this.type = type;
+    this.twin = twin;
+    source = declared.source;
+    isLenient = declared.isLenient;
+    isDecimal = declared.isDecimal;
+    help = declared.help;
+    note = declared.note;
+    familyPrefix = declared.familyPrefix;
+    wrongName = declared.wrongName;
+    etcdFlag = declared.etcdFlag;
   }
 
-  Setting decimal() {
-    return new Setting(place, name, text, Numbers.DECIMAL, isLenient, problems, warnings, base);
+  /** Returns the key in {@code zoo.cfg}. */
+  public String name() {
+    return name;
   }
 
-  /**
-   * A copy for properties of which ZooKeeper ignores invalid values: the default applies to a
-   * number, false to a flag. The same applies here, with a warning.
-   */
-  Setting lenient() {
-    return new Setting(place, name, text, numbers, true, problems, warnings, base);
+  /** Returns the name of the system property, for a setting that can be given as one. */
+  public String property() {
+    return isOnlyProperty() ? name : SettingLookup.PREFIX + name;
   }
 
-  /**
-   * The place and the value, for example {@code zoo.cfg:3: tickTime=abc} or {@code
-   * -Dzookeeper.snapCount=abc}.
-   */
-  String where() {
-    return place + name + "=" + (text == null ? null : Secrets.hide(name, text));
+  /** Returns the usual spelling of the environment variable, such as {@code CONCLAVE_TICK_TIME}. */
+  public String variable() {
+    String words = name.replaceAll("([a-z])([A-Z])", "$1_$2").replace('.', '_');
+    return Environment.PREFIX + words.toUpperCase(Locale.ROOT);
   }
 
-  void refuse(String allowed) {
-    String hint = text != null && text.contains(" #") ? "; put comments on separate lines" : "";
-    problems.add(where() + " is not allowed: " + allowed + hint);
-  }
-
-  /** Warns about a value that ZooKeeper interprets differently. */
-  void warn(String whatApplies) {
-    warnings.add(where() + " " + whatApplies);
-  }
-
-  private void refuseOrTakeDefault(Object byDefault, String allowed) {
-    if (isLenient) {
-      warn("is invalid; using the default " + byDefault);
-    } else {
-      refuse(allowed);
-    }
-  }
-
-  int integer(int byDefault, int min, int max) {
-    return (int) whole(byDefault, min, max);
-  }
-
-  int integer(int byDefault, int min) {
-    return integer(byDefault, min, Integer.MAX_VALUE);
-  }
-
-  long whole(long byDefault, long min) {
-    return whole(byDefault, min, Long.MAX_VALUE);
-  }
-
-  long whole(long byDefault, long min, long max) {
-    if (text == null) {
-      return byDefault;
-    }
-    Long value = parseWhole(text);
-    if (value != null && value >= min && value <= max) {
-      return value;
-    }
-    refuseOrTakeDefault(byDefault, "use a whole number from " + min + " to " + max);
-    return byDefault;
-  }
-
-  private @Nullable Long parseWhole(String digits) {
-    try {
-      return numbers == Numbers.DECODED ? Long.decode(digits) : Long.valueOf(digits);
-    } catch (NumberFormatException e) {
-      return null;
-    }
-  }
-
-  double fraction(double byDefault, double min, double max) {
-    if (text == null) {
-      return byDefault;
-    }
-    try {
-      double value = Double.parseDouble(text);
-      if (value >= min && value <= max) {
-        return value;
-      }
-    } catch (NumberFormatException e) {
-      // Refused below, like a number out of range.
-    }
-    refuseOrTakeDefault(byDefault, "use a number from " + min + " to " + max);
-    return byDefault;
+  /** Returns the flag of etcd that is copied into this setting, or null. */
+  public @Nullable EtcdFlag etcdFlag() {
+    return etcdFlag;
   }
 
   /**
-   * Parses true or false. ZooKeeper reads any other word in a property as false. That applies here
-   * if the setting is {@link #lenient} or the word means no. Otherwise it is an error, because a
-   * misspelt {@code ture} must not disable a safeguard.
-   */
-  boolean flag(boolean byDefault) {
-    boolean isProperty = numbers == Numbers.DECODED;
-    if (text != null && (isLenient || isProperty && meansNo(text, byDefault))) {
-      boolean isTrue = text.equalsIgnoreCase("true");
-      if (!isTrue && !text.equalsIgnoreCase("false")) {
-        warn("counts as false; use true to enable it");
-      }
-      return isTrue;
-    }
-    return choice(byDefault, Map.of("true", true, "false", false), "use true or false");
-  }
-
-  private static boolean meansNo(String word, boolean byDefault) {
-    return Set.of("no", "off", "0").contains(word.toLowerCase(Locale.ROOT))
-        || word.isEmpty() && !byDefault;
-  }
-
-  /** Parses yes or no; any other text means the default, as in ZooKeeper. */
-  boolean yesNo(boolean byDefault) {
-    if (text == null || text.equals("yes") || text.equals("no")) {
-      return text == null ? byDefault : text.equals("yes");
-    }
-    warn(byDefault ? "counts as yes; use no to disable it" : "counts as no; use yes to enable it");
-    return byDefault;
-  }
-
-  /** Parses one of several words, ignoring case. */
-  <T> T choice(T byDefault, Map<String, T> words, String allowed) {
-    if (text == null) {
-      return byDefault;
-    }
-    T value = words.get(text.toLowerCase(Locale.ROOT));
-    if (value == null) {
-      refuseOrTakeDefault(String.valueOf(byDefault), allowed);
-      return byDefault;
-    }
-    return value;
-  }
-
-  /** Parses the name of an enum's constant, ignoring case. An empty text means the default. */
-  <E extends Enum<E>> E constant(E byDefault, String allowed) {
-    Map<String, E> words = new HashMap<>(Map.of("", byDefault));
-    for (E each : byDefault.getDeclaringClass().getEnumConstants()) {
-      words.put(each.name().toLowerCase(Locale.ROOT), each);
-    }
-    return choice(byDefault, words, allowed);
-  }
-
-  /**
-   * Looks up a ZooKeeper class. No class is loaded; an unknown one causes a warning.
+   * Returns the default.
    *
-   * @param otherwise the consequence of an unknown class
+   * @throws IllegalStateException if there is none, or if it depends on the heap or other settings
    */
-  <T> T className(T byDefault, Map<String, T> classes, String otherwise) {
-    if (text == null) {
-      return byDefault;
-    }
-    T value = classes.get(text);
+  public T byDefault() {
+    T value = type.byDefault();
     if (value == null) {
-      warn("names a class that this server doesn't support: " + otherwise);
-      return byDefault;
+      throw new IllegalStateException(name + " has no fixed default");
     }
     return value;
   }
 
-  String text(String byDefault) {
-    return text == null ? byDefault : text;
+  /** Whether no system property sets this setting. */
+  public boolean isOnlyInFile() {
+    return source == Source.FILE;
   }
 
-  /** The text, or null if it is missing or empty. */
-  @Nullable String textOrNull() {
-    return text == null || text.isEmpty() ? null : text;
+  /** Whether this setting has no effect in a file, like {@code jute.maxbuffer}. */
+  boolean isOnlyProperty() {
+    return source == Source.PROPERTY || source == Source.EXTERNAL;
   }
 
-  @Nullable Secret secret() {
-    return text == null || text.isEmpty() ? null : new Secret(text);
-  }
-
-  @Nullable Path path() {
-    if (text == null || text.isEmpty()) {
-      return null;
-    }
-    try {
-      return base == null ? Path.of(text) : base.resolve(text);
-    } catch (InvalidPathException e) {
-      refuse("use a valid path (" + e.getReason() + ")");
-      return null;
-    }
-  }
-
-  /** The comma-separated parts, trimmed, without empty ones. */
-  List<String> list() {
-    return Arrays.stream(text("").split(",", -1))
-        .map(String::trim)
-        .filter(part -> !part.isEmpty())
-        .toList();
+  @Override
+  public String toString() {
+    return name;
   }
 }

@@ -1,7 +1,7 @@
 package conclave.server.config;
 
 import conclave.protocol.FileText;
-import conclave.server.config.Setting.Numbers;
+import conclave.server.config.SettingText.Numbers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -34,7 +35,8 @@ final class SettingLookup {
   private final Map<String, PropertiesText.Entry> file = new HashMap<>();
   private final Map<String, String> systemProperties;
   private final Set<String> known = new HashSet<>();
-  private final Set<String> knownProperties = new HashSet<>();
+  private final Set<Setting<?>> parsed = new HashSet<>();
+  private final Map<Setting<?>, Object> values = new HashMap<>();
   private final Environment environment;
   private final List<String> problems;
   private final List<String> warnings = new ArrayList<>();
@@ -65,7 +67,7 @@ final class SettingLookup {
 
   /** Variables name only the first members: a dynamic file has the present ones. */
   private void addVariables() {
-    boolean isDynamic = file.containsKey("dynamicConfigFile");
+    boolean isDynamic = file.containsKey(Settings.DYNAMIC_CONFIG_FILE.name());
     warnings.addAll(environment.warnings());
     environment
         .settings()
@@ -77,18 +79,15 @@ final class SettingLookup {
             });
   }
 
-  /** Lets the relative paths of the file begin in this directory. */
-  void resolvePathsIn(Path directory) {
-    base = directory;
+  /** Applies {@code pathsRelativeToFile}, before any path is read. */
+  void resolvePathsBeside(@Nullable Path path) {
+    if (get(Settings.PATHS_RELATIVE_TO_FILE) && path != null) {
+      base = path.toAbsolutePath().normalize().resolveSibling("");
+    }
   }
 
   Environment environment() {
     return environment;
-  }
-
-  /** The names of the system properties that were looked up. */
-  Set<String> knownProperties() {
-    return knownProperties;
   }
 
   /** Only a warning, because ZooKeeper keeps such a character, for example in dataDir. */
@@ -116,12 +115,82 @@ final class SettingLookup {
     return warnings;
   }
 
-  /** A setting that only the file can contain. */
-  Setting inFile(String key) {
+  /** Returns the value of a setting that has a fixed default. */
+  <T> T get(Setting<T> setting) {
+    return get(setting, setting.byDefault());
+  }
+
+  /** Returns the value of a setting whose default the caller derives. */
+  <T> T get(Setting<T> setting, T byDefault) {
+    return Objects.requireNonNullElse(parse(setting, text(setting), byDefault), byDefault);
+  }
+
+  /** Returns the value of a setting that isn't in use, so that an invalid one is only a warning. */
+  <T> T getLeniently(Setting<T> setting) {
+    parse(setting, text(setting).lenient(), setting.byDefault());
+    return get(setting);
+  }
+
+  /** Returns the value of a setting, or null if it has neither a value nor a default. */
+  <T> @Nullable T find(Setting<T> setting) {
+    T value = parse(setting, text(setting), setting.type.fallback());
+    return value == null ? setting.type.byDefault() : value;
+  }
+
+  /** Parses each setting once, so that an invalid value is reported once. */
+  @SuppressWarnings("unchecked") // Each value is the result of its key's parser.
+  private <T> @Nullable T parse(Setting<T> setting, SettingText text, T fallback) {
+    if (text.isGiven() && parsed.add(setting)) {
+      T value = setting.type.parser().parse(text, fallback);
+      if (value != null) {
+        values.put(setting, value);
+      }
+    }
+    return (T) values.get(setting);
+  }
+
+  /** Parses the settings that haven't been read yet, which marks all declared keys as known. */
+  void readRemaining() {
+    for (Setting<?> setting : Settings.all()) {
+      if (setting.familyPrefix != null) {
+        family(setting);
+      } else if (problems.isEmpty() || !known.contains(setting.name())) {
+        // Otherwise, the setting may have been refused already, whatever its value.
+        find(setting);
+      }
+    }
+  }
+
+  SettingValues values() {
+    return new SettingValues(values);
+  }
+
+  /** Returns the text of a setting, with its place for a refusal or a warning. */
+  SettingText text(Setting<?> setting) {
+    String name = setting.name();
+    SettingText text =
+        switch (setting.source) {
+          case FILE -> inFile(name);
+          case FILE_OR_PROPERTY -> property(name);
+          case FILE_OR_ANY_PROPERTY -> either(property(name), onCommandLine(name));
+          case PROPERTY, EXTERNAL -> onCommandLine(name);
+        };
+    text = setting.isDecimal ? text.decimal() : text;
+    return setting.isLenient ? text.lenient() : text;
+  }
+
+  /** Returns the keys of a family such as {@code server.N}, by the rest after its prefix. */
+  SortedMap<String, SettingText> family(Setting<?> setting) {
+    String prefix = Objects.requireNonNull(setting.familyPrefix, setting.name());
+    return setting.isOnlyInFile() ? inFileStarting(prefix) : propertiesStarting(prefix);
+  }
+
+  /** A key that only the file can contain. */
+  SettingText inFile(String key) {
     known.add(key);
     PropertiesText.Entry entry = file.get(key);
     return entry == null
-        ? new Setting("", key, null, Numbers.DECIMAL, false, problems, warnings, null)
+        ? new SettingText("", key, null, Numbers.DECIMAL, false, problems, warnings, null)
         : fromFile(entry, Numbers.DECIMAL);
   }
 
@@ -129,7 +198,7 @@ final class SettingLookup {
    * The property {@code zookeeper.<key>}; as in ZooKeeper, the file takes precedence over the
    * command line.
    */
-  Setting property(String key) {
+  private SettingText property(String key) {
     known.add(key);
     PropertiesText.Entry entry = file.get(key);
     return entry == null ? onCommandLine(PREFIX + key) : fromFile(entry, Numbers.DECODED);
@@ -139,24 +208,23 @@ final class SettingLookup {
    * A system property without the prefix {@code zookeeper.}, which therefore can't be set in the
    * file.
    */
-  Setting onCommandLine(String name) {
-    knownProperties.add(name);
+  private SettingText onCommandLine(String name) {
     String inVariable = environment.setting(name);
     if (inVariable != null) {
       return fromFile(new PropertiesText.Entry(NO_LINE, name, inVariable), Numbers.DECODED);
     }
     String value = systemProperties.get(name);
-    return new Setting("-D", name, value, Numbers.DECODED, false, problems, warnings, null);
+    return new SettingText("-D", name, value, Numbers.DECODED, false, problems, warnings, null);
   }
 
   /** The first setting if it is given, otherwise the second. */
-  static Setting either(Setting first, Setting second) {
+  static SettingText either(SettingText first, SettingText second) {
     return first.isGiven() ? first : second;
   }
 
   /** All settings with this prefix from both sources, by the rest of the key. */
-  SortedMap<String, Setting> propertiesStarting(String keyPrefix) {
-    SortedMap<String, Setting> found = new TreeMap<>();
+  private SortedMap<String, SettingText> propertiesStarting(String keyPrefix) {
+    SortedMap<String, SettingText> found = new TreeMap<>();
     systemProperties.forEach(
         (name, value) -> {
           if (name.startsWith(PREFIX + keyPrefix)) {
@@ -167,8 +235,8 @@ final class SettingLookup {
     return found;
   }
 
-  SortedMap<String, Setting> inFileStarting(String keyPrefix) {
-    SortedMap<String, Setting> found = new TreeMap<>();
+  SortedMap<String, SettingText> inFileStarting(String keyPrefix) {
+    SortedMap<String, SettingText> found = new TreeMap<>();
     file.forEach(
         (key, entry) -> {
           if (key.startsWith(keyPrefix)) {
@@ -177,16 +245,6 @@ final class SettingLookup {
           }
         });
     return found;
-  }
-
-  /** Marks keys that have no effect on this server as known, so that they aren't reported. */
-  void ignore(Iterable<String> keys) {
-    keys.forEach(known::add);
-  }
-
-  /** All valid keys of the file, except those of {@link #inFileStarting}. */
-  Set<String> known() {
-    return Set.copyOf(known);
   }
 
   /** The file's unknown keys, in the file's order. */
@@ -242,11 +300,11 @@ final class SettingLookup {
     warnings.add(fileName + ":" + line + ": " + text);
   }
 
-  private Setting fromFile(PropertiesText.Entry entry, Numbers numbers) {
+  private SettingText fromFile(PropertiesText.Entry entry, Numbers numbers) {
     Environment.Variable variable =
         entry.line() == NO_LINE ? environment.settings().get(entry.key()) : null;
     String place = (variable == null ? fileName + ":" + entry.line() : variable.name()) + ": ";
-    return new Setting(
+    return new SettingText(
         place,
         entry.key(),
         entry.value(),

@@ -1,11 +1,9 @@
 package conclave.server.config;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,20 +14,17 @@ public final class SettingNames {
   private static final Pattern FAMILY =
       Pattern.compile("(server|group|weight|super_?user)_(\\d+)|auth_?provider_(\\w+)");
 
-  private final Map<String, String> keys = new HashMap<>();
-  private final Set<String> properties;
+  /** Properties that ZooKeeper reads only from the command line, and Conclave not at all. */
+  private static final List<String> UNREAD_PROPERTIES =
+      List.of("leader.nodelay", "follower.nodelay");
 
-  /** Collects the names by reading a minimal configuration, so that no list can be outdated. */
+  private final Map<String, Setting<?>> settings = new HashMap<>();
+
   public SettingNames() {
-    SettingLookup lookup =
-        new SettingLookup(PropertiesText.parse("", "dataDir=/dev/null"), Map.of());
-    new ZooCfg(null, false, lookup).read();
-    properties = new HashSet<>(lookup.knownProperties());
-    properties.removeAll(lookup.known());
-    // The JVM reads its own properties, not this server.
-    properties.removeIf(name -> name.startsWith(SettingLookup.PREFIX) || name.startsWith("java."));
-    for (Set<String> names : List.of(properties, lookup.known(), Set.of("superUser"))) {
-      names.forEach(name -> keys.put(letters(name), name));
+    for (Setting<?> setting : Settings.all()) {
+      if (setting.familyPrefix == null && setting.source != Setting.Source.EXTERNAL) {
+        settings.put(letters(setting.name()), setting);
+      }
     }
   }
 
@@ -41,7 +36,8 @@ public final class SettingNames {
   public @Nullable String keyOf(String name) {
     Matcher family = FAMILY.matcher(name.toLowerCase(Locale.ROOT));
     if (!family.matches()) {
-      return keys.get(letters(name));
+      Setting<?> setting = settings.get(letters(name));
+      return setting == null ? null : setting.name();
     }
     if (family.group(3) != null) {
       return "authProvider." + family.group(3);
@@ -52,13 +48,27 @@ public final class SettingNames {
   }
 
   /** Returns the setting that a variable's name misspells slightly, or null. */
-  @Nullable String nearest(String name) {
-    String near = Guess.nearest(letters(name), keys.keySet());
-    return near != null && Guess.distance(letters(name), near) <= 2 ? keys.get(near) : null;
+  @Nullable Setting<?> nearest(String name) {
+    String near = Guess.nearest(letters(name), settings.keySet());
+    return near != null && Guess.distance(letters(name), near) <= 2 ? settings.get(near) : null;
   }
 
   /** Whether a key has no effect in a file, like {@code jute.maxbuffer}. */
   boolean isOnlyProperty(String key) {
-    return properties.contains(key);
+    Setting<?> setting = settings.get(letters(key));
+    return setting != null && setting.isOnlyProperty() && setting.name().equals(key);
+  }
+
+  /** Returns the correction for a key that operators often write into the file, or null. */
+  @Nullable String correction(String key) {
+    for (Setting<?> setting : settings.values()) {
+      if (key.equals(setting.wrongName)) {
+        return "use " + setting + " instead (as in ZooKeeper)";
+      }
+    }
+    if (isOnlyProperty(key) || UNREAD_PROPERTIES.contains(key)) {
+      return "set it on the command line as -D" + key + " (ZooKeeper ignores it in the file, too)";
+    }
+    return key.startsWith(SettingLookup.PREFIX) ? "in the file, omit the prefix zookeeper." : null;
   }
 }

@@ -1,6 +1,7 @@
 package conclave.server.config;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -18,15 +19,13 @@ public final class StaticFile {
   public static String pointingTo(Path dynamicFile, String text, boolean withoutClientPort) {
     Path named = hasRelativePaths(text) ? dynamicFile.getFileName() : dynamicFile;
     return without(text, key -> hasMoved(key, withoutClientPort))
-        + line("dynamicConfigFile", String.valueOf(named));
+        + line(Settings.DYNAMIC_CONFIG_FILE.name(), String.valueOf(named));
   }
 
   /** Such a file's folder can be moved. */
   private static boolean hasRelativePaths(String text) {
-    return PropertiesText.parse("", text).entries().stream()
-        .filter(entry -> entry.key().equals("pathsRelativeToFile"))
-        .map(entry -> Boolean.parseBoolean(entry.value().strip()))
-        .reduce(false, (earlier, later) -> later);
+    return new SettingLookup(PropertiesText.parse("", text), Map.of())
+        .get(Settings.PATHS_RELATIVE_TO_FILE);
   }
 
   /** Returns the text with these lines in place of its members, or of its dynamic file. */

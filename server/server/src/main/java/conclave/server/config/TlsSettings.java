@@ -1,50 +1,60 @@
 package conclave.server.config;
 
-import conclave.server.config.ServerConfig.ClientAuth;
 import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.StoreType;
 import conclave.server.config.ServerConfig.Tls;
+import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
 
 /** The TLS settings of the client port or of the ports between members. */
 final class TlsSettings {
   private final SettingLookup options;
+  private final boolean quorum;
 
-  TlsSettings(SettingLookup options) {
+  private TlsSettings(SettingLookup options, boolean quorum) {
     this.options = options;
+    this.quorum = quorum;
   }
 
-  Tls forClients() {
-    return read("ssl.", false);
+  static Tls forClients(SettingLookup options) {
+    return new TlsSettings(options, false).read();
   }
 
-  Tls forQuorum() {
-    return read("ssl.quorum.", true);
+  static Tls forQuorum(SettingLookup options) {
+    return new TlsSettings(options, true).read();
   }
 
-  private Tls read(String prefix, boolean quorum) {
-    Setting fips = options.property("fips-mode");
-    Setting supplier = options.property(prefix + "context.supplier.class");
+  /**
+   * Returns {@code ssl.quorum.NAME} for {@code ssl.NAME}, if these are the ports between members.
+   */
+  private <T> Setting<T> here(Setting<T> setting) {
+    return quorum ? Objects.requireNonNull(setting.twin, setting.name()) : setting;
+  }
+
+  private Tls read() {
+    String prefix = quorum ? "ssl.quorum." : "ssl.";
+    SettingText supplier = options.text(here(Settings.SSL_CONTEXT_SUPPLIER));
     boolean isUsed =
         quorum
-            ? isOn(options.inFile("sslQuorum")) || isOn(options.inFile("portUnification"))
-            : options.inFile("secureClientPort").isGiven()
-                || isOn(options.property("client.portUnification"));
+            ? isOn(options.text(Settings.SSL_QUORUM))
+                || isOn(options.text(Settings.PORT_UNIFICATION))
+            : options.text(Settings.SECURE_CLIENT_PORT).isGiven()
+                || isOn(options.text(Settings.CLIENT_PORT_UNIFICATION));
     if (supplier.textOrNull() != null && !isUsed) {
       supplier.warn("has no effect: no port uses TLS");
     } else if (supplier.textOrNull() != null) {
       supplier.refuse(
           "this server can't load the class; remove it and use the other " + prefix + "* settings");
     }
-    Setting protocol = options.property(prefix + "protocol");
-    Setting protocols = options.property(prefix + "enabledProtocols");
-    Setting cipherSuites = options.property(prefix + "ciphersuites");
+    SettingText protocol = options.text(here(Settings.SSL_PROTOCOL));
+    SettingText protocols = options.text(here(Settings.SSL_ENABLED_PROTOCOLS));
+    SettingText cipherSuites = options.text(here(Settings.SSL_CIPHERSUITES));
     // TLS isn't a version here: it stands for all versions that the JVM enables.
     if (!protocol.text("").equals("TLS")) {
       List<String> one = Stream.ofNullable(protocol.textOrNull()).toList();
@@ -52,31 +62,31 @@ final class TlsSettings {
     }
     checkTls(protocols, protocols.list(), SSLParameters::getProtocols);
     checkTls(cipherSuites, cipherSuites.list(), SSLParameters::getCipherSuites);
-    boolean verify = options.property(prefix + "hostnameVerification").flag(true);
-    Store keys = store(prefix + "keyStore.");
-    Store trust = store(prefix + "trustStore.");
+    boolean verify = options.get(here(Settings.SSL_HOSTNAME_VERIFICATION));
+    Store keys = store(Settings.KEY_STORE);
+    Store trust = store(Settings.TRUST_STORE);
     return new Tls(
         keys,
-        either(store(prefix + "server.trustStore."), trust),
+        either(store(Settings.SERVER_TRUST_STORE), trust),
         protocol.textOrNull(),
         protocols.list(),
         cipherSuites.list(),
         verify,
-        options.property(prefix + "clientHostnameVerification").flag(quorum) && verify,
-        options.property(prefix + "allowReverseDnsLookup").lenient().flag(quorum),
-        options.property(prefix + "crl").flag(false),
-        options.property(prefix + "ocsp").flag(false),
-        options.property(prefix + "clientAuth").constant(ClientAuth.NEED, "use none, want or need"),
-        quorum ? "x509" : options.property("ssl.authProvider").text("x509"),
+        options.get(here(Settings.SSL_CLIENT_HOSTNAME_VERIFICATION)) && verify,
+        options.get(here(Settings.SSL_ALLOW_REVERSE_DNS_LOOKUP)),
+        options.get(here(Settings.SSL_CRL)),
+        options.get(here(Settings.SSL_OCSP)),
+        options.get(here(Settings.SSL_CLIENT_AUTH)),
+        quorum ? "x509" : options.get(Settings.SSL_AUTH_PROVIDER),
         quorum
-            ? options.inFile("portUnification").flag(false)
-            : options.property("client.portUnification").lenient().flag(false),
+            ? options.get(Settings.PORT_UNIFICATION)
+            : options.get(Settings.CLIENT_PORT_UNIFICATION),
         quorum
-            ? options.inFile("sslQuorumReloadCertFiles").flag(false)
-            : options.property("client.certReload").lenient().flag(false),
-        fips.flag(true),
-        options.property(prefix + "handshakeDetectionTimeoutMillis").integer(5000, 1),
-        either(store(prefix + "client.keyStore."), keys),
+            ? options.get(Settings.SSL_QUORUM_RELOAD_CERT_FILES)
+            : options.get(Settings.CLIENT_CERT_RELOAD),
+        options.get(Settings.FIPS_MODE),
+        options.get(here(Settings.SSL_HANDSHAKE_DETECTION_TIMEOUT_MILLIS)),
+        either(store(Settings.CLIENT_KEY_STORE), keys),
         trust);
   }
 
@@ -84,13 +94,13 @@ final class TlsSettings {
     return special.location() == null ? general : special;
   }
 
-  private static boolean isOn(Setting flag) {
+  private static boolean isOn(SettingText flag) {
     return flag.text("").equalsIgnoreCase("true");
   }
 
   /** Refuses names that this JVM's TLS doesn't support. */
   private static void checkTls(
-      Setting setting, List<String> names, Function<SSLParameters, String[]> kind) {
+      SettingText setting, List<String> names, Function<SSLParameters, String[]> kind) {
     if (names.isEmpty()) {
       return;
     }
@@ -104,23 +114,15 @@ final class TlsSettings {
     }
   }
 
-  private Store store(String prefix) {
-    Setting location = options.property(prefix + "location");
+  private Store store(StoreSettings store) {
+    Setting<StoreType> type = here(store.type());
+    Setting<Path> certificate = store.certificate();
     return new Store(
-        location.path(),
-        options.property(prefix + "password").secret(),
-        options.property(prefix + "passwordPath").path(),
-        storeType(options.property(prefix + "type")),
-        location.where(),
-        prefix.endsWith("keyStore.") ? options.property(prefix + "certificate").path() : null);
-  }
-
-  private static @Nullable StoreType storeType(Setting setting) {
-    if (setting.textOrNull() == null) {
-      return null;
-    }
-    return setting.constant(
-        StoreType.JKS,
-        "use JKS, PEM, PKCS12 or BCFKS, or remove it if the file's name ends in .jks, .pem, .p12 or .bcfks");
+        options.find(here(store.location())),
+        options.find(here(store.password())),
+        options.find(here(store.passwordPath())),
+        options.text(type).textOrNull() == null ? null : options.find(type),
+        options.text(here(store.location())).where(),
+        certificate == null ? null : options.find(here(certificate)));
   }
 }

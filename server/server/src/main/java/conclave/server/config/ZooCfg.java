@@ -1,7 +1,7 @@
 package conclave.server.config;
 
+import conclave.protocol.FileText;
 import conclave.server.config.ServerConfig.AdminServer;
-import conclave.server.config.ServerConfig.Compression;
 import conclave.server.config.ServerConfig.ConnectionThrottle;
 import conclave.server.config.ServerConfig.Containers;
 import conclave.server.config.ServerConfig.Directories;
@@ -25,6 +25,7 @@ import conclave.state.StateLimits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,9 +47,10 @@ public final class ZooCfg {
   static final int NO_SERVER_ID = -1;
 
   private static final int NOT_GIVEN = -1;
-  private static final int MIN_SNAP_RETAIN_COUNT = 3;
-  private static final int MAX_SELECTOR_THREADS = 1000;
-  private static final int MAX_TICKS_TIME_MS = Integer.MAX_VALUE / 20;
+
+  /** The keys that {@link #quorumSecurity} reads. */
+  private static final String QUORUM_SECURITY =
+      "sslQuorum.*|(ssl\\.quorum|quorum\\.auth|kerberos)\\..*|fips-mode|pathsRelativeToFile";
 
   private final @Nullable Path file;
   private final boolean mustResolve;
@@ -85,9 +87,7 @@ public final class ZooCfg {
       Path file, Map<String, String> systemProperties, Environment environment)
       throws ConfigException {
     try {
-      // Properties files are Latin-1, with \\u escapes for anything else.
-      return parse(
-          file, Files.readString(file, StandardCharsets.ISO_8859_1), systemProperties, environment);
+      return parse(file, false, PropertiesText.read(file), systemProperties, environment);
     } catch (IOException e) {
       throw new ConfigException(file.toString(), List.of("the file cannot be read: " + e));
     }
@@ -96,15 +96,53 @@ public final class ZooCfg {
   /** Parses text that isn't in a file, for tools and tests. */
   public static ServerConfig parse(String text, Map<String, String> systemProperties)
       throws ConfigException {
-    return parse(null, text, systemProperties, Environment.NONE);
+    return parse(
+        null,
+        false,
+        PropertiesText.parse("the configuration", text),
+        systemProperties,
+        Environment.NONE);
+  }
+
+  /**
+   * Reads only the settings for TLS and SASL between servers, for a tool that connects to a quorum
+   * port. The file needs no {@code dataDir}, and may be written in UTF-8 or UTF-16.
+   *
+   * @param file null to use only the properties and variables
+   */
+  public static ServerConfig.QuorumSecurity quorumSecurity(
+      @Nullable Path file, Map<String, String> systemProperties, Environment environment)
+      throws IOException, ConfigException {
+    String name = file == null ? "the configuration" : file.toString();
+    PropertiesText text =
+        PropertiesText.parse(name, file == null ? "" : decoded(Files.readAllBytes(file)));
+    text.entries().removeIf(entry -> !entry.key().matches(QUORUM_SECURITY));
+    SettingLookup options =
+        new SettingLookup(
+            text, systemProperties, environment.only(key -> key.matches(QUORUM_SECURITY)));
+    options.resolvePathsBeside(file);
+    ServerConfig.QuorumSecurity security = new EnsembleSettings(file, options).quorumSecurity();
+    if (!options.problems().isEmpty()) {
+      throw new ConfigException(name, options.problems());
+    }
+    return security;
+  }
+
+  private static String decoded(byte[] bytes) {
+    try {
+      return FileText.decode(bytes);
+    } catch (CharacterCodingException e) {
+      // The encoding in which a server reads the file.
+      return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
   }
 
   /** The configuration of a server without a file. Properties apply. */
   public static ServerConfig embeddedDefault(
       Path dataDir, int clientPort, Map<String, String> systemProperties) throws ConfigException {
     Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("dataDir", dataDir.toString());
-    settings.put("clientPort", Integer.toString(clientPort));
+    settings.put(Settings.DATA_DIR.name(), dataDir.toString());
+    settings.put(Settings.CLIENT_PORT.name(), Integer.toString(clientPort));
     return withoutFile(settings, systemProperties);
   }
 
@@ -121,8 +159,8 @@ public final class ZooCfg {
     List<PropertiesText.Entry> entries = new ArrayList<>();
     settings.forEach(
         (key, value) -> entries.add(new PropertiesText.Entry(entries.size() + 1, key, value)));
-    if (!settings.containsKey("tickTime")) {
-      entries.add(new PropertiesText.Entry(entries.size() + 1, "tickTime", "2000"));
+    if (!settings.containsKey(Settings.TICK_TIME.name())) {
+      entries.add(new PropertiesText.Entry(entries.size() + 1, Settings.TICK_TIME.name(), "2000"));
     }
     return parse(
         null,
@@ -130,17 +168,6 @@ public final class ZooCfg {
         new PropertiesText("the embedded default", entries, List.of()),
         systemProperties,
         environment);
-  }
-
-  private static ServerConfig parse(
-      @Nullable Path file,
-      String text,
-      Map<String, String> systemProperties,
-      Environment environment)
-      throws ConfigException {
-    Path fileName = file == null ? null : file.getFileName();
-    String name = fileName == null ? "the configuration" : fileName.toString();
-    return parse(file, false, PropertiesText.parse(name, text), systemProperties, environment);
   }
 
   private static ServerConfig parse(
@@ -166,13 +193,12 @@ public final class ZooCfg {
   }
 
   ServerConfig read() {
-    acceptFactoryNames();
-    if (options.inFile("pathsRelativeToFile").flag(false) && file != null) {
-      options.resolvePathsIn(file.toAbsolutePath().normalize().resolveSibling(""));
-    }
+    options.get(Settings.SERVER_CNXN_FACTORY);
+    options.get(Settings.AUDIT_IMPL_CLASS);
+    options.resolvePathsBeside(file);
     Directories given = directories();
     Features features = features();
-    Tls clientTls = new TlsSettings(options).forClients();
+    Tls clientTls = TlsSettings.forClients(options);
     AdminServer adminServer = adminServer();
     EnsembleSettings.Result members = new EnsembleSettings(file, options).read(given);
     Ensemble ensemble = members.ensemble();
@@ -199,13 +225,14 @@ public final class ZooCfg {
         metrics(),
         ensemble,
         extraProperties(),
-        List.copyOf(warnings));
+        List.copyOf(warnings),
+        options.values());
   }
 
   /** Without {@code dataDir}, reports a problem, and returns directories that aren't used. */
   private Directories directories() {
-    Setting dataDirSetting = options.inFile("dataDir");
-    Path dataDir = dataDirSetting.path();
+    SettingText dataDirSetting = options.text(Settings.DATA_DIR);
+    Path dataDir = options.find(Settings.DATA_DIR);
     if (dataDir == null) {
       if (dataDirSetting.textOrNull() == null) {
         options.problem(
@@ -213,8 +240,8 @@ public final class ZooCfg {
       }
       return new Directories(Path.of(""), Path.of(""), false, false, NO_SERVER_ID);
     }
-    Setting logSetting = options.inFile("dataLogDir");
-    Path logDir = logSetting.path();
+    SettingText logSetting = options.text(Settings.DATA_LOG_DIR);
+    Path logDir = options.find(Settings.DATA_LOG_DIR);
     warnIfRelative(dataDirSetting, dataDir);
     if (logDir != null) {
       warnIfRelative(logSetting, logDir);
@@ -222,9 +249,9 @@ public final class ZooCfg {
     return new Directories(
         dataDir,
         logDir == null || isSameDirectory(dataDir, logDir) ? dataDir : logDir,
-        options.property("datadir.autocreate").lenient().flag(true),
-        options.property("db.autocreate").lenient().flag(true),
-        myId(dataDir));
+        options.get(Settings.DATADIR_AUTOCREATE),
+        options.get(Settings.DB_AUTOCREATE),
+        ServerIds.inFile(dataDir, options));
   }
 
   /** Whether both directories are the same, considering symbolic links and relative paths. */
@@ -246,37 +273,16 @@ public final class ZooCfg {
     return absolute.normalize();
   }
 
-  private void warnIfRelative(Setting setting, Path path) {
+  private void warnIfRelative(SettingText setting, Path path) {
     if (!path.isAbsolute() && !setting.text("").startsWith("./") && file != null) {
       setting.warn("is relative to the working directory; start it with ./ if that is intended");
     }
   }
 
-  /**
-   * A standalone server needs {@code myid} only to find its client port in a {@code server.N} line.
-   */
-  private long myId(Path dataDir) {
-    Path myId = dataDir.resolve("myid");
-    if (!Files.isRegularFile(myId)) {
-      return NO_SERVER_ID;
-    }
-    try {
-      List<String> lines = Files.readAllLines(myId, StandardCharsets.ISO_8859_1);
-      // Some editors and shells write UTF-16 or a byte-order mark.
-      String line = lines.isEmpty() ? "" : lines.get(0);
-      return Long.parseLong(line.replaceAll("^[\u00ef\u00bb\u00bf\u00ff\u00fe]+|\0", "").strip());
-    } catch (NumberFormatException e) {
-      options.problems().add(myId + ": the first line must contain only this server's id");
-    } catch (IOException e) {
-      options.problems().add(myId + ": the file cannot be read: " + e);
-    }
-    return NO_SERVER_ID;
-  }
-
   private Ports ports(Ensemble ensemble, long serverId) {
     int before = options.problems().size();
-    Listener client = listener("clientPort", "clientPortAddress");
-    Listener secure = listener("secureClientPort", "secureClientPortAddress");
+    Listener client = listener(Settings.CLIENT_PORT, Settings.CLIENT_PORT_ADDRESS);
+    Listener secure = listener(Settings.SECURE_CLIENT_PORT, Settings.SECURE_CLIENT_PORT_ADDRESS);
     EnsembleServer self = ensemble.servers().get(serverId);
     Listener own = self == null ? null : self.client();
     if (own != null) {
@@ -301,28 +307,27 @@ public final class ZooCfg {
         secure,
         EtcdSettings.read(
             options,
-            listener("etcdClientPort", "etcdClientPortAddress"),
-            listener("etcdMetricsPort", "etcdMetricsPortAddress"),
+            listener(Settings.ETCD_CLIENT_PORT, Settings.ETCD_CLIENT_PORT_ADDRESS),
+            listener(Settings.ETCD_METRICS_PORT, Settings.ETCD_METRICS_PORT_ADDRESS),
             memory.keyBytes),
-        options.inFile("clientPortListenBacklog").integer(-1, -1),
-        Math.max(0, options.inFile("observerMasterPort").integer(0, -1, 65535)),
-        ConsoleSettings.read(options, listener("console.port", "console.address")));
+        options.get(Settings.CLIENT_PORT_LISTEN_BACKLOG),
+        Math.max(0, options.get(Settings.OBSERVER_MASTER_PORT)),
+        ConsoleSettings.read(options, listener(Settings.CONSOLE_PORT, Settings.CONSOLE_ADDRESS)));
   }
 
-  private @Nullable Listener listener(String portKey, String addressKey) {
-    Setting port = options.inFile(portKey);
-    Setting address = options.inFile(addressKey);
-    if (!port.isGiven()) {
+  private @Nullable Listener listener(Setting<Integer> port, Setting<String> host) {
+    SettingText address = options.text(host);
+    if (!options.text(port).isGiven()) {
       if (address.isGiven()) {
-        address.refuse("set " + portKey + " as well, or remove this");
+        address.refuse("set " + port + " as well, or remove this");
       }
       return null;
     }
-    return new Listener(host(address), port.integer(0, 0, 65535));
+    return new Listener(host(address), options.get(port, 0));
   }
 
   /** The address to bind; null for all. */
-  private @Nullable String host(Setting address) {
+  private @Nullable String host(SettingText address) {
     if (address.isGiven() && address.textOrNull() == null) {
       address.warn(
           "is empty: only clients on this machine can connect; use 0.0.0.0 for all addresses");
@@ -332,7 +337,7 @@ public final class ZooCfg {
   }
 
   /** Refuses an unknown host. Returns the same setting. */
-  private Setting known(Setting address) {
+  private SettingText known(SettingText address) {
     String host = address.textOrNull();
     if (host != null && isUnknown(host)) {
       address.refuse("use an address of this machine or a host name that resolves to one");
@@ -361,11 +366,11 @@ public final class ZooCfg {
   }
 
   private Timing timing() {
-    int tickMs = options.inFile("tickTime").integer(3000, 1, MAX_TICKS_TIME_MS);
-    Setting min = options.inFile("minSessionTimeout");
-    int minMs = min.integer(NOT_GIVEN, NOT_GIVEN);
-    Setting max = options.inFile("maxSessionTimeout");
-    int maxMs = max.integer(NOT_GIVEN, NOT_GIVEN);
+    int tickMs = options.get(Settings.TICK_TIME);
+    SettingText min = options.text(Settings.MIN_SESSION_TIMEOUT);
+    int minMs = options.get(Settings.MIN_SESSION_TIMEOUT);
+    SettingText max = options.text(Settings.MAX_SESSION_TIMEOUT);
+    int maxMs = options.get(Settings.MAX_SESSION_TIMEOUT);
     Timing timing =
         new Timing(
             tickMs,
@@ -381,28 +386,26 @@ public final class ZooCfg {
   }
 
   private Limits limits(Features features) {
-    Setting jute = options.onCommandLine("jute.maxbuffer").lenient();
-    int juteMaxBuffer = jute.integer(0xfffff, 1);
+    SettingText jute = options.text(Settings.JUTE_MAXBUFFER);
+    int juteMaxBuffer = options.get(Settings.JUTE_MAXBUFFER);
     long frameBytes =
         MemorySettings.capped(jute, juteMaxBuffer, HeapShares.OF_THIS_JVM.maxBufferBytes());
     // ZooKeeper raises an extra size below 1024 to 1024.
-    int extra =
-        Math.max(
-            1024, options.property("jute.maxbuffer.extrasize").lenient().integer(juteMaxBuffer, 0));
+    int extra = Math.max(1024, options.get(Settings.JUTE_MAXBUFFER_EXTRASIZE, juteMaxBuffer));
     return new Limits(
-        unlimitedIfNegative(options.inFile("maxClientCnxns"), 60),
-        unlimitedIfNegative(options.property("maxCnxns"), 0),
-        options.property("globalOutstandingLimit").lenient().integer(1000, 1),
+        unlimitedIfNegative(Settings.MAX_CLIENT_CNXNS),
+        unlimitedIfNegative(Settings.MAX_CNXNS),
+        options.get(Settings.GLOBAL_OUTSTANDING_LIMIT),
         (int) frameBytes,
         // Only requests are capped. Records from files and from other members stay readable.
         (int) Math.min(Integer.MAX_VALUE, juteMaxBuffer - frameBytes + extra),
-        options.property("largeRequestMaxBytes").lenient().integer(100 * 1024 * 1024, 1),
-        options.property("largeRequestThreshold").integer(-1, -1),
-        options.property("nio.sessionlessCnxnTimeout").lenient().integer(10_000, 1),
-        options.property("nio.numSelectorThreads").lenient().integer(0, 0, MAX_SELECTOR_THREADS),
-        options.property("netty.server.outstandingHandshake.limit").integer(-1, -1),
-        options.property("netty.server.earlyDropSecureConnectionHandshakes").lenient().flag(false),
-        options.property("clientTcpKeepAlive").lenient().flag(false),
+        options.get(Settings.LARGE_REQUEST_MAX_BYTES),
+        options.get(Settings.LARGE_REQUEST_THRESHOLD),
+        options.get(Settings.NIO_SESSIONLESS_CNXN_TIMEOUT),
+        options.get(Settings.NIO_NUM_SELECTOR_THREADS),
+        options.get(Settings.NETTY_SERVER_OUTSTANDING_HANDSHAKE_LIMIT),
+        options.get(Settings.NETTY_SERVER_EARLY_DROP_SECURE_CONNECTION_HANDSHAKES),
+        options.get(Settings.CLIENT_TCP_KEEP_ALIVE),
         memory.unreadBytes,
         growth((long) juteMaxBuffer + extra, features.closeSessionTxnEnabled()),
         memory.clients);
@@ -415,112 +418,90 @@ public final class ZooCfg {
   private Growth growth(long maxTxnBytes, boolean closeSessionTxn) {
     long ephemeralBytes = closeSessionTxn ? StateLimits.of(maxTxnBytes).maxEphemeralBytes() : -1;
     return new Growth(
-        options.property("ephemeralNodes.total.byte.limit").whole(ephemeralBytes, -1),
-        options.property("maxAclEntries").integer(1000, 1),
+        options.get(Settings.EPHEMERAL_NODES_TOTAL_BYTE_LIMIT, ephemeralBytes),
+        options.get(Settings.MAX_ACL_ENTRIES),
         memory.treeBytes);
   }
 
-  private static int unlimitedIfNegative(Setting setting, int byDefault) {
-    return Math.max(0, setting.integer(byDefault, -1));
+  private int unlimitedIfNegative(Setting<Integer> setting) {
+    return Math.max(0, options.get(setting));
   }
 
   private ConnectionThrottle connectionThrottle() {
     return new ConnectionThrottle(
-        options.property("connection_throttle_tokens").integer(0, 0),
-        options.property("connection_throttle_fill_time").lenient().integer(1, 1),
-        options.property("connection_throttle_fill_count").lenient().integer(1, 0),
-        options.property("connection_throttle_freeze_time").integer(-1, -1),
-        options.property("connection_throttle_drop_increase").fraction(0.02, 0, 1),
-        options.property("connection_throttle_drop_decrease").fraction(0.002, 0, 1),
-        options.property("connection_throttle_decrease_ratio").fraction(0, 0, 1),
+        options.get(Settings.THROTTLE_TOKENS),
+        options.get(Settings.THROTTLE_FILL_TIME),
+        options.get(Settings.THROTTLE_FILL_COUNT),
+        options.get(Settings.THROTTLE_FREEZE_TIME),
+        options.get(Settings.THROTTLE_DROP_INCREASE),
+        options.get(Settings.THROTTLE_DROP_DECREASE),
+        options.get(Settings.THROTTLE_DECREASE_RATIO),
         new SessionWeights(
-            options.property("connection_throttle_weight_enabled").lenient().flag(false),
-            options.property("connection_throttle_global_session_weight").lenient().integer(3, 1),
-            options.property("connection_throttle_local_session_weight").lenient().integer(1, 1),
-            options.property("connection_throttle_renew_session_weight").lenient().integer(2, 1)));
+            options.get(Settings.THROTTLE_WEIGHT_ENABLED),
+            options.get(Settings.THROTTLE_GLOBAL_SESSION_WEIGHT),
+            options.get(Settings.THROTTLE_LOCAL_SESSION_WEIGHT),
+            options.get(Settings.THROTTLE_RENEW_SESSION_WEIGHT)));
   }
 
   private RequestThrottle requestThrottle() {
     return new RequestThrottle(
-        unlimitedIfNegative(options.property("request_throttle_max_requests"), 0),
-        options.property("request_throttle_stall_time").lenient().integer(100, 0),
-        options.property("request_throttle_drop_stale").lenient().flag(true),
-        options.property("request_stale_latency_check").lenient().flag(false),
-        options.property("request_stale_connection_check").lenient().flag(true),
-        unlimitedIfNegative(options.property("throttled_op_wait_time"), 0));
+        unlimitedIfNegative(Settings.REQUEST_THROTTLE_MAX_REQUESTS),
+        options.get(Settings.REQUEST_THROTTLE_STALL_TIME),
+        options.get(Settings.REQUEST_THROTTLE_DROP_STALE),
+        options.get(Settings.REQUEST_STALE_LATENCY_CHECK),
+        options.get(Settings.REQUEST_STALE_CONNECTION_CHECK),
+        unlimitedIfNegative(Settings.THROTTLED_OP_WAIT_TIME));
   }
 
   private Storage storage() {
-    long flushDelayMs = options.property("flushDelay").lenient().whole(0, 0);
-    Setting fsyncWarning =
-        SettingLookup.either(
-            options.property("fsync.warningthresholdms").lenient(),
-            options.onCommandLine("fsync.warningthresholdms").lenient());
+    long flushDelayMs = options.get(Settings.FLUSH_DELAY);
+
     return new Storage(
-        options.property("preAllocSize").lenient().decimal().whole(65_536, 0, Integer.MAX_VALUE),
-        options.property("txnLogSizeLimitInKb").lenient().whole(-1, -1, Long.MAX_VALUE / 1024),
-        options.property("forceSync").yesNo(true),
-        fsyncWarning.whole(1000, 0),
+        options.get(Settings.PRE_ALLOC_SIZE),
+        options.get(Settings.TXN_LOG_SIZE_LIMIT_IN_KB),
+        options.get(Settings.FORCE_SYNC),
+        options.get(Settings.FSYNC_WARNINGTHRESHOLDMS),
         flushDelayMs,
-        options.property("maxWriteQueuePollTime").lenient().whole(flushDelayMs / 3, 0),
-        options.property("maxBatchSize").lenient().integer(1000, 0),
-        options.property("digest.enabled").flag(true),
-        atLeast(options.property("commitLogCount").lenient().decimal(), 500, 500),
-        options.property("snapshotSizeFactor").lenient().fraction(0.33, -100, 100));
+        options.get(Settings.MAX_WRITE_QUEUE_POLL_TIME, flushDelayMs / 3),
+        options.get(Settings.MAX_BATCH_SIZE),
+        options.get(Settings.TREE_DIGEST_ENABLED),
+        options.get(Settings.COMMIT_LOG_COUNT),
+        options.get(Settings.SNAPSHOT_SIZE_FACTOR));
   }
 
   private Snapshots snapshots() {
-    Setting snapCount = options.property("snapCount").lenient();
+
     return new Snapshots(
-        atLeast(snapCount, 100_000, 2),
-        snapCount.isGiven(),
-        options
-            .property("snapSizeLimitInKb")
-            .lenient()
-            .whole(4_194_304, Long.MIN_VALUE / 1024, Long.MAX_VALUE / 1024),
-        options
-            .property("snapshot.compression.method")
-            .lenient()
-            .choice(
-                Compression.NONE,
-                Map.of("", Compression.NONE, "gz", Compression.GZIP, "snappy", Compression.SNAPPY),
-                "use gz or snappy, or leave it empty for none"),
-        options.property("snapshot.trust.empty").lenient().flag(false),
-        options.property("serializeLastProcessedZxid.enabled").lenient().flag(true));
+        options.get(Settings.SNAP_COUNT),
+        options.text(Settings.SNAP_COUNT).isGiven(),
+        options.get(Settings.SNAP_SIZE_LIMIT_IN_KB),
+        options.get(Settings.SNAPSHOT_COMPRESSION_METHOD),
+        options.get(Settings.SNAPSHOT_TRUST_EMPTY),
+        options.get(Settings.SERIALIZE_LAST_PROCESSED_ZXID_ENABLED));
   }
 
   private Purge purge() {
-    Setting retain = options.inFile("autopurge.snapRetainCount");
-    return new Purge(
-        atLeast(retain, MIN_SNAP_RETAIN_COUNT, MIN_SNAP_RETAIN_COUNT),
-        Math.max(0, options.inFile("autopurge.purgeInterval").integer(0, Integer.MIN_VALUE)));
-  }
 
-  /** Raises a number that is too small, with a warning. ZooKeeper raises these settings, too. */
-  private int atLeast(Setting setting, int byDefault, int least) {
-    int value = setting.integer(byDefault, Integer.MIN_VALUE);
-    if (value < least) {
-      setting.warn("is too small; using " + least);
-      return least;
-    }
-    return value;
+    return new Purge(
+        options.get(Settings.AUTOPURGE_SNAP_RETAIN_COUNT),
+        Math.max(0, options.get(Settings.AUTOPURGE_PURGE_INTERVAL)));
   }
 
   private Features features() {
     Features features =
         new Features(
-            options.property("extendedTypesEnabled").flag(false),
-            options.property("emulate353TTLNodes").lenient().flag(false),
-            options.inFile("localSessionsEnabled").flag(false),
-            options.inFile("localSessionsUpgradingEnabled").flag(false),
-            options.property("closeSessionTxn.enabled").flag(true),
-            options.property("enforceQuota").flag(false),
-            options.property("skipACL").yesNo(false),
-            options.property("enableEagerACLCheck").lenient().flag(false),
-            options.onCommandLine("readonlymode.enabled").lenient().flag(false),
-            options.property("audit.enable").flag(false),
-            options.property("legacyErrorCodes").flag(false),
-            options.property("testingonly.initialZxid").whole(-1, -1));
+            options.get(Settings.EXTENDED_TYPES_ENABLED),
+            options.get(Settings.EMULATE_353_TTL_NODES),
+            options.get(Settings.LOCAL_SESSIONS_ENABLED),
+            options.get(Settings.LOCAL_SESSIONS_UPGRADING_ENABLED),
+            options.get(Settings.CLOSE_SESSION_TXN_ENABLED),
+            options.get(Settings.ENFORCE_QUOTA),
+            options.get(Settings.SKIP_ACL),
+            options.get(Settings.ENABLE_EAGER_ACL_CHECK),
+            options.get(Settings.READONLYMODE_ENABLED),
+            options.get(Settings.AUDIT_ENABLE),
+            options.get(Settings.LEGACY_ERROR_CODES),
+            options.get(Settings.TESTINGONLY_INITIAL_ZXID));
     if (features.emulate353TtlNodes()) {
       warnings.add(
           "not supported: emulate353TTLNodes (TTL znodes always have the format of ZooKeeper 3.5.4)");
@@ -535,13 +516,13 @@ public final class ZooCfg {
 
   private Containers containers() {
     return new Containers(
-        options.onCommandLine("znode.container.checkIntervalMs").lenient().integer(60_000, 1),
-        options.onCommandLine("znode.container.maxPerMinute").lenient().integer(10_000, 1),
-        options.onCommandLine("znode.container.maxNeverUsedIntervalMs").lenient().whole(0, 0));
+        options.get(Settings.ZNODE_CONTAINER_CHECK_INTERVAL_MS),
+        options.get(Settings.ZNODE_CONTAINER_MAX_PER_MINUTE),
+        options.get(Settings.ZNODE_CONTAINER_MAX_NEVER_USED_INTERVAL_MS));
   }
 
   private SortedSet<String> words(Features features) {
-    Setting setting = options.property("4lw.commands.whitelist");
+    SettingText setting = options.text(Settings.FOUR_LETTER_WORDS);
     SortedSet<String> enabled = new TreeSet<>();
     for (String word : setting.list()) {
       if (word.equals("*")) {
@@ -561,61 +542,52 @@ public final class ZooCfg {
   }
 
   private AdminServer adminServer() {
-    Setting port = options.property("admin.serverPort");
-    Setting address = options.property("admin.serverAddress");
-    boolean enabled = options.property("admin.enableServer").flag(true);
+
+    boolean enabled = options.get(Settings.ADMIN_ENABLE_SERVER);
     return new AdminServer(
         enabled,
-        (enabled ? known(address) : address).text("0.0.0.0"),
-        (enabled ? port : port.lenient()).integer(8080, 0, 65535),
-        port.isGiven(),
-        options.property("admin.idleTimeout").lenient().integer(30_000, 0),
-        options.property("admin.commandURL").text("/commands"),
-        options.property("admin.portUnification").flag(false),
-        options.property("admin.forceHttps").flag(false),
-        options.property("admin.needClientAuth").flag(false),
-        options.property("admin.snapshot.enabled").lenient().flag(true),
-        options.property("admin.restore.enabled").lenient().flag(true),
-        options.property("admin.rateLimiterIntervalInMS").decimal().integer(300_000, 0));
+        address(Settings.ADMIN_SERVER_ADDRESS, enabled),
+        port(Settings.ADMIN_SERVER_PORT, enabled),
+        options.text(Settings.ADMIN_SERVER_PORT).isGiven(),
+        options.get(Settings.ADMIN_IDLE_TIMEOUT),
+        options.get(Settings.ADMIN_COMMAND_URL),
+        options.get(Settings.ADMIN_PORT_UNIFICATION),
+        options.get(Settings.ADMIN_FORCE_HTTPS),
+        options.get(Settings.ADMIN_NEED_CLIENT_AUTH),
+        options.get(Settings.ADMIN_SNAPSHOT_ENABLED),
+        options.get(Settings.ADMIN_RESTORE_ENABLED),
+        options.get(Settings.ADMIN_RATE_LIMITER_INTERVAL_IN_MS));
   }
 
   private Metrics metrics() {
-    MetricsProvider provider =
-        options
-            .inFile("metricsProvider.className")
-            .className(
-                MetricsProvider.DEFAULT,
-                ApacheClasses.METRICS_PROVIDERS,
-                "metrics are available from the AdminServer and with mntr");
+    MetricsProvider provider = options.get(Settings.METRICS_PROVIDER_CLASS_NAME);
     boolean hasPort = provider == MetricsProvider.PROMETHEUS;
-    Setting host = options.inFile("metricsProvider.httpHost");
-    Setting port = options.inFile("metricsProvider.httpPort");
+
     Metrics metrics =
         new Metrics(
             provider,
-            (hasPort ? known(host) : host).text("0.0.0.0"),
-            (hasPort ? port : port.lenient()).integer(7000, 0, 65535),
-            options.inFile("metricsProvider.exportJvmInfo").lenient().flag(true),
-            options
-                .inFile("slowRequestMs")
-                .integer(Metrics.DEFAULT_SLOW_REQUEST_MS, 1, Integer.MAX_VALUE));
+            address(Settings.METRICS_PROVIDER_HTTP_HOST, hasPort),
+            port(Settings.METRICS_PROVIDER_HTTP_PORT, hasPort),
+            options.get(Settings.METRICS_PROVIDER_EXPORT_JVM_INFO),
+            options.get(Settings.SLOW_REQUEST_MS));
     // Other settings of metricsProvider. belong to the provider and never become properties.
     options.inFileStarting("metricsProvider.");
     return metrics;
   }
 
-  private void acceptFactoryNames() {
-    options
-        .property("serverCnxnFactory")
-        .className("", ApacheClasses.CONNECTION_FACTORIES, "it uses its own transport");
-    options
-        .property("audit.impl.class")
-        .className("", ApacheClasses.AUDIT_LOGGERS, "audit events are written to the log");
+  private String address(Setting<String> setting, boolean isUsed) {
+    if (isUsed) {
+      known(options.text(setting));
+    }
+    return options.get(setting);
+  }
+
+  private int port(Setting<Integer> setting, boolean isUsed) {
+    return isUsed ? options.get(setting) : options.getLeniently(setting);
   }
 
   private SortedMap<String, String> extraProperties() {
-    options.ignore(KnownNames.WITHOUT_EFFECT);
-    KnownNames.GROUPS_WITHOUT_EFFECT.forEach(options::inFileStarting);
+    options.readRemaining();
     SortedMap<String, String> extra = new TreeMap<>();
     for (PropertiesText.Entry entry : options.unknown()) {
       extra.put(SettingLookup.PREFIX + entry.key(), entry.value());
@@ -630,7 +602,7 @@ public final class ZooCfg {
     if (rightCase != null) {
       return ": use " + rightCase + "; names are case-sensitive";
     }
-    String hint = KnownNames.hint(key);
+    String hint = new SettingNames().correction(key);
     if (hint != null) {
       return ": " + hint;
     }

@@ -6,36 +6,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares docs/reference/configuration.md with the settings that {@link ZooCfg} reads. */
+/** Checks that the reference is current, and that {@link ZooCfg} does what it says. */
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("../../docs/reference/configuration.md");
   private static final Pattern CODE = Pattern.compile("`([^`]+)`( \\\\\\*)?");
-
-  /** Keys that end with a number or a name. */
-  private static final Set<String> PATTERNS =
-      Set.of(
-          "server.N",
-          "group.N",
-          "weight.N",
-          "authProvider.N",
-          "superUser",
-          "superUser.N",
-          "pathStats.*");
 
   private static final String MINIMAL = "dataDir=/data\nclientPort=2181\n";
 
@@ -44,6 +30,8 @@ class ConfigurationPageTest {
       MINIMAL
           + "etcdClientPort=2379\n"
           + """
+          console.ssl=true
+          ssl.trustStore.location=/ca.pem
           authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
           enforce.auth.schemes=digest
           fastleader.minNotificationInterval=1
@@ -131,63 +119,28 @@ class ConfigurationPageTest {
     return CODE.matcher(cell).results().map(code -> code.group(1)).toList();
   }
 
-  private static Set<String> withoutEffect() throws IOException {
-    String text = Files.readString(PAGE);
-    return text.substring(text.indexOf("## Accepted without effect"))
-        .lines()
-        .filter(line -> line.startsWith("| "))
-        .flatMap(line -> codes(line).stream())
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /** All settings that the code reads, with their sources. */
-  private static Map<String, Source> known() {
-    Set<String> properties = new TreeSet<>();
-    Map<String, String> recorder =
-        new HashMap<>() {
-          private static final long serialVersionUID = 1L;
-
-          @Override
-          public String get(Object name) {
-            properties.add((String) name);
-            return null;
-          }
-        };
-    PropertiesText text = PropertiesText.parse("zoo.cfg", "dataDir=/data");
-    SettingLookup options = new SettingLookup(text, recorder);
-    new ZooCfg(null, false, options).read();
-    Map<String, Source> known = new HashMap<>();
-    for (String key : options.known()) {
-      boolean isProperty = properties.remove(SettingLookup.PREFIX + key);
-      known.put(key, isProperty ? Source.FILE_OR_PROPERTY : Source.FILE);
+  @Test
+  void thePagesHaveTheCurrentTables() throws IOException {
+    StringBuilder all = new StringBuilder();
+    for (String name : SettingsPage.NAMES) {
+      String page = Files.readString(PAGE.resolveSibling(name));
+      assertThat(page)
+          .as("Run: bin/conclave generate-pages --tables docs/reference")
+          .isEqualTo(SettingsPage.withCurrentTables(page));
+      all.append(page);
     }
-    properties.forEach(name -> known.putIfAbsent(name, Source.PROPERTY));
-    return known;
-  }
-
-  @Test
-  void showsEverySettingOnce() throws IOException {
-    List<String> shown = new ArrayList<>(withoutEffect());
-    settings().forEach(setting -> shown.add(setting.name()));
-    shown.removeAll(PATTERNS);
-    shown.removeAll(OF_THE_COMMANDS);
-
-    assertThat(shown).containsExactlyInAnyOrderElementsOf(known().keySet());
-  }
-
-  @Test
-  void showsWhereASettingCanBeGiven() throws IOException {
-    Map<String, Source> known = known();
-
-    assertThat(settings())
-        .filteredOn(setting -> known.containsKey(setting.name()))
-        .allSatisfy(setting -> assertThat(setting.source()).isEqualTo(known.get(setting.name())));
+    assertThat(Settings.all())
+        .as("Each section needs a heading with a table")
+        .allMatch(
+            setting -> all.indexOf("`" + setting.name().replace("ssl.quorum.", "ssl.") + "`") >= 0);
   }
 
   @ParameterizedTest
   @MethodSource("settings")
   void documentedDefaultsAreCorrect(Documented setting) throws ConfigException {
-    if (setting.byDefault() == null || OF_THE_COMMANDS.contains(setting.name())) {
+    if (setting.byDefault() == null
+        || setting.name().endsWith(".N")
+        || OF_THE_COMMANDS.contains(setting.name())) {
       return;
     }
     String others = needsEtcdName(setting) ? asEtcd : MINIMAL;
@@ -203,6 +156,7 @@ class ConfigurationPageTest {
   private static String values(ServerConfig config) {
     return config
         .toString()
+        .replace(config.values().toString(), "")
         .replaceAll("(portGiven|isSnapCountGiven|saslWanted|authToLocal)=[^,\\]]+", "");
   }
 
@@ -210,7 +164,7 @@ class ConfigurationPageTest {
   @MethodSource("settings")
   void documentedRangesAreCorrect(Documented setting) {
     Matcher bounds = Pattern.compile("(?:≥ )?(-?\\d+)(?:–(\\d+))?").matcher(setting.range());
-    if (bounds.matches()) {
+    if (bounds.matches() && !setting.name().endsWith(".N")) {
       long least = Long.parseLong(bounds.group(1));
       assertThat(accepts(setting, Long.toString(least))).isTrue();
       assertThat(accepts(setting, Long.toString(least - 1))).isFalse();

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import conclave.storage.RealDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,19 +53,15 @@ class EnvironmentTest {
 
   @Test
   void everySettingHasAVariableOfItsOwn() {
-    SettingLookup lookup =
-        new SettingLookup(
-            PropertiesText.parse("", "dataDir=/x\nclientPort=1\n" + MEMBERS), Map.of());
-    new ZooCfg(null, false, lookup).read();
     SettingNames names = new SettingNames();
-    assertThat(lookup.known())
+    assertThat(Settings.all())
+        .filteredOn(each -> each.familyPrefix == null && each.source != Setting.Source.EXTERNAL)
         .hasSizeGreaterThan(200)
         .allSatisfy(
-            key -> {
-              String name =
-                  key.replaceAll("(?<=[a-z])(?=[A-Z])|[.-]", "_").toUpperCase(Locale.ROOT);
-              assertThat(names.keyOf(name)).isEqualTo(key);
-              assertThat(Environment.isSetting("CONCLAVE_" + name)).isTrue();
+            setting -> {
+              assertThat(names.keyOf(setting.variable().substring("CONCLAVE_".length())))
+                  .isEqualTo(setting.name());
+              assertThat(Environment.isSetting(setting.variable())).isTrue();
             });
   }
 

@@ -1282,7 +1282,9 @@ class OptionTableTest {
   @Test
   void zooKeeperSettingsThatAreNotNeededCauseNoWarning() throws ConfigException {
     StringBuilder text = new StringBuilder(MINIMAL);
-    KnownNames.WITHOUT_EFFECT.forEach(key -> text.append(key).append("=5\n"));
+    Settings.all().stream()
+        .filter(setting -> setting.isOnlyInFile() && setting.help.isEmpty())
+        .forEach(key -> text.append(key).append("=5\n"));
     ServerConfig config =
         ZooCfg.parse(
             text + "pathStats.enabled=true\nmetricsProvider.numWorkerThreads=3\n", Map.of());

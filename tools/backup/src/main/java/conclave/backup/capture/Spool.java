@@ -1,5 +1,6 @@
 package conclave.backup.capture;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.ContentWriter;
 import conclave.backup.repository.DamagedFileException;
@@ -7,7 +8,6 @@ import conclave.backup.repository.Index;
 import conclave.backup.repository.LocalFile;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.backup.repository.Repository;
-import conclave.backup.store.PrivateFiles;
 import conclave.server.loop.Tokens;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.Disk;

@@ -2,10 +2,10 @@ package conclave.backup.capture;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.backup.repository.Index;
 import conclave.backup.repository.NoRepositoryException;
 import conclave.backup.repository.Repository;
-import conclave.backup.store.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package conclave.backup.repository;
 
-import conclave.backup.store.PrivateFiles;
+import conclave.admin.files.PrivateFiles;
 import conclave.server.loop.Tokens;
 import java.io.IOException;
 import java.nio.ByteBuffer;

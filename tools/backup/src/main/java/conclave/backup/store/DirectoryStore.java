@@ -1,5 +1,6 @@
 package conclave.backup.store;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.storage.RealDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

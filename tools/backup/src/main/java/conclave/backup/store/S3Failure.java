@@ -39,6 +39,16 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
     return code.equals("NoSuchKey");
   }
 
+  boolean isWrongRegion() {
+    return code.equals("AuthorizationHeaderMalformed") || code.equals("InvalidRegion");
+  }
+
+  /** Some stores report a wrong region as a wrong signature, or redirect the request. */
+  boolean mayBeWrongRegion() {
+    return status >= HttpURLConnection.HTTP_MOVED_PERM
+        && status <= HttpURLConnection.HTTP_FORBIDDEN;
+  }
+
   boolean isOffsetAtEnd() {
     return status == REQUESTED_RANGE_NOT_SATISFIABLE;
   }

@@ -14,6 +14,7 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSupplier;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -72,6 +73,31 @@ public record S3Settings(
         .map(Region::of)
         .ifPresent(builder::region);
     return builder;
+  }
+
+  /**
+   * Returns the region of the default profile, if it is the only region for an endpoint. That
+   * profile may be meant for another store, so {@link #clientBuilder} doesn't rely on it.
+   */
+  Optional<Region> regionToTry() throws IOException {
+    if (endpoint == null || region != null || profile != null) {
+      return Optional.empty();
+    }
+    Optional<String> inFile =
+        credentialsFile == null
+            ? Optional.empty()
+            : regionOf("default", new CredentialsFile(credentialsFile, "default").profiles());
+    return inFile
+        .or(S3Settings::regionInAwsFiles)
+        .filter(name -> name.matches("[A-Za-z0-9-]+"))
+        .map(Region::of)
+        .filter(found -> !found.equals(Region.US_EAST_1));
+  }
+
+  private static Optional<String> regionInAwsFiles() {
+    return ProfileFile.defaultProfileFile()
+        .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
+        .flatMap(found -> found.property(ProfileProperty.REGION));
   }
 
   /** Returns the region of a named profile. */

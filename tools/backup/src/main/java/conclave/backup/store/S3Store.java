@@ -35,7 +35,7 @@ public final class S3Store implements ObjectStore {
   /** Ends an upload that the store has stopped reading; sockets have no timeout for writes. */
   private static final long SLOWEST_BYTES_PER_SECOND = 100_000;
 
-  private final S3Client client;
+  private final S3Clients clients;
   private final S3Settings settings;
   private final String bucket;
   private final String prefix;
@@ -45,9 +45,9 @@ public final class S3Store implements ObjectStore {
   /** Some stores never match a tag in quotes, so each mismatch switches the form. */
   private volatile boolean quotesTags = true;
 
-  private S3Store(S3Client client, S3Settings settings, String bucket, String prefix) {
+  private S3Store(S3Clients clients, S3Settings settings, String bucket, String prefix) {
     this.settings = settings;
-    this.client = client;
+    this.clients = clients;
     this.bucket = bucket;
     this.prefix = prefix;
   }
@@ -65,7 +65,7 @@ public final class S3Store implements ObjectStore {
     }
     try {
       return new S3Store(
-          settings.clientBuilder().build(),
+          new S3Clients(settings),
           settings,
           parts[0],
           Stream.of(parts).skip(1).map(part -> part + "/").collect(Collectors.joining()));
@@ -80,7 +80,7 @@ public final class S3Store implements ObjectStore {
     PutObjectRequest request =
         upload(name, Md5Utils.md5AsBase64(file.toFile()), Files.size(file)).build();
     try {
-      client.putObject(request, RequestBody.fromFile(file));
+      clients.call(s3 -> s3.putObject(request, RequestBody.fromFile(file)));
     } catch (SdkException | UncheckedIOException e) {
       throw S3Failure.of(e).ofWrite(this, name);
     }
@@ -116,7 +116,9 @@ public final class S3Store implements ObjectStore {
   private Body download(String name, long offset) throws IOException {
     String range = offset == 0 ? null : "bytes=" + offset + "-";
     Body body =
-        new Body(client.getObject(get -> get.bucket(bucket).key(prefix + name).range(range)));
+        new Body(
+            clients.call(
+                s3 -> s3.getObject(get -> get.bucket(bucket).key(prefix + name).range(range))));
     if (body.in.response().contentRange() == null) {
       // A store without ranges sends the whole file.
       body.skipNBytes(offset);
@@ -148,7 +150,7 @@ public final class S3Store implements ObjectStore {
       request.ifMatch(isQuoted ? expected.tag() : expected.tag().replace("\"", ""));
     }
     try {
-      client.putObject(request.build(), RequestBody.fromBytes(bytes));
+      clients.call(s3 -> s3.putObject(request.build(), RequestBody.fromBytes(bytes)));
     } catch (SdkException | UncheckedIOException e) {
       S3Failure failure = S3Failure.of(e);
       if (failure.isNotImplemented()) {
@@ -172,7 +174,7 @@ public final class S3Store implements ObjectStore {
   @Override
   public void delete(String name) throws IOException {
     try {
-      client.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
+      clients.call(s3 -> s3.deleteObject(delete -> delete.bucket(bucket).key(prefix + name)));
     } catch (NoSuchKeyException alreadyDeleted) {
       // Amazon's S3 reports a success here.
     } catch (SdkException | UncheckedIOException e) {
@@ -183,19 +185,22 @@ public final class S3Store implements ObjectStore {
   @Override
   public List<Listed> list(String folderPrefix) throws IOException {
     try {
-      return client
-          .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folderPrefix))
-          .contents()
-          .stream()
-          .map(
-              object ->
-                  new Listed(
-                      object.key().substring(prefix.length()),
-                      object.lastModified().toEpochMilli()))
-          .toList();
+      return clients.call(s3 -> list(s3, folderPrefix));
     } catch (SdkException | UncheckedIOException e) {
       throw S3Failure.of(e).of(this, "list its files");
     }
+  }
+
+  private List<Listed> list(S3Client s3, String folderPrefix) {
+    return s3
+        .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folderPrefix))
+        .contents()
+        .stream()
+        .map(
+            object ->
+                new Listed(
+                    object.key().substring(prefix.length()), object.lastModified().toEpochMilli()))
+        .toList();
   }
 
   @Override
@@ -205,7 +210,7 @@ public final class S3Store implements ObjectStore {
 
   @Override
   public void close() {
-    client.close();
+    clients.close();
   }
 
   @Override

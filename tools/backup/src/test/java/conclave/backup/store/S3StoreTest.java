@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -139,6 +140,68 @@ class S3StoreTest {
       profiled.delete("file");
     }
     assertThat(received.getFirst("Authorization")).contains("Credential=id/", "/eu-west-3/");
+  }
+
+  /** Returns a store without --s3-region, whose default profile has the region eu-west-3. */
+  private ObjectStore withRegionInDefaultProfile() throws IOException {
+    Files.writeString(
+        credentials,
+        "[default]\naws_access_key_id=id\naws_secret_access_key=key\nregion=eu-west-3\n");
+    return S3Store.at(
+        "s3://bucket", new S3Settings(endpoint, false, null, null, credentials, null, null));
+  }
+
+  @Test
+  void anEndpointGetsTheRegionOfTheDefaultProfile() throws IOException {
+    try (ObjectStore profiled = withRegionInDefaultProfile()) {
+      profiled.delete("file");
+    }
+    assertThat(received.getFirst("Authorization")).contains("/eu-west-3/");
+  }
+
+  @Test
+  void theDefaultProfileMayBeInAwsConfigFile() throws IOException {
+    Path config = Files.writeString(directory.resolve("config"), "[default]\nregion=eu-north-1\n");
+    Properties before = (Properties) System.getProperties().clone();
+    System.setProperty("aws.configFile", config.toString());
+    System.setProperty("aws.sharedCredentialsFile", directory.resolve("missing").toString());
+    System.setProperty("aws.profile", "default");
+    try (ObjectStore profiled =
+        S3Store.at(
+            "s3://bucket", new S3Settings(endpoint, false, null, null, credentials, null, null))) {
+      profiled.delete("file");
+    } finally {
+      System.setProperties(before);
+    }
+    assertThat(received.getFirst("Authorization")).contains("/eu-north-1/");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {400, 403})
+  void aStoreThatRefusesTheDefaultProfilesRegionGetsUsEast1(int refusal) throws IOException {
+    List<String> regions = new CopyOnWriteArrayList<>();
+    status =
+        headers -> {
+          String region = headers.getFirst("Authorization").split("/", -1)[2];
+          regions.add(region);
+          return region.equals("us-east-1") ? 200 : refusal;
+        };
+    try (ObjectStore profiled = withRegionInDefaultProfile()) {
+      profiled.put("file", Files.write(directory.resolve("file"), DATA));
+      profiled.delete("file");
+    }
+    assertThat(regions).containsExactly("eu-west-3", "us-east-1", "us-east-1");
+  }
+
+  @Test
+  void aRefusalInBothRegionsKeepsTheRegionOfTheProfile() throws IOException {
+    try (ObjectStore profiled = withRegionInDefaultProfile()) {
+      status = headers -> 403;
+      assertThatThrownBy(() -> profiled.delete("file")).hasMessageContaining("403");
+      status = headers -> 200;
+      profiled.delete("file");
+    }
+    assertThat(received.getFirst("Authorization")).contains("/eu-west-3/");
   }
 
   @Test

@@ -1,9 +1,9 @@
 package conclave.cli.activity;
 
 import conclave.admin.activity.Answer;
+import conclave.admin.files.PrivateFiles;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.PrivateFile;
 import conclave.cli.common.StandardOutput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -75,7 +75,7 @@ public final class ReportCommand implements Callable<Integer> {
         new ReportArchive(
             found.status(), lists, diagnostics, Instant.now().truncatedTo(ChronoUnit.MILLIS));
     try {
-      PrivateFile.write(to, new ByteArrayInputStream(archive.zip(name)));
+      PrivateFiles.write(to, new ByteArrayInputStream(archive.zip(name)));
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.REFUSED, "The file " + to + " can't be written: " + e + ".", e);

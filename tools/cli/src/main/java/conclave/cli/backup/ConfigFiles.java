@@ -3,26 +3,18 @@ package conclave.cli.backup;
 import conclave.backup.repository.Failures;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.protocol.FileText;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Properties;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a server's configuration for {@code backup}, {@code restore} and {@code recover}. */
 public final class ConfigFiles {
-  private static final Pattern QUORUM_SECURITY =
-      Pattern.compile("sslQuorum.*|(ssl\\.quorum|quorum\\.auth|kerberos)\\..*|fips-mode");
 
   private ConfigFiles() {}
 
@@ -40,28 +32,7 @@ public final class ConfigFiles {
    */
   static ServerConfig.QuorumSecurity quorumSecurity(@Nullable Path file) throws CommandFailure {
     try {
-      Properties all = new Properties();
-      if (file != null) {
-        all.load(new StringReader(FileText.decode(Files.readAllBytes(file))));
-      }
-      Map<String, String> settings = new HashMap<>(Map.of("dataDir", ".", "clientPort", "2181"));
-      all.stringPropertyNames().stream()
-          .filter(QUORUM_SECURITY.asMatchPredicate())
-          .forEach(name -> settings.put(name, all.getProperty(name).strip()));
-      if (file != null
-          && Boolean.parseBoolean(all.getProperty("pathsRelativeToFile", "").strip())) {
-        settings.replaceAll(
-            (name, value) ->
-                name.matches(".*\\.(location|passwordPath)")
-                    ? file.resolveSibling(value).toString()
-                    : value);
-      }
-      return ZooCfg.withoutFile(
-              settings,
-              systemProperties(),
-              Environment.ofThisProcess().only(QUORUM_SECURITY.asMatchPredicate()))
-          .ensemble()
-          .security();
+      return ZooCfg.quorumSecurity(file, systemProperties(), Environment.ofThisProcess());
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, Failures.reason(e) + ".", e);
     } catch (ConfigException e) {

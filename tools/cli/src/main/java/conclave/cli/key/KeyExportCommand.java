@@ -2,6 +2,7 @@ package conclave.cli.key;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyExport;
 import conclave.admin.keys.KeyJson;
@@ -10,7 +11,6 @@ import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.Spool;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.PrivateFile;
 import conclave.keyspace.KeyValue;
 import conclave.recipes.json.Json;
 import java.io.IOException;
@@ -59,7 +59,7 @@ final class KeyExportCommand extends KeySubcommand {
   private long exportTo(Path path, KeyClient client) throws CommandFailure {
     try (Spool complete = new Spool(Memory.UNLIMITED)) {
       long exported = export(client, (bytes, text) -> complete.add(text.get().getBytes(UTF_8)));
-      PrivateFile.write(path, complete.concatenated());
+      PrivateFiles.write(path, complete.concatenated());
       return exported;
     } catch (IOException e) {
       throw new CommandFailure(

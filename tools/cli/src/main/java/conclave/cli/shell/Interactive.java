@@ -1,6 +1,7 @@
 package conclave.cli.shell;
 
 import conclave.admin.connection.Target;
+import conclave.admin.files.PrivateFiles;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.shell.session.Format;
 import conclave.cli.shell.session.Shell;
@@ -11,8 +12,6 @@ import conclave.client.ConclaveClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
@@ -125,16 +124,10 @@ final class Interactive {
         named != null && !named.isBlank()
             ? Path.of(named)
             : Path.of(System.getProperty("user.home"), ".conclave_history");
-    Path directory = file.toAbsolutePath().getParent();
     try {
-      if (directory != null
-          && !Files.exists(file)
-          && Files.getFileStore(directory)
-              .supportsFileAttributeView(PosixFileAttributeView.class)) {
+      if (!Files.exists(file)) {
         // The history may contain confidential data.
-        Files.createFile(
-            file,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PrivateFiles.create(file).close();
       }
     } catch (IOException noHistory) {
       // If the file can't be created, the shell works without a stored history.

@@ -2,6 +2,7 @@ package conclave.launch.container;
 
 import conclave.launch.LaunchException;
 import conclave.launch.container.Variables.Mapping;
+import conclave.server.config.Settings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,32 +18,40 @@ final class BitnamiSettings {
   static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings =
         variables.settings(
-            new Mapping("ZOO_PORT_NUMBER", "clientPort", "2181"),
-            new Mapping("ZOO_TICK_TIME", "tickTime", "2000"),
-            new Mapping("ZOO_INIT_LIMIT", "initLimit", "10"),
-            new Mapping("ZOO_SYNC_LIMIT", "syncLimit", "5"),
-            new Mapping("ZOO_MAX_CNXNS", "maxCnxns", ""),
-            new Mapping("ZOO_MAX_CLIENT_CNXNS", "maxClientCnxns", ""),
-            new Mapping("ZOO_MAX_SESSION_TIMEOUT", "maxSessionTimeout", "40000"),
-            new Mapping("ZOO_PRE_ALLOC_SIZE", "preAllocSize", ""),
-            new Mapping("ZOO_SNAPCOUNT", "snapCount", ""),
-            new Mapping("ZOO_AUTOPURGE_INTERVAL", "autopurge.purgeInterval", ""),
-            new Mapping("ZOO_AUTOPURGE_RETAIN_COUNT", "autopurge.snapRetainCount", ""),
-            new Mapping("ZOO_4LW_COMMANDS_WHITELIST", "4lw.commands.whitelist", "srvr,mntr"),
-            new Mapping("ZOO_PEER_TYPE", "peerType", ""),
-            new Mapping("ZOO_ADMIN_SERVER_ADDRESS", "admin.serverAddress", ""),
-            new Mapping("ZOO_ADMIN_SERVER_PORT_NUMBER", "admin.serverPort", ""),
-            new Mapping("ZOO_PROMETHEUS_METRICS_PORT_NUMBER", "metricsProvider.httpPort", ""));
-    settings.put("reconfigEnabled", String.valueOf(variables.isYes("ZOO_RECONFIG_ENABLED", false)));
+            new Mapping("ZOO_PORT_NUMBER", Settings.CLIENT_PORT.name(), "2181"),
+            new Mapping("ZOO_TICK_TIME", Settings.TICK_TIME.name(), "2000"),
+            new Mapping("ZOO_INIT_LIMIT", Settings.INIT_LIMIT.name(), "10"),
+            new Mapping("ZOO_SYNC_LIMIT", Settings.SYNC_LIMIT.name(), "5"),
+            new Mapping("ZOO_MAX_CNXNS", Settings.MAX_CNXNS.name(), ""),
+            new Mapping("ZOO_MAX_CLIENT_CNXNS", Settings.MAX_CLIENT_CNXNS.name(), ""),
+            new Mapping("ZOO_MAX_SESSION_TIMEOUT", Settings.MAX_SESSION_TIMEOUT.name(), "40000"),
+            new Mapping("ZOO_PRE_ALLOC_SIZE", Settings.PRE_ALLOC_SIZE.name(), ""),
+            new Mapping("ZOO_SNAPCOUNT", Settings.SNAP_COUNT.name(), ""),
+            new Mapping("ZOO_AUTOPURGE_INTERVAL", Settings.AUTOPURGE_PURGE_INTERVAL.name(), ""),
+            new Mapping(
+                "ZOO_AUTOPURGE_RETAIN_COUNT", Settings.AUTOPURGE_SNAP_RETAIN_COUNT.name(), ""),
+            new Mapping(
+                "ZOO_4LW_COMMANDS_WHITELIST", Settings.FOUR_LETTER_WORDS.name(), "srvr,mntr"),
+            new Mapping("ZOO_PEER_TYPE", Settings.PEER_TYPE.name(), ""),
+            new Mapping("ZOO_ADMIN_SERVER_ADDRESS", Settings.ADMIN_SERVER_ADDRESS.name(), ""),
+            new Mapping("ZOO_ADMIN_SERVER_PORT_NUMBER", Settings.ADMIN_SERVER_PORT.name(), ""),
+            new Mapping(
+                "ZOO_PROMETHEUS_METRICS_PORT_NUMBER",
+                Settings.METRICS_PROVIDER_HTTP_PORT.name(),
+                ""));
     settings.put(
-        "quorumListenOnAllIPs",
+        Settings.RECONFIG_ENABLED.name(),
+        String.valueOf(variables.isYes("ZOO_RECONFIG_ENABLED", false)));
+    settings.put(
+        Settings.QUORUM_LISTEN_ON_ALL_IPS.name(),
         String.valueOf(variables.isYes("ZOO_LISTEN_ALLIPS_ENABLED", false)));
     settings.put(
-        "admin.enableServer", String.valueOf(variables.isYes("ZOO_ENABLE_ADMIN_SERVER", true)));
-    settings.put("electionPortBindRetry", "0");
+        Settings.ADMIN_ENABLE_SERVER.name(),
+        String.valueOf(variables.isYes("ZOO_ENABLE_ADMIN_SERVER", true)));
+    settings.put(Settings.ELECTION_PORT_BIND_RETRY.name(), "0");
     if (variables.isYes("ZOO_ENABLE_PROMETHEUS_METRICS", false)) {
       settings.put(
-          "metricsProvider.className",
+          Settings.METRICS_PROVIDER_CLASS_NAME.name(),
           "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider");
     }
     addServers(variables.list("ZOO_SERVERS", SEPARATORS), settings);
@@ -63,7 +72,7 @@ final class BitnamiSettings {
     for (int i = 0; i < servers.size() && servers.size() > 1; i++) {
       String[] parts = servers.get(i).split("::(?=\\d+$)", 2);
       String key = "server." + (parts.length > 1 ? parts[1] : String.valueOf(i + 1));
-      if (settings.put(key, parts[0] + ";" + settings.get("clientPort")) != null) {
+      if (settings.put(key, parts[0] + ";" + settings.get(Settings.CLIENT_PORT.name())) != null) {
         throw Variables.invalid("ZOO_SERVERS has two entries for " + key + ".");
       }
     }
@@ -72,13 +81,13 @@ final class BitnamiSettings {
   private static void addTls(Variables variables, Map<String, String> settings)
       throws LaunchException {
     Map<String, String> client = stores(variables, "ZOO_TLS_CLIENT_", "ssl.");
-    client.put("secureClientPort", variables.get("ZOO_TLS_PORT_NUMBER", "3181"));
-    client.put("ssl.clientAuth", variables.get("ZOO_TLS_CLIENT_AUTH", "need"));
+    client.put(Settings.SECURE_CLIENT_PORT.name(), variables.get("ZOO_TLS_PORT_NUMBER", "3181"));
+    client.put(Settings.SSL_CLIENT_AUTH.name(), variables.get("ZOO_TLS_CLIENT_AUTH", "need"));
     if (variables.isYes("ZOO_TLS_CLIENT_ENABLE", false)) {
       settings.putAll(client);
     }
     Map<String, String> quorum = stores(variables, "ZOO_TLS_QUORUM_", "ssl.quorum.");
-    quorum.put("sslQuorum", "true");
+    quorum.put(Settings.SSL_QUORUM.name(), "true");
     quorum.put("ssl.quorum.clientAuth", variables.get("ZOO_TLS_QUORUM_CLIENT_AUTH", "need"));
     if (variables.isYes("ZOO_TLS_QUORUM_ENABLE", false)) {
       settings.putAll(quorum);
@@ -114,7 +123,7 @@ final class BitnamiSettings {
     }
     // The users authenticate by DIGEST-MD5, which this mode forbids between servers.
     if (!variables.isYes("ZOO_FIPS_MODE", !hasQuorumUsers)) {
-      settings.put("fips-mode", "false");
+      settings.put(Settings.FIPS_MODE.name(), "false");
     }
   }
 }

@@ -2,17 +2,17 @@ package conclave.launch.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.server.config.ConfigFile;
+import conclave.server.config.Settings;
 import conclave.server.config.StaticFile;
 import conclave.storage.RealDisk;
 import conclave.storage.WholeFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,19 +23,11 @@ final class ConfigFolder {
   private static final String NAME = "conclave-conf";
 
   private final Path folder;
-  private final Properties previous;
+  private final ConfigFile previous;
 
   ConfigFolder(Path dataDir) throws IOException {
     this.folder = Files.createDirectories(dataDir.resolve(NAME));
-    this.previous = Files.exists(file("zoo.cfg")) ? read(file("zoo.cfg")) : new Properties();
-  }
-
-  static Properties read(Path file) throws IOException {
-    Properties lines = new Properties();
-    try (InputStream in = Files.newInputStream(file)) {
-      lines.load(in);
-    }
-    return lines;
+    this.previous = ConfigFile.stored(file("zoo.cfg"));
   }
 
   Path file(String name) {
@@ -44,15 +36,17 @@ final class ConfigFolder {
 
   /** The file in which the server has stored its members; null if it hasn't. */
   @Nullable Path dynamicFile() {
-    String path = previous.getProperty("dynamicConfigFile", "");
+    String path = previous.text(Settings.DYNAMIC_CONFIG_FILE);
     // The volume may have had another mount point.
-    return path.contains(NAME + "/") ? file(path.substring(path.lastIndexOf('/') + 1)) : null;
+    return path != null && path.contains(NAME + "/")
+        ? file(path.substring(path.lastIndexOf('/') + 1))
+        : null;
   }
 
   /** Returns the log's folder at the previous start; null unless it differed from dataDir. */
   @Nullable String previousLogDir() {
-    String logDir = previous.getProperty("dataLogDir");
-    return logDir == null || logDir.equals(previous.getProperty("dataDir")) ? null : logDir;
+    String logDir = previous.text(Settings.DATA_LOG_DIR);
+    return logDir == null || logDir.equals(previous.text(Settings.DATA_DIR)) ? null : logDir;
   }
 
   /**
@@ -67,7 +61,7 @@ final class ConfigFolder {
     Path dynamic = dynamicFile();
     String text = lines.toString();
     if (keepsMembers && dynamic != null) {
-      text = StaticFile.pointingTo(dynamic, text, !previous.containsKey("clientPort"));
+      text = StaticFile.pointingTo(dynamic, text, previous.text(Settings.CLIENT_PORT) == null);
     }
     return write("zoo.cfg", text);
   }

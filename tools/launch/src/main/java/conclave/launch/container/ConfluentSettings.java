@@ -2,6 +2,7 @@ package conclave.launch.container;
 
 import conclave.launch.LaunchException;
 import conclave.server.config.SettingNames;
+import conclave.server.config.Settings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,8 +16,8 @@ final class ConfluentSettings {
 
   static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("initLimit", "10");
-    settings.put("syncLimit", "5");
+    settings.put(Settings.INIT_LIMIT.name(), "10");
+    settings.put(Settings.SYNC_LIMIT.name(), "5");
     SettingNames names = new SettingNames();
     for (String name : variables.starting(PREFIX)) {
       String key = names.keyOf(name.substring(PREFIX.length()).replace("_OCPS", "_OCSP"));

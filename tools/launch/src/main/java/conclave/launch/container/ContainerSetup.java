@@ -11,6 +11,8 @@ import conclave.server.auth.Identities;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Setting;
+import conclave.server.config.Settings;
 import conclave.server.config.ZooCfg;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageException;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** Prepares one start of a server in a container: folders, {@code zoo.cfg}, id and users. */
 public final class ContainerSetup {
-  static final String JAAS_FILE = "java.security.auth.login.config";
+  static final String JAAS_FILE = Settings.JAVA_SECURITY_AUTH_LOGIN_CONFIG.name();
 
   private static final Logger LOG = LoggerFactory.getLogger(ContainerSetup.class);
 
@@ -135,11 +137,11 @@ public final class ContainerSetup {
     String jaas = image == Image.BITNAMI ? BitnamiUsers.jaas(variables) : "";
     Mounts mounts = Mounts.below(root);
     Image layout = folders.inUse(image, mounts);
-    Path dataDir = folder(settings, "dataDir", "ZOO_DATA_DIR", layout.dataDir);
+    Path dataDir = folder(settings, Settings.DATA_DIR.name(), "ZOO_DATA_DIR", layout.dataDir);
     Path logDir =
         folder(
             settings,
-            "dataLogDir",
+            Settings.DATA_LOG_DIR.name(),
             "ZOO_DATA_LOG_DIR",
             folders.logDir(layout, dataDir, mounts).toString());
     reportUnused("the variables are read as those of " + image.title);
@@ -170,7 +172,7 @@ public final class ContainerSetup {
     Predicate<String> isForFiles = key -> key.matches("data(Log)?Dir|autopurge\\..*");
     Map<String, String> some = new HashMap<>(settings);
     some.keySet().removeIf(isForFiles.negate());
-    some.put("clientPort", "2181");
+    some.put(Settings.CLIENT_PORT.name(), "2181");
     return ZooCfg.withoutFile(some, Map.of(), environment.only(isForFiles));
   }
 
@@ -188,7 +190,7 @@ public final class ContainerSetup {
     }
     return load(
         folder.writeSettings(
-            settings, Boolean.parseBoolean(effective(settings, "reconfigEnabled"))),
+            settings, Boolean.parseBoolean(effective(settings, Settings.RECONFIG_ENABLED.name()))),
         id);
   }
 
@@ -229,8 +231,8 @@ public final class ContainerSetup {
                 each ->
                     each.getKey().matches("(server\\.|CONCLAVE_SERVER_)\\d+")
                         && each.getValue().contains(";"));
-    if (!isInServerLines && effective(settings, "secureClientPort") == null) {
-      settings.putIfAbsent("clientPort", "2181");
+    if (!isInServerLines && effective(settings, Settings.SECURE_CLIENT_PORT.name()) == null) {
+      settings.putIfAbsent(Settings.CLIENT_PORT.name(), "2181");
     }
   }
 
@@ -251,12 +253,13 @@ public final class ContainerSetup {
   private void addSuperUser() throws LaunchException {
     String password = variables.get("CONCLAVE_SUPER_PASSWORD", "");
     if (!password.isEmpty()) {
-      String key = "DigestAuthenticationProvider.digestAlg";
+      Setting<String> setting = Settings.DIGEST_DIGEST_ALG;
       String algorithm =
           Objects.requireNonNullElse(
-              environment.setting(key), properties.getOrDefault("zookeeper." + key, "SHA1"));
+              environment.setting(setting.name()),
+              properties.getOrDefault(setting.property(), setting.byDefault()));
       properties.put(
-          "zookeeper.DigestAuthenticationProvider.superDigest",
+          Settings.DIGEST_SUPER_DIGEST.property(),
           Identities.digest(algorithm, "super:" + password));
     }
   }

@@ -2,6 +2,7 @@ package conclave.launch.container;
 
 import conclave.launch.LaunchException;
 import conclave.launch.container.Variables.Mapping;
+import conclave.server.config.Settings;
 import java.util.List;
 import java.util.Map;
 
@@ -12,17 +13,20 @@ final class OfficialSettings {
   static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings =
         variables.settings(
-            new Mapping("ZOO_TICK_TIME", "tickTime", "2000"),
-            new Mapping("ZOO_INIT_LIMIT", "initLimit", "5"),
-            new Mapping("ZOO_SYNC_LIMIT", "syncLimit", "2"),
-            new Mapping("ZOO_AUTOPURGE_SNAPRETAINCOUNT", "autopurge.snapRetainCount", ""),
-            new Mapping("ZOO_AUTOPURGE_PURGEINTERVAL", "autopurge.purgeInterval", ""),
-            new Mapping("ZOO_MAX_CLIENT_CNXNS", "maxClientCnxns", ""),
-            new Mapping("ZOO_STANDALONE_ENABLED", "standaloneEnabled", ""),
-            new Mapping("ZOO_ADMINSERVER_ENABLED", "admin.enableServer", ""),
-            new Mapping("ZOO_4LW_COMMANDS_WHITELIST", "4lw.commands.whitelist", ""),
-            new Mapping("ZOO_RECONFIG_ENABLED", "reconfigEnabled", ""));
-    if (!variables.hasAny("ZOO_SERVERS") && "false".equals(settings.get("standaloneEnabled"))) {
+            new Mapping("ZOO_TICK_TIME", Settings.TICK_TIME.name(), "2000"),
+            new Mapping("ZOO_INIT_LIMIT", Settings.INIT_LIMIT.name(), "5"),
+            new Mapping("ZOO_SYNC_LIMIT", Settings.SYNC_LIMIT.name(), "2"),
+            new Mapping(
+                "ZOO_AUTOPURGE_SNAPRETAINCOUNT", Settings.AUTOPURGE_SNAP_RETAIN_COUNT.name(), ""),
+            new Mapping(
+                "ZOO_AUTOPURGE_PURGEINTERVAL", Settings.AUTOPURGE_PURGE_INTERVAL.name(), ""),
+            new Mapping("ZOO_MAX_CLIENT_CNXNS", Settings.MAX_CLIENT_CNXNS.name(), ""),
+            new Mapping("ZOO_STANDALONE_ENABLED", Settings.STANDALONE_ENABLED.name(), ""),
+            new Mapping("ZOO_ADMINSERVER_ENABLED", Settings.ADMIN_ENABLE_SERVER.name(), ""),
+            new Mapping("ZOO_4LW_COMMANDS_WHITELIST", Settings.FOUR_LETTER_WORDS.name(), ""),
+            new Mapping("ZOO_RECONFIG_ENABLED", Settings.RECONFIG_ENABLED.name(), ""));
+    if (!variables.hasAny("ZOO_SERVERS")
+        && "false".equals(settings.get(Settings.STANDALONE_ENABLED.name()))) {
       settings.put("server.1", "localhost:2888:3888");
     }
     for (String name : List.of("ZOO_SERVERS", "ZOO_CFG_EXTRA")) {
@@ -38,8 +42,9 @@ final class OfficialSettings {
     }
     // The official image has this port in its default for ZOO_SERVERS, and for 3.4 in ZOO_PORT.
     if (variables.hasAny("ZOO_PORT")
-        || !variables.hasAny("ZOO_SERVERS") && settings.containsKey("secureClientPort")) {
-      settings.putIfAbsent("clientPort", variables.get("ZOO_PORT", "2181"));
+        || !variables.hasAny("ZOO_SERVERS")
+            && settings.containsKey(Settings.SECURE_CLIENT_PORT.name())) {
+      settings.putIfAbsent(Settings.CLIENT_PORT.name(), variables.get("ZOO_PORT", "2181"));
     }
     return settings;
   }

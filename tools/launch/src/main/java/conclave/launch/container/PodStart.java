@@ -13,6 +13,7 @@ import conclave.server.Supervisor;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.config.ZooCfg;
 import conclave.server.http.WaitingProbes;
 import conclave.server.loop.Tokens;
@@ -80,10 +81,10 @@ final class PodStart {
     this.environment = environment.with(Environment.MY_ID, String.valueOf(pod.id()));
     this.tools = tools;
     settings = new LinkedHashMap<>(common);
-    settings.put("reconfigEnabled", "true");
-    settings.put("standaloneEnabled", "false");
+    settings.put(Settings.RECONFIG_ENABLED.name(), "true");
+    settings.put(Settings.STANDALONE_ENABLED.name(), "false");
     // A member whose volume was lost has no vote until a leader has resynchronised it.
-    settings.put("db.autocreate", "false");
+    settings.put(Settings.DB_AUTOCREATE.name(), "false");
     settings.put("server." + pod.id(), pod.line(pod.id()));
     alone = ZooCfg.withoutFile(settings, properties, this.environment);
     volume = new PodVolume(pod, ServerFiles.options(alone));

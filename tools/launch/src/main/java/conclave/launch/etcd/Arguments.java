@@ -2,11 +2,13 @@ package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
 import conclave.launch.etcd.Flag.Support;
+import conclave.protocol.DurationText;
 import conclave.server.ExitCode;
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.Guess;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -16,8 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class Arguments {
   private static final Set<String> TRUE = Set.of("1", "t", "true", "yes", "on");
   private static final Set<String> FALSE = Set.of("0", "f", "false", "no", "off");
-  private static final Pattern DURATION_PART =
-      Pattern.compile("(\\d{1,12}(?:\\.\\d+)?)(ns|us|µs|ms|s|m|h)");
 
   /**
    * @param place the flag, variable or key as the operator has written it
@@ -190,26 +188,12 @@ final class Arguments {
   /** A number without a unit means nanoseconds, which is the only form in etcd's file. */
   long durationMs(String name) {
     String text = text(name);
-    if (text.matches("\\d{1,18}")) {
-      return Long.parseLong(text) / 1_000_000;
-    }
-    if (!DURATION_PART.matcher(text).replaceAll("").isEmpty()) {
+    try {
+      return DurationText.parseAsEtcd(text, Duration.ofNanos(1)).toMillis();
+    } catch (IllegalArgumentException e) {
       refuse(name, "use a duration such as 5s or 1m30s");
+      return 0;
     }
-    return (long) DURATION_PART.matcher(text).results().mapToDouble(Arguments::ms).sum();
-  }
-
-  private static double ms(MatchResult part) {
-    double unitMs =
-        switch (part.group(2)) {
-          case "h" -> 3_600_000;
-          case "m" -> 60_000;
-          case "s" -> 1_000;
-          case "ms" -> 1;
-          case "ns" -> 1e-6;
-          default -> 1e-3;
-        };
-    return unitMs * Double.parseDouble(part.group(1));
   }
 
   /** The parts between commas, without empty ones. */

@@ -6,6 +6,7 @@ import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.config.ZooCfg;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ public final class EtcdStart {
   private final Map<String, String> variables;
   private final Map<String, String> properties;
   private final MemberDirectory directory;
-  private final Settings settings;
+  private final ConfigLines settings;
   private final Translation translation;
 
   /**
@@ -40,7 +41,7 @@ public final class EtcdStart {
     this.variables = variables;
     this.properties = properties;
     this.directory = MemberDirectory.of(arguments);
-    this.settings = new Settings(arguments);
+    this.settings = new ConfigLines(arguments);
     this.translation = new Translation(arguments, settings);
     requireOneOf("log-level", LOG_LEVELS.keySet());
     requireOneOf("log-format", Set.of("json", "console"));
@@ -200,7 +201,8 @@ public final class EtcdStart {
     Map<String, String> all = settings.values();
     all.putAll(place.members());
     all.computeIfPresent(
-        "dynamicConfigFile", (key, name) -> directory.path().resolve(name).toString());
+        Settings.DYNAMIC_CONFIG_FILE.name(),
+        (key, name) -> directory.path().resolve(name).toString());
     try {
       return ZooCfg.withoutFile(all, properties, new Environment(variables).withId(place.id()));
     } catch (ConfigException e) {

@@ -5,6 +5,9 @@ import static conclave.launch.etcd.Flag.Support.OWN;
 import static conclave.launch.etcd.Flag.Support.REFUSED;
 import static conclave.launch.etcd.Flag.Support.WITHOUT_EFFECT;
 
+import conclave.server.config.EtcdFlag;
+import conclave.server.config.Setting;
+import conclave.server.config.Settings;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -51,13 +54,12 @@ final class FlagTable {
         "must be the same on the members of a new ensemble");
     honour("election-timeout", "1000", "`leaderTimeoutMs`");
     honour("quota-backend-bytes", "0", "memory for keys; 0 is 2 GiB, or what the heap allows");
-    honour("auto-compaction-mode", "periodic", "`etcdAutoCompactionMode`");
-    honour("auto-compaction-retention", "0", "`etcdAutoCompactionRetention`");
-    honour("max-txn-ops", "128", "`etcdMaxTxnOps`");
-    honour("max-request-bytes", "1572864", "`etcdMaxRequestBytes`; at most 15 MiB apply");
-    honour("max-concurrent-streams", "10000", "`etcdMaxConcurrentStreams`");
-    honour("watch-progress-notify-interval", "10m", "`etcdProgressNotifyInterval`");
-    honour("warning-apply-duration", "100ms", "`slowRequestMs`");
+    for (Setting<?> setting : Settings.all()) {
+      EtcdFlag flag = setting.etcdFlag();
+      if (flag != null) {
+        honour(flag.name(), flag.byDefault(), "`" + setting.name() + "`");
+      }
+    }
     honour("log-level", "info", "`debug`, `info`, `warn` or `error`");
     honour("log-format", "json", "`json` or `console`");
     honour("unsafe-no-fsync?", "false", "`forceSync=no`");

@@ -5,12 +5,13 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
 import conclave.server.ShellWords;
+import conclave.server.config.ConfigFile;
+import conclave.server.config.Settings;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.WholeFile;
 import conclave.storage.directory.DataFiles;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,8 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,14 +110,9 @@ record MemberDirectory(Path path, Path logPath) {
 
   /** Returns null until the server {@linkplain DataFiles#isBoundToEnsemble has an ensemble}. */
   @Nullable Place storedPlace() throws LaunchException {
-    Properties stored = new Properties();
-    try {
-      stored.load(new StringReader(read(configFile())));
-    } catch (IOException | IllegalArgumentException e) {
-      throw unusable(e);
-    }
+    ConfigFile stored = settingsIn(configFile());
     boolean hasData = hasData();
-    if (!stored.containsKey("etcdName") && (hasData || Files.exists(configFile()))) {
+    if (stored.text(Settings.ETCD_NAME) == null && (hasData || Files.exists(configFile()))) {
       throw new LaunchException(
           ExitCode.DATA_DIRECTORY,
           "%s belongs to a server that wasn't started as etcd, or lacks its zoo.cfg. Start it by \"conclave server\", or move it away and restore from it."
@@ -127,12 +121,24 @@ record MemberDirectory(Path path, Path logPath) {
     if (!hasData) {
       return null;
     }
-    checkHasLog(Path.of(stored.getProperty("dataLogDir", path.toString())));
-    Map<String, String> members = new TreeMap<>();
-    stored.stringPropertyNames().stream()
-        .filter(key -> key.startsWith("server.") || key.equals("dynamicConfigFile"))
-        .forEach(key -> members.put(key, stored.getProperty(key)));
-    return new Place(storedId(), stored.getProperty("etcdClusterToken", ""), members);
+    checkHasLog(Objects.requireNonNullElse(stored.find(Settings.DATA_LOG_DIR), path));
+    Map<String, String> members = stored.serverLines();
+    String dynamic = stored.text(Settings.DYNAMIC_CONFIG_FILE);
+    if (dynamic != null) {
+      members.put(Settings.DYNAMIC_CONFIG_FILE.name(), dynamic);
+    }
+    return new Place(
+        storedId(),
+        Objects.requireNonNullElse(stored.text(Settings.ETCD_CLUSTER_TOKEN), ""),
+        members);
+  }
+
+  private ConfigFile settingsIn(Path file) throws LaunchException {
+    try {
+      return ConfigFile.stored(file);
+    } catch (IOException e) {
+      throw unusable(e);
+    }
   }
 
   /** A start without its log would count as a loss of data. */
@@ -151,13 +157,13 @@ record MemberDirectory(Path path, Path logPath) {
 
   /** Whether the last configuration that this member has stored doesn't contain it. */
   boolean isRemoved(Place place) throws LaunchException {
-    String dynamic = place.members().get("dynamicConfigFile");
+    String dynamic = place.members().get(Settings.DYNAMIC_CONFIG_FILE.name());
     if (dynamic == null) {
       return false;
     }
-    String lines = read(path.resolve(dynamic)) + "\n" + read(path.resolve("zoo.cfg.dynamic.next"));
-    return !lines.isBlank()
-        && lines.lines().noneMatch(line -> line.startsWith("server." + place.id() + "="));
+    Map<String, String> lines = settingsIn(path.resolve(dynamic)).serverLines();
+    lines.putAll(settingsIn(path.resolve("zoo.cfg.dynamic.next")).serverLines());
+    return !lines.isEmpty() && !lines.containsKey("server." + place.id());
   }
 
   private long storedId() throws LaunchException {
@@ -175,7 +181,7 @@ record MemberDirectory(Path path, Path logPath) {
   }
 
   /** Writes the files that differ. */
-  void write(long id, Settings settings) throws LaunchException {
+  void write(long id, ConfigLines settings) throws LaunchException {
     create();
     write(path.resolve("myid"), id + "\n");
     write(configFile(), HEADER + settings.text());

@@ -2,6 +2,7 @@ package conclave.launch.etcd;
 
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.MembershipText;
+import conclave.server.config.Settings;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,9 +21,9 @@ record Place(long id, String clusterToken, Map<String, String> members) {
     return new Place(id, clusterToken, members);
   }
 
-  void addTo(Settings settings) {
+  void addTo(ConfigLines settings) {
 
-    settings.set("etcdClusterToken", clusterToken);
+    settings.set(Settings.ETCD_CLUSTER_TOKEN.name(), clusterToken);
     members.forEach(settings::set);
   }
 }

@@ -1,5 +1,6 @@
 package conclave.launch.etcd;
 
+import conclave.server.config.Settings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -16,23 +17,23 @@ final class TlsTranslation {
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
   private final Arguments arguments;
-  private final Settings settings;
+  private final ConfigLines settings;
 
-  TlsTranslation(Arguments arguments, Settings settings) {
+  TlsTranslation(Arguments arguments, ConfigLines settings) {
     this.arguments = arguments;
     this.settings = settings;
   }
 
   void addForClients() {
     add("ssl.", "");
-    settings.set("client.certReload", true);
-    settings.set("etcdCertificateUsers", arguments.isOn("client-cert-auth"));
+    settings.set(Settings.CLIENT_CERT_RELOAD, true);
+    settings.set(Settings.ETCD_CERTIFICATE_USERS, arguments.isOn("client-cert-auth"));
   }
 
   void addForPeers() {
-    settings.set("sslQuorum", true);
+    settings.set(Settings.SSL_QUORUM, true);
     add("ssl.quorum.", "peer-");
-    settings.set("sslQuorumReloadCertFiles", true);
+    settings.set(Settings.SSL_QUORUM_RELOAD_CERT_FILES, true);
     if (arguments.isGiven("peer-client-cert-file") || arguments.isGiven("peer-client-key-file")) {
       addKeyStore("ssl.quorum.client.", "peer-client-");
     }

@@ -1,8 +1,10 @@
 package conclave.launch.etcd;
 
+import conclave.server.config.EtcdFlag;
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.HeapShares;
-import conclave.server.config.ServerConfig;
+import conclave.server.config.Setting;
+import conclave.server.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -11,15 +13,15 @@ import org.jspecify.annotations.Nullable;
 /** Translates the flags into settings, except those for the members. */
 final class Translation {
   private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
-  private static final long DEFAULT_PROGRESS_MS = 600_000;
+
   private static final int MAX_ELECTION_MS = 50_000;
   private static final int TICK_MS = 2000;
 
   private final Arguments arguments;
-  private final Settings settings;
+  private final ConfigLines settings;
   private final TlsTranslation tls;
 
-  Translation(Arguments arguments, Settings settings) {
+  Translation(Arguments arguments, ConfigLines settings) {
     this.arguments = arguments;
     this.settings = settings;
     this.tls = new TlsTranslation(arguments, settings);
@@ -27,36 +29,36 @@ final class Translation {
 
   /** Adds what a member needs before its first start, which translates all other flags. */
   void addBasics(MemberDirectory directory) {
-    settings.set("etcdName", arguments.text("name"), "name");
-    settings.set("dataDir", directory.path(), "data-dir");
+    settings.set(Settings.ETCD_NAME, arguments.text("name"), "name");
+    settings.set(Settings.DATA_DIR, directory.path(), "data-dir");
     if (!directory.logPath().equals(directory.path())) {
-      settings.set("dataLogDir", directory.logPath(), "wal-dir");
+      settings.set(Settings.DATA_LOG_DIR, directory.logPath(), "wal-dir");
     }
-    settings.set("pathsRelativeToFile", true);
-    settings.set("standaloneEnabled", false);
-    settings.set("reconfigEnabled", true);
+    settings.set(Settings.PATHS_RELATIVE_TO_FILE, true);
+    settings.set(Settings.STANDALONE_ENABLED, false);
+    settings.set(Settings.RECONFIG_ENABLED, true);
     long electionMs = arguments.number("election-timeout", 1);
     if (electionMs > MAX_ELECTION_MS) {
       arguments.refuse("election-timeout", "use at most " + MAX_ELECTION_MS);
     }
-    settings.set("leaderTimeoutMs", electionMs, "election-timeout");
-    settings.set("tickTime", TICK_MS);
-    settings.set("syncLimit", Math.max(5, 2 * electionMs / TICK_MS + 1));
-    settings.set("initLimit", 60);
-    settings.set("admin.enableServer", false);
-    settings.set("4lw.commands.whitelist", "srvr,mntr");
-    settings.set("autopurge.purgeInterval", 1);
-    settings.set("etcdClientUrls", joined(clientUrls()), "listen-client-urls");
+    settings.set(Settings.LEADER_TIMEOUT_MS, electionMs, "election-timeout");
+    settings.set(Settings.TICK_TIME, TICK_MS);
+    settings.set(Settings.SYNC_LIMIT, Math.max(5, 2 * electionMs / TICK_MS + 1));
+    settings.set(Settings.INIT_LIMIT, 60);
+    settings.set(Settings.ADMIN_ENABLE_SERVER, false);
+    settings.set(Settings.FOUR_LETTER_WORDS, "srvr,mntr");
+    settings.set(Settings.AUTOPURGE_PURGE_INTERVAL, 1);
+    settings.set(Settings.ETCD_CLIENT_URLS, joined(clientUrls()), "listen-client-urls");
   }
 
   void addRest() {
     if (arguments.text("initial-cluster-state").equals("existing")) {
-      settings.set("etcdClusterExists", true);
+      settings.set(Settings.ETCD_CLUSTER_EXISTS, true);
     }
     addPorts();
     addLimits();
     if (arguments.isOn("unsafe-no-fsync")) {
-      settings.set("forceSync", "no");
+      settings.set(Settings.FORCE_SYNC, "no");
     }
   }
 
@@ -68,23 +70,23 @@ final class Translation {
 
   private void addPorts() {
     List<EtcdUrl> withClientTls = clientUrls();
-    withClientTls.addAll(addUrls("etcdMetricsUrls", "listen-metrics-urls"));
-    addUrls("etcdAdvertisedClientUrl", "advertise-client-urls");
+    withClientTls.addAll(addUrls(Settings.ETCD_METRICS_URLS, "listen-metrics-urls"));
+    addUrls(Settings.ETCD_ADVERTISED_CLIENT_URL, "advertise-client-urls");
 
     EtcdUrl zookeeper = oneUrl("listen-zookeeper-url");
     EtcdUrl console = oneUrl("listen-console-url");
     if (zookeeper != null) {
       withClientTls.add(zookeeper);
-      addPort(zookeeper.tls() ? "secureClientPort" : "clientPort", zookeeper);
+      addPort(zookeeper);
     } else if (console != null) {
       // The console is a client of ZooKeeper's protocol.
-      addPort("clientPort", new EtcdUrl(false, "127.0.0.1", 0));
+      addPort(new EtcdUrl(false, "127.0.0.1", 0));
     }
     if (console != null) {
       withClientTls.add(console);
-      settings.set("console.port", console.port());
-      settings.set("console.address", console.host());
-      settings.set("console.ssl", console.tls());
+      settings.set(Settings.CONSOLE_PORT, console.port());
+      settings.set(Settings.CONSOLE_ADDRESS, console.host());
+      settings.set(Settings.CONSOLE_SSL, console.tls());
     }
     if (withClientTls.stream().anyMatch(EtcdUrl::tls)) {
       tls.addForClients();
@@ -95,7 +97,7 @@ final class Translation {
   }
 
   private void addPeerPorts() {
-    List<EtcdUrl> urls = addUrls("etcdPeerUrls", "listen-peer-urls");
+    List<EtcdUrl> urls = addUrls(Settings.ETCD_PEER_URLS, "listen-peer-urls");
     if (urls.stream().map(EtcdUrl::tls).distinct().count() > 1) {
       arguments.refuse("listen-peer-urls", "use one scheme for all");
     } else if (urls.stream().anyMatch(EtcdUrl::tls)) {
@@ -105,7 +107,7 @@ final class Translation {
     }
   }
 
-  private List<EtcdUrl> addUrls(String key, String flag) {
+  private List<EtcdUrl> addUrls(Setting<?> key, String flag) {
     List<EtcdUrl> urls = arguments.urls(flag);
     if (!urls.isEmpty()) {
       settings.set(key, joined(urls), flag);
@@ -121,9 +123,10 @@ final class Translation {
     return urls.isEmpty() ? null : urls.get(0);
   }
 
-  private void addPort(String key, EtcdUrl url) {
-    settings.set(key, url.port());
-    settings.set(key + "Address", url.host());
+  private void addPort(EtcdUrl url) {
+    settings.set(url.tls() ? Settings.SECURE_CLIENT_PORT : Settings.CLIENT_PORT, url.port());
+    settings.set(
+        url.tls() ? Settings.SECURE_CLIENT_PORT_ADDRESS : Settings.CLIENT_PORT_ADDRESS, url.host());
   }
 
   private static String joined(List<EtcdUrl> urls) {
@@ -135,34 +138,35 @@ final class Translation {
     // The keys get the share of the znodes.
     long fittingBytes = HeapShares.OF_THIS_JVM.treeBytes();
     settings.set(
-        "etcdQuotaBackendBytes",
+        Settings.ETCD_QUOTA_BACKEND_BYTES,
         quotaBytes > 0
             ? quotaBytes
             : quotaBytes == 0 ? Math.min(DEFAULT_QUOTA_BYTES, fittingBytes) : fittingBytes,
         "quota-backend-bytes");
-    copy("etcdAutoCompactionMode", "auto-compaction-mode");
-    copy("etcdAutoCompactionRetention", "auto-compaction-retention");
-    copyNumber("etcdMaxTxnOps", "max-txn-ops", 1);
-    copyNumber("etcdMaxRequestBytes", "max-request-bytes", 1);
-    copyNumber("etcdMaxConcurrentStreams", "max-concurrent-streams", 0);
-    long slowMs = arguments.durationMs("warning-apply-duration");
-    if (slowMs > 0 && slowMs != ServerConfig.Metrics.DEFAULT_SLOW_REQUEST_MS) {
-      settings.set("slowRequestMs", Math.min(Integer.MAX_VALUE, slowMs), "warning-apply-duration");
+    for (Setting<?> setting : Settings.all()) {
+      EtcdFlag flag = setting.etcdFlag();
+      Object value = flag == null ? null : valueFor(setting, flag);
+      if (flag != null && value != null) {
+        settings.set(setting, value, flag.name());
+      }
     }
-    long progressMs = arguments.durationMs("watch-progress-notify-interval");
-    settings.set(
-        "etcdProgressNotifyInterval",
-        progressMs == 0 ? DEFAULT_PROGRESS_MS : Math.min(Integer.MAX_VALUE, progressMs),
-        "watch-progress-notify-interval");
   }
 
-  private void copy(String key, String flag) {
-    settings.set(key, arguments.text(flag), flag);
-  }
-
-  /** 0 stands for no limit. */
-  private void copyNumber(String key, String flag, long least) {
-    long number = arguments.number(flag, least);
-    settings.set(key, number == 0 ? Integer.MAX_VALUE : Math.min(Integer.MAX_VALUE, number), flag);
+  /** Returns null if the file needs no line for the flag. */
+  private @Nullable Object valueFor(Setting<?> setting, EtcdFlag flag) {
+    return switch (flag.form()) {
+      case TEXT -> arguments.text(flag.name());
+      case NUMBER -> Math.min(Integer.MAX_VALUE, arguments.number(flag.name(), 1));
+      case LIMIT -> {
+        long limit = arguments.number(flag.name(), 0);
+        yield limit == 0 ? Integer.MAX_VALUE : Math.min(Integer.MAX_VALUE, limit);
+      }
+      case DURATION -> {
+        int ms = (int) Math.min(Integer.MAX_VALUE, arguments.durationMs(flag.name()));
+        Object value = ms == 0 ? setting.byDefault() : ms;
+        // A default needs a line only to take precedence over a system property.
+        yield setting.isOnlyInFile() && value.equals(setting.byDefault()) ? null : value;
+      }
+    };
   }
 }

@@ -5,6 +5,7 @@ import static conclave.launch.secure.ConfigTexts.CLIENT_KEY;
 import static conclave.launch.secure.ConfigTexts.MEMBERS_TRUST;
 import static conclave.launch.secure.ConfigTexts.MEMBER_KEY;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.Issued.Kind;
 import conclave.server.ExitCode;

@@ -2,13 +2,13 @@ package conclave.cli.shell.subtrees;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.admin.subtree.Export;
 import conclave.admin.subtree.Spool;
 import conclave.admin.subtree.TreeSession;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.PathText;
-import conclave.cli.common.PrivateFile;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.session.ShellCommand;
 import conclave.cli.shell.terminal.Console;
@@ -72,7 +72,7 @@ public final class ExportCommand implements ShellCommand {
 
   private static void write(String file, InputStream text) throws CommandFailure {
     try {
-      PrivateFile.write(Path.of(file), text);
+      PrivateFiles.write(Path.of(file), text);
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.USAGE, "The file " + file + " can't be written: " + e.getMessage() + ".", e);

@@ -1,5 +1,6 @@
 package conclave.launch.etcd;
 
+import conclave.server.config.Setting;
 import conclave.server.config.StaticFile;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Lines of {@code zoo.cfg}, with the flags that they come from. */
-final class Settings {
+final class ConfigLines {
   /** The place and the setting with which a problem or a warning of a configuration begins. */
   private static final Pattern SUBJECT = Pattern.compile("^[^=]*:\\d+: ([\\w.]+)=\\S*");
 
@@ -17,8 +18,16 @@ final class Settings {
   private final Map<String, String> values = new LinkedHashMap<>();
   private final Map<String, String> flags = new HashMap<>();
 
-  Settings(Arguments arguments) {
+  ConfigLines(Arguments arguments) {
     this.arguments = arguments;
+  }
+
+  void set(Setting<?> setting, Object value) {
+    set(setting.name(), value);
+  }
+
+  void set(Setting<?> setting, Object value, String flag) {
+    set(setting.name(), value, flag);
   }
 
   void set(String key, Object value) {
