@@ -13,74 +13,73 @@ final class SettingTable {
   private final List<Section> sections = new ArrayList<>();
 
   /**
-   * A group of settings. Each method begins a declaration.
+   * A group of settings.
    *
    * @param title a heading of the reference, or a row of its table of settings without effect
    */
-  record Section(String title, boolean hasEffect, List<Setting<?>> settings) {
-    /** A setting of ZooKeeper that no system property sets. */
-    <T> Declaration<T> inFile(String name, SettingType<T> type) {
-      return new Declaration<>(settings, Source.FILE, name, type);
-    }
+  record Section(String title, boolean hasEffect, List<Setting<?>> settings) {}
 
-    /** A setting of ZooKeeper that {@code -Dzookeeper.NAME} sets, too. */
-    <T> Declaration<T> property(String name, SettingType<T> type) {
-      return new Declaration<>(settings, Source.FILE_OR_PROPERTY, name, type);
-    }
-
-    /** A {@link #property} that is {@linkplain Declaration#lenient lenient}. */
-    <T> Declaration<T> lenient(String name, SettingType<T> type) {
-      return property(name, type).lenient();
-    }
-
-    /** A setting that ZooKeeper lacks. {@code -Dzookeeper.NAME} sets it, too. */
-    <T> Declaration<T> own(String name, SettingType<T> type) {
-      return property(name, type).note(OWN);
-    }
-
-    /** A setting that ZooKeeper lacks, and that no system property sets. */
-    <T> Declaration<T> ownInFile(String name, SettingType<T> type) {
-      return inFile(name, type).note(OWN);
-    }
-
-    /** A lenient setting of ZooKeeper that {@code -DNAME} sets, but not the file. */
-    <T> Declaration<T> onCommandLine(String name, SettingType<T> type) {
-      return new Declaration<>(settings, Source.PROPERTY, name, type).lenient();
-    }
-
-    /** A system property that the JVM, a library or the command line reads. */
-    <T> Declaration<T> external(String name, SettingType<T> type) {
-      return new Declaration<>(settings, Source.EXTERNAL, name, type);
-    }
-
-    /** A key that is accepted with any value. */
-    Declaration<String> ignored(String name) {
-      return inFile(name, SettingType.ignored());
-    }
-  }
-
-  Section section(String title) {
-    return add(new Section(title, true, new ArrayList<>()));
+  /** Begins the section of the following declarations. */
+  void section(String title) {
+    sections.add(new Section(title, true, new ArrayList<>()));
   }
 
   /**
-   * Adds a group of settings without effect.
+   * Begins a section of settings without effect.
    *
    * @param ignored keys that are accepted with any value, separated by spaces
    */
-  Section withoutEffect(String title, String ignored) {
-    Section section = add(new Section(title, false, new ArrayList<>()));
+  void withoutEffect(String title, String ignored) {
+    sections.add(new Section(title, false, new ArrayList<>()));
     for (String name : ignored.split(" ", -1)) {
       if (!name.isEmpty()) {
-        section.ignored(name).add();
+        ignored(name).add();
       }
     }
-    return section;
   }
 
-  private Section add(Section section) {
-    sections.add(section);
-    return section;
+  private List<Setting<?>> current() {
+    return sections.get(sections.size() - 1).settings();
+  }
+
+  /** A setting of ZooKeeper that no system property sets. */
+  <T> Declaration<T> inFile(String name, SettingType<T> type) {
+    return new Declaration<>(current(), Source.FILE, name, type);
+  }
+
+  /** A setting of ZooKeeper that {@code -Dzookeeper.NAME} sets, too. */
+  <T> Declaration<T> property(String name, SettingType<T> type) {
+    return new Declaration<>(current(), Source.FILE_OR_PROPERTY, name, type);
+  }
+
+  /** A {@link #property} that is {@linkplain Declaration#lenient lenient}. */
+  <T> Declaration<T> lenient(String name, SettingType<T> type) {
+    return property(name, type).lenient();
+  }
+
+  /** A setting that ZooKeeper lacks. {@code -Dzookeeper.NAME} sets it, too. */
+  <T> Declaration<T> own(String name, SettingType<T> type) {
+    return property(name, type).note(OWN);
+  }
+
+  /** A setting that ZooKeeper lacks, and that no system property sets. */
+  <T> Declaration<T> ownInFile(String name, SettingType<T> type) {
+    return inFile(name, type).note(OWN);
+  }
+
+  /** A lenient setting of ZooKeeper that {@code -DNAME} sets, but not the file. */
+  <T> Declaration<T> onCommandLine(String name, SettingType<T> type) {
+    return new Declaration<>(current(), Source.PROPERTY, name, type).lenient();
+  }
+
+  /** A system property that the JVM, a library or the command line reads. */
+  <T> Declaration<T> external(String name, SettingType<T> type) {
+    return new Declaration<>(current(), Source.EXTERNAL, name, type);
+  }
+
+  /** A key that is accepted with any value. */
+  Declaration<String> ignored(String name) {
+    return inFile(name, SettingType.ignored());
   }
 
   List<Section> sections() {
@@ -88,7 +87,7 @@ final class SettingTable {
   }
 
   /** Returns all settings, each followed by its twin. */
-  List<Setting<?>> all() {
+  List<Setting<?>> settings() {
     List<Setting<?>> all = new ArrayList<>();
     for (Section section : sections) {
       for (Setting<?> setting : section.settings()) {

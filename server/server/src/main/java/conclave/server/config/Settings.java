@@ -30,7 +30,6 @@ import conclave.server.config.ServerConfig.Compression;
 import conclave.server.config.ServerConfig.Etcd;
 import conclave.server.config.ServerConfig.Metrics;
 import conclave.server.config.ServerConfig.MetricsProvider;
-import conclave.server.config.SettingTable.Section;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,508 +39,421 @@ import java.util.Map;
  * about unknown names, the variables, etcd's flags and those pages come from these declarations.
  *
  * <p>{@link ServerConfig#get} returns a setting's value. A constant is public if another package
- * uses it. {@link Section} explains the kinds of declarations, and {@link SettingType} the types.
+ * uses it. {@code SettingTable} explains the kinds of declarations, and {@code SettingType} the
+ * types.
  */
 public final class Settings {
-  static final SettingTable TABLE = new SettingTable();
+  static final SettingTable ALL = new SettingTable();
 
-  private static final Section PORTS = TABLE.section("Client ports and directories");
+  static {
+    ALL.section("Client ports and directories");
+  }
+
   public static final Setting<Path> DATA_DIR =
-      PORTS
-          .inFile("dataDir", path().noDefault("required"))
+      ALL.inFile("dataDir", path().noDefault("required"))
           .help(
               "The directory has the snapshots and `myid`, and the log unless `dataLogDir` is set.");
   public static final Setting<Path> DATA_LOG_DIR =
-      PORTS
-          .inFile("dataLogDir", path().noDefault("dataDir"))
+      ALL.inFile("dataLogDir", path().noDefault("dataDir"))
           .help("The directory has the transaction log. Use a disk of its own.");
   public static final Setting<Boolean> PATHS_RELATIVE_TO_FILE =
-      PORTS
-          .ownInFile("pathsRelativeToFile", flag(false))
+      ALL.ownInFile("pathsRelativeToFile", flag(false))
           .help("Relative paths begin at this file, not in the working directory.");
   static final Setting<Boolean> DATADIR_AUTOCREATE =
-      PORTS
-          .lenient("datadir.autocreate", flag(true))
-          .help("The server creates missing directories.");
+      ALL.lenient("datadir.autocreate", flag(true)).help("The server creates missing directories.");
   public static final Setting<Boolean> DB_AUTOCREATE =
-      PORTS
-          .lenient("db.autocreate", flag(true))
+      ALL.lenient("db.autocreate", flag(true))
           .help("With `false`, an empty directory needs a file `initialize` to start.");
   public static final Setting<Integer> CLIENT_PORT =
-      PORTS
-          .inFile("clientPort", port().noDefault("required"))
+      ALL.inFile("clientPort", port().noDefault("required"))
           .help("Clients connect here without TLS. This or `secureClientPort` must be set.");
   public static final Setting<String> CLIENT_PORT_ADDRESS =
-      PORTS
-          .inFile("clientPortAddress", host("all addresses"))
+      ALL.inFile("clientPortAddress", host("all addresses"))
           .help("`clientPort` listens at this address.");
   public static final Setting<Integer> SECURE_CLIENT_PORT =
-      PORTS
-          .inFile("secureClientPort", port())
+      ALL.inFile("secureClientPort", port())
           .help("Clients connect here [with TLS](../operate/security/tls.md#tls-for-clients).");
   public static final Setting<String> SECURE_CLIENT_PORT_ADDRESS =
-      PORTS
-          .inFile("secureClientPortAddress", host("all addresses"))
+      ALL.inFile("secureClientPortAddress", host("all addresses"))
           .help("`secureClientPort` listens at this address.");
   static final Setting<Boolean> CLIENT_PORT_UNIFICATION =
-      PORTS.lenient("client.portUnification", flag(false)).help("`clientPort` accepts TLS, too.");
+      ALL.lenient("client.portUnification", flag(false)).help("`clientPort` accepts TLS, too.");
   static final Setting<Boolean> SSL_ETCD =
-      PORTS.ownInFile("sslEtcd", flag(false)).help("`etcdClientPort` accepts only TLS.");
+      ALL.ownInFile("sslEtcd", flag(false)).help("`etcdClientPort` accepts only TLS.");
   public static final Setting<Integer> ETCD_CLIENT_PORT =
-      PORTS
-          .ownInFile("etcdClientPort", port())
+      ALL.ownInFile("etcdClientPort", port())
           .help("[Clients of etcd](../operate/etcd.md) connect here.");
   static final Setting<Integer> ETCD_METRICS_PORT =
-      PORTS
-          .ownInFile("etcdMetricsPort", port())
+      ALL.ownInFile("etcdMetricsPort", port())
           .help(
               "This port has [etcd's probes and metrics](../operate/monitoring.md#probes-of-etcd).");
   static final Setting<String> ETCD_CLIENT_PORT_ADDRESS =
-      PORTS
-          .ownInFile("etcdClientPortAddress", host("loopback"))
+      ALL.ownInFile("etcdClientPortAddress", host("loopback"))
           .help("`etcdClientPort` listens at this address.");
   static final Setting<String> ETCD_METRICS_PORT_ADDRESS =
-      PORTS
-          .ownInFile("etcdMetricsPortAddress", host("loopback"))
+      ALL.ownInFile("etcdMetricsPortAddress", host("loopback"))
           .help("`etcdMetricsPort` listens at this address.");
   public static final Setting<List<String>> ETCD_ADVERTISED_CLIENT_URL =
-      PORTS
-          .ownInFile("etcdAdvertisedClientUrl", list("URL").noDefault("derived"))
+      ALL.ownInFile("etcdAdvertisedClientUrl", list("URL").noDefault("derived"))
           .help("The [member list](../operate/etcd.md#member-list) shows this URL for the server.");
   public static final Setting<List<String>> ETCD_CLIENT_URLS =
-      PORTS
-          .ownInFile("etcdClientUrls", list("URLs"))
+      ALL.ownInFile("etcdClientUrls", list("URLs"))
           .help("Several ports replace `etcdClientPort`, each with `http://` or `https://`.");
   public static final Setting<List<String>> ETCD_METRICS_URLS =
-      PORTS
-          .ownInFile("etcdMetricsUrls", list("URLs"))
+      ALL.ownInFile("etcdMetricsUrls", list("URLs"))
           .help("Several ports replace `etcdMetricsPort` in the same way.");
   public static final Setting<Boolean> ETCD_CERTIFICATE_USERS =
-      PORTS
-          .ownInFile("etcdCertificateUsers", flag(true))
+      ALL.ownInFile("etcdCertificateUsers", flag(true))
           .help("A client's certificate names its [user](../operate/etcd.md#users).");
   public static final Setting<String> ETCD_NAME =
-      PORTS
-          .ownInFile("etcdName", optional("name"))
+      ALL.ownInFile("etcdName", optional("name"))
           .help("[`conclave etcd`](../operate/etcd/starting.md) writes the member's name here.");
   public static final Setting<String> ETCD_CLUSTER_TOKEN =
-      PORTS
-          .ownInFile("etcdClusterToken", optional("text"))
+      ALL.ownInFile("etcdClusterToken", optional("text"))
           .help("This is the member's `--initial-cluster-token`.");
   public static final Setting<Boolean> ETCD_CLUSTER_EXISTS =
-      PORTS
-          .ownInFile("etcdClusterExists", flag(false))
+      ALL.ownInFile("etcdClusterExists", flag(false))
           .help("The member's `--initial-cluster-state` is `existing`, so it founds no ensemble.");
   public static final Setting<List<String>> ETCD_PEER_URLS =
-      PORTS
-          .ownInFile("etcdPeerUrls", list("URLs"))
+      ALL.ownInFile("etcdPeerUrls", list("URLs"))
           .help(
               "These are the member's `--listen-peer-urls`. `server.N` lines have one port twice.");
   public static final Setting<Long> ETCD_QUOTA_BACKEND_BYTES =
-      PORTS
-          .own("etcdQuotaBackendBytes", share("heap / 4", "bytes"))
+      ALL.own("etcdQuotaBackendBytes", share("heap / 4", "bytes"))
           .help(
               "This limits the [memory for keys](../operate/etcd.md#database-space-exceeded). The leader's value counts.");
   static final Setting<String> ETCD_AUTO_COMPACTION_MODE =
-      PORTS
-          .own("etcdAutoCompactionMode", optional("as in etcd").noDefault("periodic"))
+      ALL.own("etcdAutoCompactionMode", optional("as in etcd").noDefault("periodic"))
           .etcdFlag(TEXT, "auto-compaction-mode", "periodic")
           .help(
               "The [history](../operate/etcd.md#history-and-compaction) is a period (`periodic`) or a number of revisions (`revision`).");
   static final Setting<String> ETCD_AUTO_COMPACTION_RETENTION =
-      PORTS
-          .own(
+      ALL.own(
               "etcdAutoCompactionRetention",
               optional("as in etcd").noDefault("10m unless clients compact"))
           .etcdFlag(TEXT, "auto-compaction-retention", "0")
           .help("This is the length of the history. The leader's value counts.");
   static final Setting<Integer> ETCD_MAX_TXN_OPS =
-      PORTS
-          .own("etcdMaxTxnOps", integer(Limits.DEFAULT.operations(), 1, "operations"))
+      ALL.own("etcdMaxTxnOps", integer(Limits.DEFAULT.operations(), 1, "operations"))
           .etcdFlag(NUMBER, "max-txn-ops")
           .help(
               "This limits the [size of a transaction](../operate/etcd.md#large-requests). Use the same value on all members.");
   static final Setting<Long> ETCD_MAX_REQUEST_BYTES =
-      PORTS
-          .own("etcdMaxRequestBytes", whole(Etcd.DEFAULT_REQUEST_BYTES, 1, "bytes"))
+      ALL.own("etcdMaxRequestBytes", whole(Etcd.DEFAULT_REQUEST_BYTES, 1, "bytes"))
           .etcdFlag(NUMBER, "max-request-bytes")
           .help("This limits a request; at most 15 MiB apply. Use the same value on all members.");
   static final Setting<Integer> ETCD_MAX_CONCURRENT_STREAMS =
-      PORTS
-          .own("etcdMaxConcurrentStreams", integer(10_000, 1, "calls"))
+      ALL.own("etcdMaxConcurrentStreams", integer(10_000, 1, "calls"))
           .etcdFlag(LIMIT, "max-concurrent-streams")
           .help("This limits the calls of one connection.");
   static final Setting<Integer> ETCD_MAX_WATCHERS =
-      PORTS
-          .own("etcdMaxWatchers", integer(100_000, 1, "watchers"))
+      ALL.own("etcdMaxWatchers", integer(100_000, 1, "watchers"))
           .help("This limits the watchers of one connection.");
   static final Setting<Integer> ETCD_PROGRESS_NOTIFY_INTERVAL =
-      PORTS
-          .own("etcdProgressNotifyInterval", integer(600_000, 1, "ms"))
+      ALL.own("etcdProgressNotifyInterval", integer(600_000, 1, "ms"))
           .etcdFlag(DURATION, "watch-progress-notify-interval", "10m")
           .help("Idle watchers get a progress notification at this interval.");
   static final Setting<Integer> CLIENT_PORT_LISTEN_BACKLOG =
-      PORTS
-          .inFile("clientPortListenBacklog", integer(-1, -1, "connections"))
+      ALL.inFile("clientPortListenBacklog", integer(-1, -1, "connections"))
           .help("This limits the accept queue. -1 is the system's default.");
   static final Setting<Boolean> CLIENT_TCP_KEEP_ALIVE =
-      PORTS
-          .lenient("clientTcpKeepAlive", flag(false))
+      ALL.lenient("clientTcpKeepAlive", flag(false))
           .help("Client connections have TCP keep-alive.");
 
-  private static final Section TIME = TABLE.section("Time and sessions");
+  static {
+    ALL.section("Time and sessions");
+  }
+
   public static final Setting<Integer> TICK_TIME =
-      TIME.inFile("tickTime", integer(3000, 1, Integer.MAX_VALUE / 20, "ms"))
+      ALL.inFile("tickTime", integer(3000, 1, Integer.MAX_VALUE / 20, "ms"))
           .help("This is the unit of the timeouts. Without a file, the default is 2000.");
   static final Setting<Integer> MIN_SESSION_TIMEOUT =
-      TIME.inFile("minSessionTimeout", integer(-1, -1, "ms"))
+      ALL.inFile("minSessionTimeout", integer(-1, -1, "ms"))
           .help("This is the smallest session timeout. -1 means 2 ticks, by default 6000 ms.");
   public static final Setting<Integer> MAX_SESSION_TIMEOUT =
-      TIME.inFile("maxSessionTimeout", integer(-1, -1, "ms"))
+      ALL.inFile("maxSessionTimeout", integer(-1, -1, "ms"))
           .help("This is the largest session timeout. -1 means 20 ticks, by default 60000 ms.");
   static final Setting<Integer> NIO_SESSIONLESS_CNXN_TIMEOUT =
-      TIME.lenient("nio.sessionlessCnxnTimeout", integer(10_000, 1, "ms"))
+      ALL.lenient("nio.sessionlessCnxnTimeout", integer(10_000, 1, "ms"))
           .note("only the first")
           .help("A client has this long to begin a session, and to complete a request's bytes.");
   static final Setting<Boolean> LOCAL_SESSIONS_ENABLED =
-      TIME.inFile("localSessionsEnabled", flag(false))
+      ALL.inFile("localSessionsEnabled", flag(false))
           .help("Sessions are known only to their server, and have no ephemerals.");
   static final Setting<Boolean> LOCAL_SESSIONS_UPGRADING_ENABLED =
-      TIME.inFile("localSessionsUpgradingEnabled", flag(false))
+      ALL.inFile("localSessionsUpgradingEnabled", flag(false))
           .help("A local session that creates an ephemeral becomes global.");
   static final Setting<Boolean> CLOSE_SESSION_TXN_ENABLED =
-      TIME.property("closeSessionTxn.enabled", flag(true))
+      ALL.property("closeSessionTxn.enabled", flag(true))
           .help("Closing a session logs the ephemerals that it deletes.");
 
-  private static final Section LIMITS = TABLE.section("Limits on clients");
+  static {
+    ALL.section("Limits on clients");
+  }
+
   public static final Setting<Integer> MAX_CLIENT_CNXNS =
-      LIMITS
-          .inFile("maxClientCnxns", integer(60, -1, "connections"))
+      ALL.inFile("maxClientCnxns", integer(60, -1, "connections"))
           .help(
               "This limits the connections from one address to one port. 0 or -1 means no limit.");
   public static final Setting<Integer> MAX_CNXNS =
-      LIMITS
-          .property("maxCnxns", integer(0, -1, "connections"))
+      ALL.property("maxCnxns", integer(0, -1, "connections"))
           .help("This limits the connections to one port. 0 or -1 means no limit.");
   static final Setting<Integer> GLOBAL_OUTSTANDING_LIMIT =
-      LIMITS
-          .lenient("globalOutstandingLimit", integer(1000, 1, "requests"))
+      ALL.lenient("globalOutstandingLimit", integer(1000, 1, "requests"))
           .help(
               "With this many requests in process, the server stops reading until some complete.");
   static final Setting<Integer> JUTE_MAXBUFFER_EXTRASIZE =
-      LIMITS
-          .lenient("jute.maxbuffer.extrasize", integer(0, 0, "bytes").noDefault("jute.maxbuffer"))
+      ALL.lenient("jute.maxbuffer.extrasize", integer(0, 0, "bytes").noDefault("jute.maxbuffer"))
           .help(
               "Transactions may exceed `jute.maxbuffer` by this much, and at least by 1024 bytes.");
   static final Setting<Integer> LARGE_REQUEST_THRESHOLD =
-      LIMITS
-          .property("largeRequestThreshold", integer(-1, -1, "bytes"))
+      ALL.property("largeRequestThreshold", integer(-1, -1, "bytes"))
           .help("A request of this size is large. With -1, no request is large.");
   static final Setting<Integer> LARGE_REQUEST_MAX_BYTES =
-      LIMITS
-          .lenient("largeRequestMaxBytes", integer(100 * 1024 * 1024, 1, "bytes"))
+      ALL.lenient("largeRequestMaxBytes", integer(100 * 1024 * 1024, 1, "bytes"))
           .help("This limits all large requests in process. Beyond it, the connection is closed.");
   static final Setting<Long> MAX_CLIENT_REQUEST_BYTES =
-      LIMITS
-          .own("maxClientRequestBytes", whole(16 << 20, 1, "bytes"))
+      ALL.own("maxClientRequestBytes", whole(16 << 20, 1, "bytes"))
           .help(
               "At this size of its unanswered requests, the server stops reading from a connection.");
   static final Setting<Long> MAX_REQUEST_BYTES =
-      LIMITS
-          .own("maxRequestBytes", share("heap / 16", "bytes"))
+      ALL.own("maxRequestBytes", share("heap / 16", "bytes"))
           .help("At this size of all requests in process, the server stops reading.");
   static final Setting<Long> MAX_UNREAD_BYTES =
-      LIMITS
-          .own("maxUnreadBytes", share("heap / 4", "bytes"))
+      ALL.own("maxUnreadBytes", share("heap / 4", "bytes"))
           .help(
               "This limits all unsent replies, requests and identities. The largest connection is closed.");
   static final Setting<Long> MAX_CLIENT_WATCH_BYTES =
-      LIMITS
-          .own("maxClientWatchBytes", share("heap / 8", "bytes"))
+      ALL.own("maxClientWatchBytes", share("heap / 8", "bytes"))
           .help("This limits the watches of a connection. Further ones get BADARGUMENTS.");
   static final Setting<Long> MAX_WATCH_BYTES =
-      LIMITS
-          .own("maxWatchBytes", share("heap / 4", "bytes"))
+      ALL.own("maxWatchBytes", share("heap / 4", "bytes"))
           .help("This limits all watches. Beyond it, clients with many get BADARGUMENTS.");
   static final Setting<Long> MAX_SESSIONS =
-      LIMITS
-          .own("maxSessions", share("heap / 4096", "sessions"))
+      ALL.own("maxSessions", share("heap / 4096", "sessions"))
           .help("This limits all sessions. Beyond it, clients with many are refused.");
   static final Setting<Long> MAX_MEMORY_BYTES =
-      LIMITS
-          .own("maxMemoryBytes", share("heap × 0.7", "bytes"))
+      ALL.own("maxMemoryBytes", share("heap × 0.7", "bytes"))
           .help(
               "This limits [all kinds of memory together](../operate/sizing.md#the-shared-budget). Beyond it, large users are refused.");
   static final Setting<Long> MAX_TREE_BYTES =
-      LIMITS
-          .own("maxTreeBytes", share("heap × 0.6", "bytes"))
+      ALL.own("maxTreeBytes", share("heap × 0.6", "bytes"))
           .help(
               "This limits all znodes and ACLs, [less etcd's keys](../operate/sizing.md#a-full-tree). Beyond it, large subtrees get BADARGUMENTS.");
   static final Setting<Integer> MAX_AUTH_INFO_BYTES =
-      LIMITS
-          .own("maxAuthInfoBytes", integer(64 * 1024, 1, "bytes"))
+      ALL.own("maxAuthInfoBytes", integer(64 * 1024, 1, "bytes"))
           .help("This limits the identities of a connection. Further ones get AUTHFAILED.");
   static final Setting<Integer> MAX_ACL_ENTRIES =
-      LIMITS
-          .own("maxAclEntries", integer(1000, 1, "entries"))
+      ALL.own("maxAclEntries", integer(1000, 1, "entries"))
           .help("This limits the entries of one ACL. A longer one gets INVALIDACL.");
   static final Setting<Long> EPHEMERAL_NODES_TOTAL_BYTE_LIMIT =
-      LIMITS
-          .own("ephemeralNodes.total.byte.limit", whole(0, -1, "bytes").noDefault("`2097102`"))
+      ALL.own("ephemeralNodes.total.byte.limit", whole(0, -1, "bytes").noDefault("`2097102`"))
           .help("This limits the paths of a session's ephemerals. -1 means no limit.");
   static final Setting<Integer> REQUEST_THROTTLE_MAX_REQUESTS =
-      LIMITS
-          .property("request_throttle_max_requests", integer(0, -1, "requests"))
+      ALL.property("request_throttle_max_requests", integer(0, -1, "requests"))
           .misnamed("requestThrottleLimit")
           .help("Beyond this many requests in process, further ones wait. 0 or -1 means no limit.");
   static final Setting<Boolean> REQUEST_THROTTLE_DROP_STALE =
-      LIMITS
-          .lenient("request_throttle_drop_stale", flag(true))
+      ALL.lenient("request_throttle_drop_stale", flag(true))
           .misnamed("requestThrottleDropStale")
           .help("Waiting requests of closed connections are discarded.");
   static final Setting<Boolean> REQUEST_STALE_CONNECTION_CHECK =
-      LIMITS
-          .lenient("request_stale_connection_check", flag(true))
+      ALL.lenient("request_stale_connection_check", flag(true))
           .misnamed("requestStaleConnectionCheck")
           .help("A request is stale when its connection is closed.");
   static final Setting<Boolean> REQUEST_STALE_LATENCY_CHECK =
-      LIMITS
-          .lenient("request_stale_latency_check", flag(false))
+      ALL.lenient("request_stale_latency_check", flag(false))
           .misnamed("requestStaleLatencyCheck")
           .help("A request that is older than its session timeout ends its connection.");
   static final Setting<Integer> THROTTLED_OP_WAIT_TIME =
-      LIMITS
-          .property("throttled_op_wait_time", integer(0, -1, "ms"))
+      ALL.property("throttled_op_wait_time", integer(0, -1, "ms"))
           .misnamed("throttledOpWaitTime")
           .help("A request that has waited longer gets THROTTLEDOP. 0 or -1 means never.");
   static final Setting<Integer> THROTTLE_TOKENS =
-      LIMITS
-          .property("connection_throttle_tokens", integer(0, 0, "tokens"))
+      ALL.property("connection_throttle_tokens", integer(0, 0, "tokens"))
           .misnamed("connectionMaxTokens")
           .help("This is the size of the token bucket for new sessions. 0 means no limit.");
   static final Setting<Integer> THROTTLE_FILL_TIME =
-      LIMITS
-          .lenient("connection_throttle_fill_time", integer(1, 1, "ms"))
+      ALL.lenient("connection_throttle_fill_time", integer(1, 1, "ms"))
           .misnamed("connectionTokenFillTime")
           .help("Tokens are added at this interval.");
   static final Setting<Integer> THROTTLE_FILL_COUNT =
-      LIMITS
-          .lenient("connection_throttle_fill_count", integer(1, 0, "tokens"))
+      ALL.lenient("connection_throttle_fill_count", integer(1, 0, "tokens"))
           .misnamed("connectionTokenFillCount")
           .help("This many tokens are added at each interval.");
   static final Setting<Integer> THROTTLE_FREEZE_TIME =
-      LIMITS
-          .property("connection_throttle_freeze_time", integer(-1, -1, "ms"))
+      ALL.property("connection_throttle_freeze_time", integer(-1, -1, "ms"))
           .misnamed("connectionFreezeTime")
           .help("The drop probability changes at this interval. -1 means no random drops.");
   static final Setting<Double> THROTTLE_DROP_INCREASE =
-      LIMITS
-          .property("connection_throttle_drop_increase", fraction(0.02, 0, 1, "probability"))
+      ALL.property("connection_throttle_drop_increase", fraction(0.02, 0, 1, "probability"))
           .misnamed("connectionDropIncrease")
           .help("The drop probability rises by this much when the bucket is empty.");
   static final Setting<Double> THROTTLE_DROP_DECREASE =
-      LIMITS
-          .property("connection_throttle_drop_decrease", fraction(0.002, 0, 1, "probability"))
+      ALL.property("connection_throttle_drop_decrease", fraction(0.002, 0, 1, "probability"))
           .misnamed("connectionDropDecrease")
           .help("The drop probability falls by this much when the bucket fills.");
   static final Setting<Double> THROTTLE_DECREASE_RATIO =
-      LIMITS
-          .property("connection_throttle_decrease_ratio", fraction(0, 0, 1, "ratio"))
+      ALL.property("connection_throttle_decrease_ratio", fraction(0, 0, 1, "ratio"))
           .misnamed("connectionDecreaseRatio")
           .help("The bucket must be this full for a decrease.");
   static final Setting<Boolean> THROTTLE_WEIGHT_ENABLED =
-      LIMITS
-          .lenient("connection_throttle_weight_enabled", flag(false))
+      ALL.lenient("connection_throttle_weight_enabled", flag(false))
           .help("Sessions cost the tokens of the next settings, not one each.");
   static final Setting<Integer> THROTTLE_GLOBAL_SESSION_WEIGHT =
-      LIMITS
-          .lenient("connection_throttle_global_session_weight", integer(3, 1, "tokens"))
+      ALL.lenient("connection_throttle_global_session_weight", integer(3, 1, "tokens"))
           .help("A new session costs this much.");
   static final Setting<Integer> THROTTLE_RENEW_SESSION_WEIGHT =
-      LIMITS
-          .lenient("connection_throttle_renew_session_weight", integer(2, 1, "tokens"))
+      ALL.lenient("connection_throttle_renew_session_weight", integer(2, 1, "tokens"))
           .help("A reconnection costs this much.");
   static final Setting<Integer> THROTTLE_LOCAL_SESSION_WEIGHT =
-      LIMITS
-          .lenient("connection_throttle_local_session_weight", integer(1, 1, "tokens"))
+      ALL.lenient("connection_throttle_local_session_weight", integer(1, 1, "tokens"))
           .help("A local session costs this much.");
   static final Setting<Integer> NIO_NUM_SELECTOR_THREADS =
-      LIMITS
-          .lenient("nio.numSelectorThreads", integer(0, 0, 1000, "threads"))
+      ALL.lenient("nio.numSelectorThreads", integer(0, 0, 1000, "threads"))
           .help("This many event loops serve clients. With 0, the number of cores decides.");
   static final Setting<Boolean> LEGACY_ERROR_CODES =
-      LIMITS
-          .own("legacyErrorCodes", flag(false))
+      ALL.own("legacyErrorCodes", flag(false))
           .help(
               "The server sends [only error codes that old clients know](../operate/troubleshooting.md#a-client-fails-at-an-unknown-error-code).");
 
-  private static final Section ZNODES = TABLE.section("Znodes and permissions");
+  static {
+    ALL.section("Znodes and permissions");
+  }
+
   static final Setting<Boolean> EXTENDED_TYPES_ENABLED =
-      ZNODES.property("extendedTypesEnabled", flag(false)).help("Znodes may have a time to live.");
+      ALL.property("extendedTypesEnabled", flag(false)).help("Znodes may have a time to live.");
   static final Setting<Boolean> ENFORCE_QUOTA =
-      ZNODES
-          .property("enforceQuota", flag(false))
+      ALL.property("enforceQuota", flag(false))
           .help("Writes beyond a quota are refused, not only logged.");
   static final Setting<Boolean> SKIP_ACL =
-      ZNODES.property("skipACL", yesNo(false)).help("The server makes no access checks at all.");
+      ALL.property("skipACL", yesNo(false)).help("The server makes no access checks at all.");
   static final Setting<String> AUTH_PROVIDER_N =
-      ZNODES
-          .property("authProvider.N", optional("class"))
+      ALL.property("authProvider.N", optional("class"))
           .family("authProvider.")
           .note("no other classes")
           .help(
               "The class [adds a scheme](../operate/security/acls.md#authentication): `sasl`, `x509` or `ensemble`.");
   static final Setting<Boolean> DIGEST_ENABLED =
-      ZNODES
-          .lenient("DigestAuthenticationProvider.enabled", flag(true))
+      ALL.lenient("DigestAuthenticationProvider.enabled", flag(true))
           .help("Clients can use the scheme `digest`.");
   public static final Setting<String> DIGEST_DIGEST_ALG =
-      ZNODES
-          .property("DigestAuthenticationProvider.digestAlg", text("SHA1", "digest"))
+      ALL.property("DigestAuthenticationProvider.digestAlg", text("SHA1", "digest"))
           .misnamed("digestAlg")
           .help("The scheme `digest` uses this algorithm. Use the same on all servers.");
   public static final Setting<String> DIGEST_SUPER_DIGEST =
-      ZNODES
-          .property("DigestAuthenticationProvider.superDigest", optional("text"))
+      ALL.property("DigestAuthenticationProvider.superDigest", optional("text"))
           .help("This is `super:<hash>` of the super user.");
   static final Setting<String> X509_SUPER_USER =
-      ZNODES
-          .property("X509AuthenticationProvider.superUser", optional("subject"))
+      ALL.property("X509AuthenticationProvider.superUser", optional("subject"))
           .help("A certificate with this subject is a super user.");
   static final Setting<CertificateIdentity> X509_IDENTITY =
-      ZNODES
-          .own(
+      ALL.own(
               "X509AuthenticationProvider.identity",
               constant(CertificateIdentity.SUBJECT, "use subject, cn, dns or uri"))
           .help(
               "This selects [the name](../operate/security/tls.md#identities) that a certificate proves.");
   static final Setting<String> SUPER_USER =
-      ZNODES.property("superUser", optional("text")).help("This SASL name is a super user.");
+      ALL.property("superUser", optional("text")).help("This SASL name is a super user.");
   static final Setting<String> SUPER_USER_N =
-      ZNODES
-          .property("superUser.N", optional("text"))
+      ALL.property("superUser.N", optional("text"))
           .family("superUser")
           .help("These SASL names are further super users.");
   static final Setting<Secret> SASL_SUPER_PASSWORD =
-      ZNODES
-          .property("SASLAuthenticationProvider.superPassword", secret())
+      ALL.property("SASLAuthenticationProvider.superPassword", secret())
           .help("This is the password of the SASL user `super`, for DIGEST-MD5.");
   static final Setting<String> LET_ANY_SASL_USER_DO_X =
-      ZNODES
-          .property("letAnySaslUserDoX", optional("text"))
+      ALL.property("letAnySaslUserDoX", optional("text"))
           .help("ACL entries for this SASL user apply to all SASL users.");
   static final Setting<String> SASL_SERVERCONFIG =
-      ZNODES
-          .property("sasl.serverconfig", text("Server", "text"))
+      ALL.property("sasl.serverconfig", text("Server", "text"))
           .help("This section of the JAAS file applies to clients.");
   static final Setting<Boolean> ALLOW_SASL_FAILED_CLIENTS =
-      ZNODES
-          .lenient("allowSaslFailedClients", flag(false))
+      ALL.lenient("allowSaslFailedClients", flag(false))
           .help("A client that fails SASL continues without it.");
   static final Setting<Boolean> SESSION_REQUIRE_CLIENT_SASL_AUTH =
-      ZNODES
-          .property("sessionRequireClientSASLAuth", flag(false))
+      ALL.property("sessionRequireClientSASLAuth", flag(false))
           .help("Only SASL clients may send requests.");
   static final Setting<Boolean> ENFORCE_AUTH_ENABLED =
-      ZNODES
-          .property("enforce.auth.enabled", flag(false))
+      ALL.property("enforce.auth.enabled", flag(false))
           .help("Only clients with one of `enforce.auth.schemes` may send requests.");
   static final Setting<List<String>> ENFORCE_AUTH_SCHEMES =
-      ZNODES
-          .property("enforce.auth.schemes", list("list"))
+      ALL.property("enforce.auth.schemes", list("list"))
           .help("These schemes satisfy `enforce.auth.enabled`.");
   static final Setting<List<String>> ENSEMBLE_AUTH_NAME =
-      ZNODES
-          .property("ensembleAuthName", list("list"))
+      ALL.property("ensembleAuthName", list("list"))
           .note("wrong name: AUTHFAILED")
           .help("A client may expect the ensemble to have one of these names.");
   static final Setting<Boolean> KERBEROS_REMOVE_HOST_FROM_PRINCIPAL =
-      ZNODES
-          .lenient("kerberos.removeHostFromPrincipal", flag(false))
+      ALL.lenient("kerberos.removeHostFromPrincipal", flag(false))
           .help("`name/host@REALM` is shortened by its host.");
   static final Setting<Boolean> KERBEROS_REMOVE_REALM_FROM_PRINCIPAL =
-      ZNODES
-          .lenient("kerberos.removeRealmFromPrincipal", flag(false))
+      ALL.lenient("kerberos.removeRealmFromPrincipal", flag(false))
           .help("`name/host@REALM` is shortened by its realm.");
   static final Setting<String> SECURITY_AUTH_TO_LOCAL =
-      ZNODES
-          .property("security.auth_to_local", text("DEFAULT", "rules"))
+      ALL.property("security.auth_to_local", text("DEFAULT", "rules"))
           .help("The rules [rename principals](../operate/security/sasl.md#kerberos-for-clients).");
   static final Setting<Boolean> PROTECT_ROOT =
-      ZNODES
-          .ownInFile("protect.root", flag(false))
+      ALL.ownInFile("protect.root", flag(false))
           .help("Only administrators change `/`, its children and `/zookeeper`.");
   static final Setting<Boolean> PROTECT_SUBTREES =
-      ZNODES
-          .ownInFile("protect.subtrees", flag(false))
+      ALL.ownInFile("protect.subtrees", flag(false))
           .help("A znode is closed to clients that can't read an ancestor.");
   static final Setting<Boolean> PROTECT_SNAPSHOTS =
-      ZNODES
-          .ownInFile("protect.snapshots", flag(false))
+      ALL.ownInFile("protect.snapshots", flag(false))
           .help("The AdminServer's `snapshot` and `restore` need an administrator.");
   static final Setting<Boolean> PROTECT_COMMANDS =
-      ZNODES
-          .ownInFile("protect.commands", flag(false))
+      ALL.ownInFile("protect.commands", flag(false))
           .help("All commands of the AdminServer need an administrator. Probes don't.");
   static final Setting<Boolean> PROTECT_KEYS =
-      ZNODES
-          .ownInFile("protect.keys", flag(false))
+      ALL.ownInFile("protect.keys", flag(false))
           .help("etcd's port needs a user, also before `auth enable`.");
   static final Setting<Boolean> AUDIT_ENABLE =
-      ZNODES
-          .property("audit.enable", flag(false))
+      ALL.property("audit.enable", flag(false))
           .help("The server writes the [audit log](../operate/monitoring.md#audit-log).");
 
-  private static final Section STORAGE = TABLE.section("Transaction log and snapshots");
+  static {
+    ALL.section("Transaction log and snapshots");
+  }
+
   public static final Setting<Boolean> FORCE_SYNC =
-      STORAGE
-          .property("forceSync", yesNo(true))
+      ALL.property("forceSync", yesNo(true))
           .help("With `no`, a power cut can lose acknowledged writes.");
   public static final Setting<Long> PRE_ALLOC_SIZE =
-      STORAGE
-          .lenient("preAllocSize", whole(65_536, 0, Integer.MAX_VALUE, "KiB"))
+      ALL.lenient("preAllocSize", whole(65_536, 0, Integer.MAX_VALUE, "KiB"))
           .decimal()
           .help("A log file grows by this size.");
   static final Setting<Long> TXN_LOG_SIZE_LIMIT_IN_KB =
-      STORAGE
-          .lenient("txnLogSizeLimitInKb", whole(-1, -1, Long.MAX_VALUE / 1024, "KiB"))
+      ALL.lenient("txnLogSizeLimitInKb", whole(-1, -1, Long.MAX_VALUE / 1024, "KiB"))
           .help(
               "A new log file begins at this size. -1 means [automatic](../operate/large-trees.md#snapshots).");
   static final Setting<Integer> MAX_BATCH_SIZE =
-      STORAGE
-          .lenient("maxBatchSize", integer(1000, 0, "transactions"))
+      ALL.lenient("maxBatchSize", integer(1000, 0, "transactions"))
           .help("This limits the transactions in one sync. 0 means no limit.");
   static final Setting<Long> FLUSH_DELAY =
-      STORAGE
-          .lenient("flushDelay", whole(0, 0, "ms"))
+      ALL.lenient("flushDelay", whole(0, 0, "ms"))
           .help("A sync waits at most this long for more transactions.");
   static final Setting<Long> MAX_WRITE_QUEUE_POLL_TIME =
-      STORAGE
-          .lenient("maxWriteQueuePollTime", whole(0, 0, "ms").noDefault("flushDelay / 3"))
+      ALL.lenient("maxWriteQueuePollTime", whole(0, 0, "ms").noDefault("flushDelay / 3"))
           .help("A sync waits this long for the next transaction.");
   static final Setting<Long> FSYNC_WARNINGTHRESHOLDMS =
-      STORAGE
-          .lenient("fsync.warningthresholdms", whole(1000, 0, "ms"))
+      ALL.lenient("fsync.warningthresholdms", whole(1000, 0, "ms"))
           .alsoWithoutPrefix()
           .help("A longer sync is logged. `-Dfsync.warningthresholdms` sets this, too.");
   static final Setting<Boolean> TREE_DIGEST_ENABLED =
-      STORAGE
-          .property("digest.enabled", flag(true))
+      ALL.property("digest.enabled", flag(true))
           .help("A digest of the tree is compared with the log and the leader.");
   public static final Setting<Integer> SNAP_COUNT =
-      STORAGE
-          .lenient("snapCount", atLeast(100_000, 2, "transactions"))
+      ALL.lenient("snapCount", atLeast(100_000, 2, "transactions"))
           .help(
               "A snapshot follows at random after half to all of this many transactions. If this is unset, [large trees have more](../operate/large-trees.md#snapshots).");
   static final Setting<Long> SNAP_SIZE_LIMIT_IN_KB =
-      STORAGE
-          .lenient(
+      ALL.lenient(
               "snapSizeLimitInKb",
               whole(4_194_304, Long.MIN_VALUE / 1024, Long.MAX_VALUE / 1024, "KiB"))
           .help("This limits the log between two snapshots. 0 or less means no limit.");
   static final Setting<Compression> SNAPSHOT_COMPRESSION_METHOD =
-      STORAGE
-          .lenient(
+      ALL.lenient(
               "snapshot.compression.method",
               choice(
                   Compression.NONE,
@@ -550,268 +462,213 @@ public final class Settings {
                   "use gz or snappy, or leave it empty for none"))
           .help("Snapshots are compressed by this method.");
   static final Setting<Boolean> SNAPSHOT_TRUST_EMPTY =
-      STORAGE
-          .lenient("snapshot.trust.empty", flag(false))
+      ALL.lenient("snapshot.trust.empty", flag(false))
           .help("The server starts on logs without a snapshot.");
   static final Setting<Boolean> SERIALIZE_LAST_PROCESSED_ZXID_ENABLED =
-      STORAGE
-          .lenient("serializeLastProcessedZxid.enabled", flag(true))
+      ALL.lenient("serializeLastProcessedZxid.enabled", flag(true))
           .help("Snapshots name their last transaction.");
   public static final Setting<Integer> AUTOPURGE_PURGE_INTERVAL =
-      STORAGE
-          .inFile("autopurge.purgeInterval", integer(0, Integer.MIN_VALUE, "hours"))
+      ALL.inFile("autopurge.purgeInterval", integer(0, Integer.MIN_VALUE, "hours"))
           .help(
               "Old files are deleted at this interval, at the start, and when space is short. 0 means never.");
   public static final Setting<Integer> AUTOPURGE_SNAP_RETAIN_COUNT =
-      STORAGE
-          .inFile("autopurge.snapRetainCount", atLeast(3, 3, "snapshots"))
+      ALL.inFile("autopurge.snapRetainCount", atLeast(3, 3, "snapshots"))
           .help("A purge keeps this many snapshots.");
   static final Setting<Integer> COMMIT_LOG_COUNT =
-      STORAGE
-          .lenient("commitLogCount", atLeast(500, 500, "transactions"))
+      ALL.lenient("commitLogCount", atLeast(500, 500, "transactions"))
           .decimal()
           .help("This many transactions stay in memory for followers that reconnect.");
   static final Setting<Double> SNAPSHOT_SIZE_FACTOR =
-      STORAGE
-          .lenient("snapshotSizeFactor", fraction(0.33, -100, 100, "ratio"))
+      ALL.lenient("snapshotSizeFactor", fraction(0.33, -100, 100, "ratio"))
           .help("A leader sends its log, not a snapshot, up to this part of the snapshot's size.");
 
-  private static final Section ENSEMBLE = TABLE.section("Ensemble");
+  static {
+    ALL.section("Ensemble");
+  }
+
   static final Setting<String> SERVER_N =
-      ENSEMBLE
-          .inFile("server.N", optional("text"))
+      ALL.inFile("server.N", optional("text"))
           .family("server.")
           .help(
               "A member has the form `host:quorumPort:electionPort[:role][;[address:]clientPort]`.");
   static final Setting<String> GROUP_N =
-      ENSEMBLE
-          .inFile("group.N", optional("list"))
+      ALL.inFile("group.N", optional("list"))
           .family("group")
           .help("Group N consists of these servers, such as `1:2:3`.");
   static final Setting<Long> WEIGHT_N =
-      ENSEMBLE
-          .inFile("weight.N", whole(1, 0, "votes"))
+      ALL.inFile("weight.N", whole(1, 0, "votes"))
           .family("weight")
           .help("Server N has this many votes in its group.");
   public static final Setting<String> PEER_TYPE =
-      ENSEMBLE
-          .inFile("peerType", word("participant", "use participant or observer", "observer"))
+      ALL.inFile("peerType", word("participant", "use participant or observer", "observer"))
           .help("This role applies if the `server.N` line has none.");
   public static final Setting<Integer> INIT_LIMIT =
-      ENSEMBLE
-          .inFile("initLimit", integer(0, 0, "ticks"))
+      ALL.inFile("initLimit", integer(0, 0, "ticks"))
           .help(
               "A learner has this long to connect to a leader and synchronise. Ensembles require it.");
   public static final Setting<Integer> SYNC_LIMIT =
-      ENSEMBLE
-          .inFile("syncLimit", integer(0, 0, "ticks"))
+      ALL.inFile("syncLimit", integer(0, 0, "ticks"))
           .help("This limits the silence between leader and followers. Ensembles require it.");
   static final Setting<Integer> CONNECT_TO_LEARNER_MASTER_LIMIT =
-      ENSEMBLE
-          .inFile("connectToLearnerMasterLimit", integer(0, 0, "ticks"))
+      ALL.inFile("connectToLearnerMasterLimit", integer(0, 0, "ticks"))
           .help("A learner has this long to connect to a leader. 0 means `initLimit`.");
   public static final Setting<Integer> LEADER_TIMEOUT_MS =
-      ENSEMBLE
-          .own("leaderTimeoutMs", integer(800, 0, "ms"))
+      ALL.own("leaderTimeoutMs", integer(800, 0, "ms"))
           .help(
               "A [silent leader](../operate/elections.md#a-silent-leader) is replaced after this time. 0 means after `syncLimit`.");
   static final Setting<Integer> LEADER_PRIORITY =
-      ENSEMBLE
-          .own("leaderPriority", integer(1, 0, ""))
+      ALL.own("leaderPriority", integer(1, 0, ""))
           .help(
               "The healthy voter with the highest priority [leads](../operate/elections.md#choose-where-the-leader-runs). With 0, a voter leads only as a last resort.");
   static final Setting<Integer> ELECTION_PAUSE_MS =
-      ENSEMBLE
-          .own("electionPauseMs", integer(3000, 0, "ms"))
+      ALL.own("electionPauseMs", integer(3000, 0, "ms"))
           .help(
               "[Connections stay open](../operate/elections.md) for this long without a leader. 0 is ZooKeeper's behaviour.");
   static final Setting<String> ELECTION_ALG =
-      ENSEMBLE
-          .inFile("electionAlg", word("3", "use 3 (fast leader election)"))
+      ALL.inFile("electionAlg", word("3", "use 3 (fast leader election)"))
           .help("There is only one algorithm.");
   public static final Setting<Boolean> STANDALONE_ENABLED =
-      ENSEMBLE
-          .inFile("standaloneEnabled", flag(true))
+      ALL.inFile("standaloneEnabled", flag(true))
           .help("A single voter starts as a standalone server.");
   public static final Setting<Boolean> RECONFIG_ENABLED =
-      ENSEMBLE
-          .inFile("reconfigEnabled", flag(false))
+      ALL.inFile("reconfigEnabled", flag(false))
           .help("[Members can change while the ensemble runs](../operate/members.md).");
   public static final Setting<Path> DYNAMIC_CONFIG_FILE =
-      ENSEMBLE
-          .inFile("dynamicConfigFile", path())
+      ALL.inFile("dynamicConfigFile", path())
           .help("This file has the members. The server writes it.");
   static final Setting<Path> ORACLE_PATH =
-      ENSEMBLE
-          .inFile("oraclePath", path())
+      ALL.inFile("oraclePath", path())
           .help(
               "This file [lets one of two voters continue alone](../operate/ensembles.md#two-servers-and-an-oracle).");
   static final Setting<Boolean> LEADER_SERVES =
-      ENSEMBLE
-          .property("leaderServes", yesNo(true))
+      ALL.property("leaderServes", yesNo(true))
           .note("answers no `srvr` then")
           .help("With `no`, the leader accepts no clients.");
   static final Setting<Integer> OBSERVER_MASTER_PORT =
-      ENSEMBLE
-          .inFile("observerMasterPort", integer(0, -1, 65535, "port"))
+      ALL.inFile("observerMasterPort", integer(0, -1, 65535, "port"))
           .help("Followers accept observers at this port. 0 or -1 means off.");
   static final Setting<Integer> OBSERVER_MASTER_SIZE_LIMIT =
-      ENSEMBLE
-          .lenient("observerMaster.sizeLimit", integer(32 << 20, 1, "bytes"))
+      ALL.lenient("observerMaster.sizeLimit", integer(32 << 20, 1, "bytes"))
           .note("at most heap / 16")
           .help("This limits the transactions that a follower keeps for its observers.");
   static final Setting<Boolean> SYNC_ENABLED =
-      ENSEMBLE.inFile("syncEnabled", flag(true)).help("Observers write a log and snapshots.");
+      ALL.inFile("syncEnabled", flag(true)).help("Observers write a log and snapshots.");
   static final Setting<Boolean> OBSERVER_SYNC_ENABLED =
-      ENSEMBLE
-          .property("observer.syncEnabled", flag(true).noDefault("syncEnabled"))
+      ALL.property("observer.syncEnabled", flag(true).noDefault("syncEnabled"))
           .help("This takes precedence over `syncEnabled`, and is also a JVM flag.");
   static final Setting<Integer> OBSERVER_RECONNECT_DELAY_MS =
-      ENSEMBLE
-          .lenient("observer.reconnectDelayMs", integer(0, 0, "ms"))
+      ALL.lenient("observer.reconnectDelayMs", integer(0, 0, "ms"))
           .help("An observer pauses this long before it connects again.");
   static final Setting<Integer> OBSERVER_ELECTION_DELAY_MS =
-      ENSEMBLE
-          .lenient("observer.election.DelayMs", integer(200, 0, "ms"))
+      ALL.lenient("observer.election.DelayMs", integer(200, 0, "ms"))
           .help("An observer pauses at random up to this long before it looks for a leader.");
   static final Setting<Integer> LEADER_MAX_TIME_TO_WAIT_FOR_EPOCH =
-      ENSEMBLE
-          .lenient("leader.maxTimeToWaitForEpoch", integer(-1, -1, "ms"))
+      ALL.lenient("leader.maxTimeToWaitForEpoch", integer(-1, -1, "ms"))
           .help("A new leader waits this long for a quorum. -1 means `initLimit`.");
   static final Setting<Integer> LEADER_CONNECT_DELAY_DURING_RETRY_MS =
-      ENSEMBLE
-          .lenient("leaderConnectDelayDuringRetryMs", integer(100, 0, "ms"))
+      ALL.lenient("leaderConnectDelayDuringRetryMs", integer(100, 0, "ms"))
           .help("A learner pauses this long between attempts to connect to a leader.");
   static final Setting<Integer> LEADER_MAX_CONCURRENT_DIFF_SYNCS =
-      ENSEMBLE
-          .lenient("leader.maxConcurrentDiffSyncs", integer(100, 1, "servers"))
+      ALL.lenient("leader.maxConcurrentDiffSyncs", integer(100, 1, "servers"))
           .misnamed("maxConcurrentDiffSyncs")
           .note("waits, isn't refused")
           .help("A leader synchronises this many servers by its log at a time.");
   static final Setting<Boolean> FORCE_SNAPSHOT_SYNC =
-      ENSEMBLE
-          .lenient("forceSnapshotSync", flag(false))
+      ALL.lenient("forceSnapshotSync", flag(false))
           .help("A leader always sends a snapshot. This is for tests.");
   static final Setting<Integer> FASTLEADER_MIN_NOTIFICATION_INTERVAL =
-      ENSEMBLE
-          .lenient("fastleader.minNotificationInterval", integer(200, 1, "ms"))
+      ALL.lenient("fastleader.minNotificationInterval", integer(200, 1, "ms"))
           .help("This is the first interval between repeated votes.");
   static final Setting<Integer> FASTLEADER_MAX_NOTIFICATION_INTERVAL =
-      ENSEMBLE
-          .lenient("fastleader.maxNotificationInterval", integer(60_000, 1, "ms"))
+      ALL.lenient("fastleader.maxNotificationInterval", integer(60_000, 1, "ms"))
           .help("This is the longest interval between repeated votes.");
   static final Setting<Integer> CNX_TIMEOUT =
-      ENSEMBLE
-          .property("cnxTimeout", integer(5000, 1, "ms"))
+      ALL.property("cnxTimeout", integer(5000, 1, "ms"))
           .note("only to connect")
           .help(
               "This limits the time to connect to an election port, and for unacknowledged bytes.");
   static final Setting<Integer> QUORUM_CNXN_TIMEOUT_MS =
-      ENSEMBLE
-          .lenient("quorumCnxnTimeoutMs", integer(-1, -1, "ms"))
+      ALL.lenient("quorumCnxnTimeoutMs", integer(-1, -1, "ms"))
           .help("This limits the time for the greeting on an election port. -1 means `syncLimit`.");
   public static final Setting<Integer> ELECTION_PORT_BIND_RETRY =
-      ENSEMBLE
-          .lenient("electionPortBindRetry", integer(3, 0, "attempts"))
+      ALL.lenient("electionPortBindRetry", integer(3, 0, "attempts"))
           .help("This limits the attempts to open the election port. 0 means no limit.");
   public static final Setting<Boolean> QUORUM_LISTEN_ON_ALL_IPS =
-      ENSEMBLE
-          .inFile("quorumListenOnAllIPs", flag(false))
+      ALL.inFile("quorumListenOnAllIPs", flag(false))
           .help("The ports between servers listen on all addresses.");
   static final Setting<Boolean> TCP_KEEP_ALIVE =
-      ENSEMBLE
-          .lenient("tcpKeepAlive", flag(false))
+      ALL.lenient("tcpKeepAlive", flag(false))
           .help("Quorum connections have TCP keep-alive. Election connections always have it.");
   static final Setting<Boolean> MULTI_ADDRESS_ENABLED =
-      ENSEMBLE
-          .property("multiAddress.enabled", flag(false))
+      ALL.property("multiAddress.enabled", flag(false))
           .help("A `server.N` line may have several addresses, separated by a vertical bar.");
   static final Setting<Boolean> QUORUM_AUTH_ENABLE_SASL =
-      ENSEMBLE
-          .inFile("quorum.auth.enableSasl", flag(false))
+      ALL.inFile("quorum.auth.enableSasl", flag(false))
           .help(
               "This enables [SASL between servers](../operate/security/sasl.md#sasl-between-servers).");
   static final Setting<Boolean> QUORUM_AUTH_LEARNER_REQUIRE_SASL =
-      ENSEMBLE
-          .inFile("quorum.auth.learnerRequireSasl", flag(false))
+      ALL.inFile("quorum.auth.learnerRequireSasl", flag(false))
           .help("The server connects only to servers that accept SASL.");
   static final Setting<Boolean> QUORUM_AUTH_SERVER_REQUIRE_SASL =
-      ENSEMBLE
-          .inFile("quorum.auth.serverRequireSasl", flag(false))
+      ALL.inFile("quorum.auth.serverRequireSasl", flag(false))
           .help("The server accepts only servers that use SASL.");
   static final Setting<String> QUORUM_AUTH_LEARNER_SASL_LOGIN_CONTEXT =
-      ENSEMBLE
-          .inFile("quorum.auth.learner.saslLoginContext", text("QuorumLearner", "text"))
+      ALL.inFile("quorum.auth.learner.saslLoginContext", text("QuorumLearner", "text"))
           .help("This JAAS section applies when the server connects.");
   static final Setting<String> QUORUM_AUTH_SERVER_SASL_LOGIN_CONTEXT =
-      ENSEMBLE
-          .inFile("quorum.auth.server.saslLoginContext", text("QuorumServer", "text"))
+      ALL.inFile("quorum.auth.server.saslLoginContext", text("QuorumServer", "text"))
           .help("This JAAS section applies when the server accepts a connection.");
   static final Setting<String> QUORUM_AUTH_KERBEROS_SERVICE_PRINCIPAL =
-      ENSEMBLE
-          .inFile("quorum.auth.kerberos.servicePrincipal", text("zkquorum/localhost", "text"))
+      ALL.inFile("quorum.auth.kerberos.servicePrincipal", text("zkquorum/localhost", "text"))
           .help("This is the principal of the other server. `_HOST` is its host.");
   static final Setting<Boolean> KERBEROS_CANONICALIZE_HOST_NAMES =
-      ENSEMBLE
-          .lenient("kerberos.canonicalizeHostNames", flag(false))
+      ALL.lenient("kerberos.canonicalizeHostNames", flag(false))
           .help("`server.N` lines may have aliases of the principals' hosts.");
 
-  private static final Section MONITORING = TABLE.section("Monitoring");
+  static {
+    ALL.section("Monitoring");
+  }
+
   public static final Setting<List<String>> FOUR_LETTER_WORDS =
-      MONITORING
-          .property("4lw.commands.whitelist", list("list").noDefault("`srvr`"))
+      ALL.property("4lw.commands.whitelist", list("list").noDefault("`srvr`"))
           .help(
               "The server answers these [four-letter words](../operate/monitoring.md#four-letter-words), and always `srvr`. `*` means all.");
   public static final Setting<Boolean> ADMIN_ENABLE_SERVER =
-      MONITORING
-          .property("admin.enableServer", flag(true))
+      ALL.property("admin.enableServer", flag(true))
           .help("The server runs the [AdminServer](../operate/monitoring.md#adminserver).");
   public static final Setting<String> ADMIN_SERVER_ADDRESS =
-      MONITORING
-          .property("admin.serverAddress", text("0.0.0.0", "host"))
+      ALL.property("admin.serverAddress", text("0.0.0.0", "host"))
           .help("The AdminServer listens at this address.");
   public static final Setting<Integer> ADMIN_SERVER_PORT =
-      MONITORING
-          .property("admin.serverPort", integer(8080, 0, 65535, "port"))
+      ALL.property("admin.serverPort", integer(8080, 0, 65535, "port"))
           .note("in use: no start")
           .help("The AdminServer listens at this port.");
   static final Setting<String> ADMIN_COMMAND_URL =
-      MONITORING
-          .property("admin.commandURL", text("/commands", "path"))
+      ALL.property("admin.commandURL", text("/commands", "path"))
           .help("The AdminServer's commands are under this path.");
   static final Setting<Integer> ADMIN_IDLE_TIMEOUT =
-      MONITORING
-          .lenient("admin.idleTimeout", integer(30_000, 0, "ms"))
+      ALL.lenient("admin.idleTimeout", integer(30_000, 0, "ms"))
           .help("Connections that are idle for this long are closed.");
   static final Setting<Boolean> ADMIN_PORT_UNIFICATION =
-      MONITORING
-          .property("admin.portUnification", flag(false))
+      ALL.property("admin.portUnification", flag(false))
           .help("The AdminServer accepts TLS, too, with the stores of `ssl.quorum.*`.");
   static final Setting<Boolean> ADMIN_FORCE_HTTPS =
-      MONITORING
-          .property("admin.forceHttps", flag(false))
-          .help("The AdminServer accepts only TLS.");
+      ALL.property("admin.forceHttps", flag(false)).help("The AdminServer accepts only TLS.");
   static final Setting<Boolean> ADMIN_NEED_CLIENT_AUTH =
-      MONITORING
-          .property("admin.needClientAuth", flag(false))
+      ALL.property("admin.needClientAuth", flag(false))
           .help("Its clients need a certificate that the trust store knows.");
   static final Setting<Boolean> ADMIN_SNAPSHOT_ENABLED =
-      MONITORING
-          .lenient("admin.snapshot.enabled", flag(true))
+      ALL.lenient("admin.snapshot.enabled", flag(true))
           .help("The command `snapshot` is available.");
   static final Setting<Boolean> ADMIN_RESTORE_ENABLED =
-      MONITORING
-          .lenient("admin.restore.enabled", flag(true))
-          .help("The command `restore` is available.");
+      ALL.lenient("admin.restore.enabled", flag(true)).help("The command `restore` is available.");
   static final Setting<Integer> ADMIN_RATE_LIMITER_INTERVAL_IN_MS =
-      MONITORING
-          .property("admin.rateLimiterIntervalInMS", integer(300_000, 0, "ms"))
+      ALL.property("admin.rateLimiterIntervalInMS", integer(300_000, 0, "ms"))
           .decimal()
           .note("unit is µs for `snapshot`")
           .help("This is the least time between two snapshots, and between two restores.");
   public static final Setting<MetricsProvider> METRICS_PROVIDER_CLASS_NAME =
-      MONITORING
-          .inFile(
+      ALL.inFile(
               "metricsProvider.className",
               className(
                   MetricsProvider.DEFAULT,
@@ -820,256 +677,253 @@ public final class Settings {
           .note("no other classes")
           .help("ZooKeeper's `PrometheusMetricsProvider` opens `metricsProvider.httpPort`.");
   static final Setting<String> METRICS_PROVIDER_HTTP_HOST =
-      MONITORING
-          .inFile("metricsProvider.httpHost", text("0.0.0.0", "host"))
+      ALL.inFile("metricsProvider.httpHost", text("0.0.0.0", "host"))
           .help(
               "The port for [Prometheus](../operate/monitoring.md#prometheus) listens at this address.");
   public static final Setting<Integer> METRICS_PROVIDER_HTTP_PORT =
-      MONITORING
-          .inFile("metricsProvider.httpPort", integer(7000, 0, 65535, "port"))
+      ALL.inFile("metricsProvider.httpPort", integer(7000, 0, 65535, "port"))
           .help("Prometheus connects to this port.");
   static final Setting<Boolean> METRICS_PROVIDER_EXPORT_JVM_INFO =
-      MONITORING
-          .inFile("metricsProvider.exportJvmInfo", flag(true))
+      ALL.inFile("metricsProvider.exportJvmInfo", flag(true))
           .lenient()
           .help("The metrics include those of the JVM.");
   static final Setting<Integer> SLOW_REQUEST_MS =
-      MONITORING
-          .ownInFile("slowRequestMs", integer(Metrics.DEFAULT_SLOW_REQUEST_MS, 1, "ms"))
+      ALL.ownInFile("slowRequestMs", integer(Metrics.DEFAULT_SLOW_REQUEST_MS, 1, "ms"))
           .etcdFlag(DURATION, "warning-apply-duration", "100ms")
           .help(
               "A request or sync that takes this long is [listed as slow](../operate/causes.md#slow-requests).");
 
-  private static final Section CONSOLE = TABLE.section("Console");
+  static {
+    ALL.section("Console");
+  }
+
   public static final Setting<Integer> CONSOLE_PORT =
-      CONSOLE
-          .inFile("console.port", port())
-          .note("`--port`")
-          .help("The console listens at this port.");
+      ALL.inFile("console.port", port()).note("`--port`").help("The console listens at this port.");
   public static final Setting<String> CONSOLE_ADDRESS =
-      CONSOLE
-          .inFile("console.address", host("loopback"))
+      ALL.inFile("console.address", host("loopback"))
           .note("`--listen`")
           .help("The console listens at this address.");
   public static final Setting<Boolean> CONSOLE_READ_ONLY =
-      CONSOLE
-          .inFile("console.readOnly", flag(false))
+      ALL.inFile("console.readOnly", flag(false))
           .note("`--read-only`")
           .help("The console refuses all changes, also to sessions and locks.");
   public static final Setting<List<String>> CONSOLE_ORIGINS =
-      CONSOLE
-          .inFile("console.origins", list("URLs"))
+      ALL.inFile("console.origins", list("URLs"))
           .note("`--origin`")
           .help("Visitors reach the console under these URLs, by a name or a proxy.");
   public static final Setting<List<String>> CONSOLE_CORS_ORIGINS =
-      CONSOLE
-          .inFile("console.corsOrigins", list("URLs"))
+      ALL.inFile("console.corsOrigins", list("URLs"))
           .note("`--cors-origin`")
           .help("These other websites may call the API.");
   public static final Setting<Boolean> CONSOLE_SSL =
-      CONSOLE
-          .inFile("console.ssl", flag(false))
+      ALL.inFile("console.ssl", flag(false))
           .note("`--key-store`")
           .help("The console accepts only HTTPS, with `ssl.keyStore.location`.");
   public static final Setting<Boolean> CONSOLE_NEED_CLIENT_AUTH =
-      CONSOLE
-          .inFile("console.needClientAuth", flag(false))
+      ALL.inFile("console.needClientAuth", flag(false))
           .note("`--client-ca`")
           .help("Visitors need a certificate that `ssl.trustStore.location` trusts.");
 
-  private static final Section JVM = TABLE.section("Properties of the JVM");
+  static {
+    ALL.section("Properties of the JVM");
+  }
+
   public static final Setting<Integer> JUTE_MAXBUFFER =
-      JVM.onCommandLine("jute.maxbuffer", integer(0xfffff, 1, "bytes"))
+      ALL.onCommandLine("jute.maxbuffer", integer(0xfffff, 1, "bytes"))
           .note("[at most heap / 16](../operate/sizing.md#limits-above-the-heap)")
           .help("This limits a request. Use the same value on all servers and clients.");
   static final Setting<Boolean> READONLYMODE_ENABLED =
-      JVM.onCommandLine("readonlymode.enabled", flag(false))
+      ALL.onCommandLine("readonlymode.enabled", flag(false))
           .help(
               "The server [serves reads without a quorum](../operate/ensembles.md#read-only-servers).");
   static final Setting<Integer> ZNODE_CONTAINER_CHECK_INTERVAL_MS =
-      JVM.onCommandLine("znode.container.checkIntervalMs", integer(60_000, 1, "ms"))
+      ALL.onCommandLine("znode.container.checkIntervalMs", integer(60_000, 1, "ms"))
           .help("The server looks for empty containers and expired znodes at this interval.");
   static final Setting<Integer> ZNODE_CONTAINER_MAX_PER_MINUTE =
-      JVM.onCommandLine("znode.container.maxPerMinute", integer(10_000, 1, "znodes"))
+      ALL.onCommandLine("znode.container.maxPerMinute", integer(10_000, 1, "znodes"))
           .help("These checks delete at most this many znodes a minute.");
   static final Setting<Long> ZNODE_CONTAINER_MAX_NEVER_USED_INTERVAL_MS =
-      JVM.onCommandLine("znode.container.maxNeverUsedIntervalMs", whole(0, 0, "ms"))
+      ALL.onCommandLine("znode.container.maxNeverUsedIntervalMs", whole(0, 0, "ms"))
           .help("A container that never had a child is deleted at this age. 0 means never.");
   public static final Setting<String> JAVA_SECURITY_AUTH_LOGIN_CONFIG =
-      JVM.external("java.security.auth.login.config", optional("path"))
+      ALL.external("java.security.auth.login.config", optional("path"))
           .help("This is the JAAS file for SASL and Kerberos.");
   static final Setting<String> CONCLAVE_LOG_LEVEL =
-      JVM.external("conclave.log.level", text("INFO", "level"))
+      ALL.external("conclave.log.level", text("INFO", "level"))
           .note(OWN)
           .help("This is the least severe level that is logged.");
   static final Setting<String> CONCLAVE_LOG_FORMAT =
-      JVM.external("conclave.log.format", text("text", "format"))
+      ALL.external("conclave.log.format", text("text", "format"))
           .note(OWN)
           .help("With `json`, each line of the log is one object.");
   static final Setting<String> LOGBACK_CONFIGURATION_FILE =
-      JVM.external("logback.configurationFile", optional("path"))
+      ALL.external("logback.configurationFile", optional("path"))
           .help("This file replaces the configuration of Logback.");
   static final Setting<String> CONCLAVE_DEBUG =
-      JVM.external("conclave.debug", text("false", "`true`, `false`"))
+      ALL.external("conclave.debug", text("false", "`true`, `false`"))
           .note(OWN)
           .help("Errors have stack traces, as with `--debug`.");
 
-  private static final Section TLS = TABLE.section("TLS settings");
+  static {
+    ALL.section("TLS settings");
+  }
+
   static final StoreSettings KEY_STORE =
       StoreSettings.declare(
-          TLS,
+          ALL,
           "keyStore",
           "none",
           "",
           "The key store has the server's private key and certificates.");
   static final StoreSettings TRUST_STORE =
       StoreSettings.declare(
-          TLS,
+          ALL,
           "trustStore",
           "the JVM's",
           "",
           "The certificates of peers need an authority of this store.");
   static final StoreSettings CLIENT_KEY_STORE =
       StoreSettings.declare(
-          TLS,
+          ALL,
           "client.keyStore",
           "the key store",
           "not in 3.9",
           "This store has the key for the connections that the server opens.");
   static final StoreSettings SERVER_TRUST_STORE =
       StoreSettings.declare(
-          TLS,
+          ALL,
           "server.trustStore",
           "the trust store",
           "not in 3.9",
           "This store has the authorities for the connections that the server accepts.");
   static final Setting<String> SSL_PROTOCOL =
-      TLS.property("ssl.protocol", optional("`TLSv1.2`, `TLSv1.3`").noDefault("1.2 and 1.3"))
+      ALL.property("ssl.protocol", optional("`TLSv1.2`, `TLSv1.3`").noDefault("1.2 and 1.3"))
           .twin()
           .help("Only this version is used.");
   static final Setting<List<String>> SSL_ENABLED_PROTOCOLS =
-      TLS.property("ssl.enabledProtocols", list("`TLSv1.2`, `TLSv1.3`").noDefault("ssl.protocol"))
+      ALL.property("ssl.enabledProtocols", list("`TLSv1.2`, `TLSv1.3`").noDefault("ssl.protocol"))
           .twin()
           .help("These versions are used.");
   static final Setting<List<String>> SSL_CIPHERSUITES =
-      TLS.property("ssl.ciphersuites", list("list").noDefault("the JVM's"))
+      ALL.property("ssl.ciphersuites", list("list").noDefault("the JVM's"))
           .twin()
           .help("These cipher suites are used.");
   public static final Setting<ClientAuth> SSL_CLIENT_AUTH =
-      TLS.property("ssl.clientAuth", constant(ClientAuth.NEED, "use none, want or need"))
+      ALL.property("ssl.clientAuth", constant(ClientAuth.NEED, "use none, want or need"))
           .twin()
           .help("This decides whether a client must have a certificate.");
   static final Setting<Boolean> SSL_HOSTNAME_VERIFICATION =
-      TLS.property("ssl.hostnameVerification", flag(true))
+      ALL.property("ssl.hostnameVerification", flag(true))
           .twin()
           .help("Certificates must be for their host.");
   static final Setting<Boolean> SSL_CLIENT_HOSTNAME_VERIFICATION =
-      TLS.property("ssl.clientHostnameVerification", flag(false))
+      ALL.property("ssl.clientHostnameVerification", flag(false))
           .twin(flag(true))
           .help("The certificate of the side that connects must be for its host, too.");
   static final Setting<Boolean> SSL_ALLOW_REVERSE_DNS_LOOKUP =
-      TLS.lenient("ssl.allowReverseDnsLookup", flag(false))
+      ALL.lenient("ssl.allowReverseDnsLookup", flag(false))
           .twin(flag(true))
           .help("The host name may come from a reverse look-up.");
   static final Setting<Boolean> SSL_CRL =
-      TLS.property("ssl.crl", flag(false)).twin().help("Revocation is checked by lists.");
+      ALL.property("ssl.crl", flag(false)).twin().help("Revocation is checked by lists.");
   static final Setting<Boolean> SSL_OCSP =
-      TLS.property("ssl.ocsp", flag(false)).twin().help("Revocation is checked by OCSP.");
+      ALL.property("ssl.ocsp", flag(false)).twin().help("Revocation is checked by OCSP.");
   static final Setting<Integer> SSL_HANDSHAKE_DETECTION_TIMEOUT_MILLIS =
-      TLS.property("ssl.handshakeDetectionTimeoutMillis", integer(5000, 1, "ms"))
+      ALL.property("ssl.handshakeDetectionTimeoutMillis", integer(5000, 1, "ms"))
           .twin()
           .help("Where TLS is optional, the server waits this long for the first bytes.");
   static final Setting<String> SSL_AUTH_PROVIDER =
-      TLS.property("ssl.authProvider", text("x509", "scheme"))
+      ALL.property("ssl.authProvider", text("x509", "scheme"))
           .help("This scheme checks client certificates. It is not for `ssl.quorum.`.");
   public static final Setting<Boolean> CLIENT_CERT_RELOAD =
-      TLS.lenient("client.certReload", flag(false))
+      ALL.lenient("client.certReload", flag(false))
           .help("The client ports load their stores again when these change.");
   public static final Setting<Boolean> SSL_QUORUM_RELOAD_CERT_FILES =
-      TLS.inFile("sslQuorumReloadCertFiles", flag(false))
+      ALL.inFile("sslQuorumReloadCertFiles", flag(false))
           .help("The ports between servers load their stores again when these change.");
   public static final Setting<Boolean> SSL_QUORUM =
-      TLS.inFile("sslQuorum", flag(false))
+      ALL.inFile("sslQuorum", flag(false))
           .help(
               "This enables [TLS between servers](../operate/security/tls.md#tls-between-servers).");
   static final Setting<Boolean> PORT_UNIFICATION =
-      TLS.inFile("portUnification", flag(false))
+      ALL.inFile("portUnification", flag(false))
           .help(
               "The ports between servers accept both TLS and plain connections, to introduce TLS.");
   public static final Setting<Boolean> FIPS_MODE =
-      TLS.property("fips-mode", flag(true))
+      ALL.property("fips-mode", flag(true))
           .note("also changes host checks")
           .help("Servers don't use DIGEST-MD5 between them.");
   static final Setting<Integer> NETTY_SERVER_OUTSTANDING_HANDSHAKE_LIMIT =
-      TLS.property("netty.server.outstandingHandshake.limit", integer(-1, -1, "handshakes"))
+      ALL.property("netty.server.outstandingHandshake.limit", integer(-1, -1, "handshakes"))
           .misnamed("outstandingHandshake.limit")
           .help("This limits the TLS handshakes at a time. -1 means no limit.");
   static final Setting<Boolean> NETTY_SERVER_EARLY_DROP_SECURE_CONNECTION_HANDSHAKES =
-      TLS.lenient("netty.server.earlyDropSecureConnectionHandshakes", flag(false))
+      ALL.lenient("netty.server.earlyDropSecureConnectionHandshakes", flag(false))
           .help("The server makes no handshakes while it has no quorum.");
 
   // The remaining settings have no effect. The server checks the values of those with a type.
-  private static final Section IMPLEMENTATIONS =
-      TABLE.withoutEffect(
-          "implementations to choose from", "ssl.sslProvider admin.httpVersion watchManagerName");
+  static {
+    ALL.withoutEffect(
+        "implementations to choose from", "ssl.sslProvider admin.httpVersion watchManagerName");
+  }
+
   static final Setting<String> SERVER_CNXN_FACTORY =
-      IMPLEMENTATIONS
-          .property(
+      ALL.property(
               "serverCnxnFactory",
               className("", ApacheClasses.CONNECTION_FACTORIES, "it uses its own transport"))
           .add();
   static final Setting<String> AUDIT_IMPL_CLASS =
-      IMPLEMENTATIONS
-          .property(
+      ALL.property(
               "audit.impl.class",
               className("", ApacheClasses.AUDIT_LOGGERS, "audit events are written to the log"))
           .add();
 
-  private static final Section CONTEXTS =
-      TABLE.withoutEffect("your own TLS contexts; refused where TLS is used", "");
-  static final Setting<String> SSL_CONTEXT_SUPPLIER =
-      CONTEXTS.property("ssl.context.supplier.class", optional("class")).twin().add();
+  static {
+    ALL.withoutEffect("your own TLS contexts; refused where TLS is used", "");
+  }
 
-  private static final Section PAUSES =
-      TABLE.withoutEffect(
-          "pauses and limits that it doesn't need",
-          "request_throttler.shutdownTimeout follower.skipLearnerRequestToNextProcessor"
-              + " forward_learner_requests_to_commit_processor_disabled");
+  static final Setting<String> SSL_CONTEXT_SUPPLIER =
+      ALL.property("ssl.context.supplier.class", optional("class")).twin().add();
+
+  static {
+    ALL.withoutEffect(
+        "pauses and limits that it doesn't need",
+        "request_throttler.shutdownTimeout follower.skipLearnerRequestToNextProcessor"
+            + " forward_learner_requests_to_commit_processor_disabled");
+  }
+
   static final Setting<Integer> REQUEST_THROTTLE_STALL_TIME =
-      PAUSES
-          .lenient("request_throttle_stall_time", integer(100, 0, "ms"))
+      ALL.lenient("request_throttle_stall_time", integer(100, 0, "ms"))
           .misnamed("requestThrottleStallTime")
           .add();
   static final Setting<Integer> LEADER_MAX_CONCURRENT_SNAP_SYNCS =
-      PAUSES
-          .lenient("leader.maxConcurrentSnapSyncs", integer(10, 1, "servers"))
+      ALL.lenient("leader.maxConcurrentSnapSyncs", integer(10, 1, "servers"))
           .misnamed("maxConcurrentSnapSyncs")
           .add();
   static final Setting<Boolean> MULTI_ADDRESS_REACHABILITY_CHECK_ENABLED =
-      PAUSES.property("multiAddress.reachabilityCheckEnabled", flag(true)).add();
+      ALL.property("multiAddress.reachabilityCheckEnabled", flag(true)).add();
   static final Setting<Integer> MULTI_ADDRESS_REACHABILITY_CHECK_TIMEOUT_MS =
-      PAUSES
-          .property("multiAddress.reachabilityCheckTimeoutMs", integer(1000, 1, "ms"))
+      ALL.property("multiAddress.reachabilityCheckTimeoutMs", integer(1000, 1, "ms"))
           .decimal()
           .add();
 
-  private static final Section FEATURES = TABLE.withoutEffect("features, each with a warning", "");
+  static {
+    ALL.ignored("netty.advancedFlowControl.enabled").misnamed("advancedFlowControlEnabled").add();
+    ALL.withoutEffect("features, each with a warning", "");
+  }
+
   static final Setting<Boolean> EMULATE_353_TTL_NODES =
-      FEATURES.lenient("emulate353TTLNodes", flag(false)).add();
+      ALL.lenient("emulate353TTLNodes", flag(false)).add();
   static final Setting<Boolean> ENABLE_EAGER_ACL_CHECK =
-      FEATURES.lenient("enableEagerACLCheck", flag(false)).add();
+      ALL.lenient("enableEagerACLCheck", flag(false)).add();
 
   static {
-    PAUSES
-        .ignored("netty.advancedFlowControl.enabled")
-        .misnamed("advancedFlowControlEnabled")
-        .add();
-    TABLE.withoutEffect("settings of Conclave 0.1.0", "ioUring");
-    TABLE.withoutEffect(
+    ALL.withoutEffect("settings of Conclave 0.1.0", "ioUring");
+    ALL.withoutEffect(
         "caches and buffers",
         "maxResponseCacheSize maxGetChildrenResponseCacheSize bitHashCacheSize"
             + " intBufferStartingSizeBytes nio.directBufferBytes");
-    TABLE.withoutEffect(
+    ALL.withoutEffect(
         "threads",
         "nio.numWorkerThreads nio.shutdownTimeout quorum.cnxn.threads.size"
             + " commitProcessor.numWorkerThreads commitProcessor.maxReadBatchSize"
@@ -1077,27 +931,23 @@ public final class Settings {
             + " learner.asyncSending learner.closeSocketAsync leader.closeSocketAsync"
             + " watcherCleanThreadsNum watcherCleanThreshold watcherCleanIntervalInSeconds"
             + " maxInProcessingDeadWatchers");
-    TABLE
-        .withoutEffect(
-            "diagnostics",
-            "jvm.pause.monitor jvm.pause.info-threshold.ms jvm.pause.warn-threshold.ms"
-                + " jvm.pause.sleep.time.ms leader.ackLoggingFrequency messageTracker.Enabled"
-                + " messageTracker.BufferSize")
-        .ignored("pathStats.*")
-        .family("pathStats.")
-        .add();
+    ALL.withoutEffect(
+        "diagnostics",
+        "jvm.pause.monitor jvm.pause.info-threshold.ms jvm.pause.warn-threshold.ms"
+            + " jvm.pause.sleep.time.ms leader.ackLoggingFrequency messageTracker.Enabled"
+            + " messageTracker.BufferSize");
+    ALL.ignored("pathStats.*").family("pathStats.").add();
+    ALL.withoutEffect(
+        "others", "IPAuthenticationProvider.usexforwardedfor test.allowDiscontinuousProposals");
   }
 
-  private static final Section OTHERS =
-      TABLE.withoutEffect(
-          "others", "IPAuthenticationProvider.usexforwardedfor test.allowDiscontinuousProposals");
   static final Setting<Long> TESTINGONLY_INITIAL_ZXID =
-      OTHERS.property("testingonly.initialZxid", whole(-1, -1, "")).add();
+      ALL.property("testingonly.initialZxid", whole(-1, -1, "")).add();
 
   private Settings() {}
 
   /** Returns all settings, including those without effect. */
   public static List<Setting<?>> all() {
-    return TABLE.all();
+    return ALL.settings();
   }
 }

@@ -18,7 +18,7 @@ public final class SettingsPage {
   public static String withCurrentTables(String page) {
     String result = page;
     StringBuilder withoutEffect = new StringBuilder();
-    for (Section section : Settings.TABLE.sections()) {
+    for (Section section : Settings.ALL.sections()) {
       Stream<Setting<?>> settings = section.settings().stream();
       if (section.hasEffect()) {
         result =

@@ -1,7 +1,6 @@
 package conclave.server.config;
 
 import conclave.server.config.ServerConfig.StoreType;
-import conclave.server.config.SettingTable.Section;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ record StoreSettings(
    * @param byDefault the store that applies without a location
    */
   static StoreSettings declare(
-      Section tls, String store, String byDefault, String note, String help) {
+      SettingTable tls, String store, String byDefault, String note, String help) {
     String prefix = "ssl." + store + ".";
     SettingType<Path> path = SettingType.path();
     return new StoreSettings(

@@ -19,7 +19,7 @@ class SettingsTest {
 
   @Test
   void eachSettingWithAnEffectHasSentencesAsItsHelp() {
-    assertThat(Settings.TABLE.sections())
+    assertThat(Settings.ALL.sections())
         .filteredOn(SettingTable.Section::hasEffect)
         .flatMap(SettingTable.Section::settings)
         .allSatisfy(setting -> assertThat(setting.help).matches("([A-Z`\\[]|etcd)[^|]* [^|]*\\."));

@@ -18,27 +18,23 @@ final class BitnamiSettings {
   static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings =
         variables.settings(
-            new Mapping("ZOO_PORT_NUMBER", Settings.CLIENT_PORT.name(), "2181"),
-            new Mapping("ZOO_TICK_TIME", Settings.TICK_TIME.name(), "2000"),
-            new Mapping("ZOO_INIT_LIMIT", Settings.INIT_LIMIT.name(), "10"),
-            new Mapping("ZOO_SYNC_LIMIT", Settings.SYNC_LIMIT.name(), "5"),
-            new Mapping("ZOO_MAX_CNXNS", Settings.MAX_CNXNS.name(), ""),
-            new Mapping("ZOO_MAX_CLIENT_CNXNS", Settings.MAX_CLIENT_CNXNS.name(), ""),
-            new Mapping("ZOO_MAX_SESSION_TIMEOUT", Settings.MAX_SESSION_TIMEOUT.name(), "40000"),
-            new Mapping("ZOO_PRE_ALLOC_SIZE", Settings.PRE_ALLOC_SIZE.name(), ""),
-            new Mapping("ZOO_SNAPCOUNT", Settings.SNAP_COUNT.name(), ""),
-            new Mapping("ZOO_AUTOPURGE_INTERVAL", Settings.AUTOPURGE_PURGE_INTERVAL.name(), ""),
+            new Mapping("ZOO_PORT_NUMBER", Settings.CLIENT_PORT, "2181"),
+            new Mapping("ZOO_TICK_TIME", Settings.TICK_TIME, "2000"),
+            new Mapping("ZOO_INIT_LIMIT", Settings.INIT_LIMIT, "10"),
+            new Mapping("ZOO_SYNC_LIMIT", Settings.SYNC_LIMIT, "5"),
+            new Mapping("ZOO_MAX_CNXNS", Settings.MAX_CNXNS, ""),
+            new Mapping("ZOO_MAX_CLIENT_CNXNS", Settings.MAX_CLIENT_CNXNS, ""),
+            new Mapping("ZOO_MAX_SESSION_TIMEOUT", Settings.MAX_SESSION_TIMEOUT, "40000"),
+            new Mapping("ZOO_PRE_ALLOC_SIZE", Settings.PRE_ALLOC_SIZE, ""),
+            new Mapping("ZOO_SNAPCOUNT", Settings.SNAP_COUNT, ""),
+            new Mapping("ZOO_AUTOPURGE_INTERVAL", Settings.AUTOPURGE_PURGE_INTERVAL, ""),
+            new Mapping("ZOO_AUTOPURGE_RETAIN_COUNT", Settings.AUTOPURGE_SNAP_RETAIN_COUNT, ""),
+            new Mapping("ZOO_4LW_COMMANDS_WHITELIST", Settings.FOUR_LETTER_WORDS, "srvr,mntr"),
+            new Mapping("ZOO_PEER_TYPE", Settings.PEER_TYPE, ""),
+            new Mapping("ZOO_ADMIN_SERVER_ADDRESS", Settings.ADMIN_SERVER_ADDRESS, ""),
+            new Mapping("ZOO_ADMIN_SERVER_PORT_NUMBER", Settings.ADMIN_SERVER_PORT, ""),
             new Mapping(
-                "ZOO_AUTOPURGE_RETAIN_COUNT", Settings.AUTOPURGE_SNAP_RETAIN_COUNT.name(), ""),
-            new Mapping(
-                "ZOO_4LW_COMMANDS_WHITELIST", Settings.FOUR_LETTER_WORDS.name(), "srvr,mntr"),
-            new Mapping("ZOO_PEER_TYPE", Settings.PEER_TYPE.name(), ""),
-            new Mapping("ZOO_ADMIN_SERVER_ADDRESS", Settings.ADMIN_SERVER_ADDRESS.name(), ""),
-            new Mapping("ZOO_ADMIN_SERVER_PORT_NUMBER", Settings.ADMIN_SERVER_PORT.name(), ""),
-            new Mapping(
-                "ZOO_PROMETHEUS_METRICS_PORT_NUMBER",
-                Settings.METRICS_PROVIDER_HTTP_PORT.name(),
-                ""));
+                "ZOO_PROMETHEUS_METRICS_PORT_NUMBER", Settings.METRICS_PROVIDER_HTTP_PORT, ""));
     settings.put(
         Settings.RECONFIG_ENABLED.name(),
         String.valueOf(variables.isYes("ZOO_RECONFIG_ENABLED", false)));

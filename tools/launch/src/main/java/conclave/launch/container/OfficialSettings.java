@@ -13,18 +13,16 @@ final class OfficialSettings {
   static Map<String, String> of(Variables variables) throws LaunchException {
     Map<String, String> settings =
         variables.settings(
-            new Mapping("ZOO_TICK_TIME", Settings.TICK_TIME.name(), "2000"),
-            new Mapping("ZOO_INIT_LIMIT", Settings.INIT_LIMIT.name(), "5"),
-            new Mapping("ZOO_SYNC_LIMIT", Settings.SYNC_LIMIT.name(), "2"),
-            new Mapping(
-                "ZOO_AUTOPURGE_SNAPRETAINCOUNT", Settings.AUTOPURGE_SNAP_RETAIN_COUNT.name(), ""),
-            new Mapping(
-                "ZOO_AUTOPURGE_PURGEINTERVAL", Settings.AUTOPURGE_PURGE_INTERVAL.name(), ""),
-            new Mapping("ZOO_MAX_CLIENT_CNXNS", Settings.MAX_CLIENT_CNXNS.name(), ""),
-            new Mapping("ZOO_STANDALONE_ENABLED", Settings.STANDALONE_ENABLED.name(), ""),
-            new Mapping("ZOO_ADMINSERVER_ENABLED", Settings.ADMIN_ENABLE_SERVER.name(), ""),
-            new Mapping("ZOO_4LW_COMMANDS_WHITELIST", Settings.FOUR_LETTER_WORDS.name(), ""),
-            new Mapping("ZOO_RECONFIG_ENABLED", Settings.RECONFIG_ENABLED.name(), ""));
+            new Mapping("ZOO_TICK_TIME", Settings.TICK_TIME, "2000"),
+            new Mapping("ZOO_INIT_LIMIT", Settings.INIT_LIMIT, "5"),
+            new Mapping("ZOO_SYNC_LIMIT", Settings.SYNC_LIMIT, "2"),
+            new Mapping("ZOO_AUTOPURGE_SNAPRETAINCOUNT", Settings.AUTOPURGE_SNAP_RETAIN_COUNT, ""),
+            new Mapping("ZOO_AUTOPURGE_PURGEINTERVAL", Settings.AUTOPURGE_PURGE_INTERVAL, ""),
+            new Mapping("ZOO_MAX_CLIENT_CNXNS", Settings.MAX_CLIENT_CNXNS, ""),
+            new Mapping("ZOO_STANDALONE_ENABLED", Settings.STANDALONE_ENABLED, ""),
+            new Mapping("ZOO_ADMINSERVER_ENABLED", Settings.ADMIN_ENABLE_SERVER, ""),
+            new Mapping("ZOO_4LW_COMMANDS_WHITELIST", Settings.FOUR_LETTER_WORDS, ""),
+            new Mapping("ZOO_RECONFIG_ENABLED", Settings.RECONFIG_ENABLED, ""));
     if (!variables.hasAny("ZOO_SERVERS")
         && "false".equals(settings.get(Settings.STANDALONE_ENABLED.name()))) {
       settings.put("server.1", "localhost:2888:3888");

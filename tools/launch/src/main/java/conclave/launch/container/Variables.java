@@ -3,6 +3,7 @@ package conclave.launch.container;
 import conclave.launch.LaunchException;
 import conclave.protocol.FileText;
 import conclave.server.ExitCode;
+import conclave.server.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +82,11 @@ final class Variables {
   }
 
   /** A variable that is a setting. With an empty default, the server's own applies. */
-  record Mapping(String variable, String key, String byDefault) {}
+  record Mapping(String variable, String key, String byDefault) {
+    Mapping(String variable, Setting<?> setting, String byDefault) {
+      this(variable, setting.name(), byDefault);
+    }
+  }
 
   Map<String, String> settings(Mapping... mappings) throws LaunchException {
     Map<String, String> settings = new LinkedHashMap<>();
