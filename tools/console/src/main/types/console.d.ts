@@ -79,6 +79,7 @@ interface Status {
   };
   servers: {
     server: string;
+    id?: number;
     error?: string;
     role?: string;
     zxid?: string;

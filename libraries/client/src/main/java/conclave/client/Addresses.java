@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  */
 record Addresses(
     Map<InetSocketAddress, List<InetSocketAddress>> byName, Map<String, String> failures) {
+  static final String NO_SUCH_HOST = "no such host";
   static final Addresses NONE = new Addresses(Map.of(), Map.of());
 
   /** Looks up a host; may block. */
@@ -57,7 +58,7 @@ record Addresses(
                 .map(address -> new InetSocketAddress(address, server.getPort()))
                 .toList());
       } catch (UnknownHostException e) {
-        failed.put(server.getHostString() + ":" + server.getPort(), "no such host");
+        failed.put(server.getHostString() + ":" + server.getPort(), NO_SUCH_HOST);
         if (!LookUpFailure.isNoSuchName(e.getMessage())) {
           found.put(server, byName.getOrDefault(server, List.of()));
         }

@@ -1,5 +1,6 @@
 package conclave.client;
 
+import conclave.client.ConnectionLostException.Obstacle;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.ConnectResponse;
 import conclave.protocol.ErrorCode;
@@ -48,6 +49,9 @@ import org.slf4j.LoggerFactory;
 final class Connection extends ChannelInboundHandlerAdapter implements FrameSplitter.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
+  /** The letters "HTTP", read as a length. */
+  private static final int HTTP = 0x48545450;
+
   /** The number of queued bytes that are flushed immediately, even if more requests follow. */
   private static final int FLUSH_AT_BYTES = 32 * 1024;
 
@@ -73,6 +77,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   private @Nullable Channel channel;
   private @Nullable ScheduledFuture<?> timer;
   private @Nullable String whyEnded;
+
+  private @Nullable Obstacle obstacle;
 
   /** Whether the TLS handshake was successful. */
   private boolean encrypted;
@@ -358,6 +364,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
       whyEnded = "no connection within " + withinMs + " ms";
     } else if (cause instanceof ConnectException) {
       whyEnded = "connection refused";
+      obstacle = Obstacle.CONNECTION_REFUSED;
     } else {
       whyEnded = messageOf(cause);
     }
@@ -387,6 +394,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   public void tooLong(int length, JuteReader in) {
     if (ended || whyEnded != null) {
       return;
+    }
+    if (!open && length == HTTP) {
+      obstacle = Obstacle.HTTP_PORT;
+      throw new IllegalStateException("the port speaks HTTP");
     }
     if (!open) {
       throw new IllegalStateException(
@@ -748,7 +759,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   }
 
   private String whyUnanswered() {
-    return Tls.isRecord(frames.begun()) ? Tls.TLS_SERVER : Tls.whyClosed(options, encrypted);
+    if (Tls.isRecord(frames.begun())) {
+      return Tls.TLS_SERVER;
+    }
+    obstacle = options.tls() == null || encrypted ? Obstacle.CLOSED : null;
+    return Tls.whyClosed(options, encrypted);
+  }
+
+  /** Why the attempt has failed; null for an uncommon reason. */
+  @Nullable Obstacle obstacle() {
+    return obstacle;
   }
 
   private void cancelTimer() {

@@ -1,13 +1,16 @@
 package conclave.client;
 
+import conclave.client.ConnectionLostException.Obstacle;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -57,6 +60,8 @@ final class ServerSearch {
 
   /** The failures since the last connection, by server. */
   private final Map<String, String> failures = new LinkedHashMap<>();
+
+  private final Set<Obstacle> obstacles = EnumSet.noneOf(Obstacle.class);
 
   private Addresses last = Addresses.NONE;
 
@@ -144,6 +149,9 @@ final class ServerSearch {
       last = found;
       servers.found(found.servers());
       failures.putAll(found.failures());
+      if (found.failures().containsValue(Addresses.NO_SUCH_HOST)) {
+        obstacles.add(Obstacle.NO_SUCH_HOST);
+      }
     }
     beginWithKnown();
   }
@@ -166,11 +174,15 @@ final class ServerSearch {
     connectedSinceNanos = ports.nanoTime();
     rounds = 0;
     failures.clear();
+    obstacles.clear();
     servers.connected();
   }
 
   /** An attempt has failed. */
-  void failed(InetSocketAddress server, String why) {
+  void failed(InetSocketAddress server, String why, @Nullable Obstacle obstacle) {
+    if (obstacle != null) {
+      obstacles.add(obstacle);
+    }
     failures.put(describe(server), why);
     next();
   }
@@ -228,6 +240,12 @@ final class ServerSearch {
         },
         delayMs,
         TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns the failure of something that has found no connection. */
+  ConnectionLostException failure(String what) {
+    return new ConnectionLostException(
+        what + ": " + describeFailures(), false, Set.copyOf(obstacles));
   }
 
   /** The reasons why there is no connection, by server. */

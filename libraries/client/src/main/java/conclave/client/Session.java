@@ -591,7 +591,7 @@ final class Session implements ServerSearch.Owner {
       startLossTimer();
       search.lost(which.server(), why);
     } else {
-      search.failed(which.server(), why);
+      search.failed(which.server(), why, which.obstacle());
     }
   }
 
@@ -712,8 +712,7 @@ final class Session implements ServerSearch.Owner {
     }
     long triedMs = TimeUnit.NANOSECONDS.toMillis(ports.nanoTime() - startedNanos);
     if (!firstConnect.isDone() && triedMs >= options.firstConnectWithinMs()) {
-      firstConnect.completeExceptionally(
-          new ConnectionLostException("no server answered: " + search.describeFailures()));
+      firstConnect.completeExceptionally(search.failure("no server answered"));
       finish(SessionState.CLOSED);
       return false;
     }
@@ -741,13 +740,7 @@ final class Session implements ServerSearch.Owner {
     long now = ports.nanoTime();
     waiting.fail(
         pending -> pending.isOverdue(now),
-        pending ->
-            new ConnectionLostException(
-                pending.request().op()
-                    + " "
-                    + pending.path()
-                    + " was not sent: "
-                    + search.describeFailures()));
+        pending -> search.failure(pending.request().op() + " " + pending.path() + " was not sent"));
     long next = waiting.earliestDeadlineNanos();
     Connection current = connection;
     if (current != null) {

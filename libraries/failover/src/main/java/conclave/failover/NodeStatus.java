@@ -81,6 +81,8 @@ public record NodeStatus(
     all.put("healthDetail", healthDetail);
     all.put("active", active);
     all.put("token", token);
+    // Many readers of JSON round numbers above 2^53.
+    all.put("tokenText", Long.toString(token));
     all.put("doing", doing);
     all.put("problem", problem);
     if (pause != null) {

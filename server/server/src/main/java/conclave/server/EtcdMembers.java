@@ -1,10 +1,10 @@
 package conclave.server;
 
-import conclave.consensus.members.MemberPlan;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
+import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.replica.RoleView;
 import conclave.server.admin.ServerView;
@@ -15,6 +15,8 @@ import conclave.server.loop.SharedTree;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Describes this server and its ensemble for clients of etcd. Thread-safe. */
@@ -141,9 +143,9 @@ final class EtcdMembers {
         : new Advertisement(List.of(url(server.addresses().get(0).host())), "");
   }
 
-  /** Returns the lines of {@code ensm} with this server's id, and all members' ports for etcd. */
-  String lines() {
-    StringBuilder lines = new StringBuilder("Own id: " + ownId() + "\n");
+  /** Returns the members, with their ports for etcd as client ports. */
+  MembershipText withClientUrls() {
+    SortedMap<Long, EnsembleMember> all = new TreeMap<>();
     for (ServerConfig.EnsembleServer server : status.config().ensemble().servers().values()) {
       EtcdUrl url =
           member(server).clientUrls().stream().findFirst().map(EtcdUrl::parse).orElse(null);
@@ -153,9 +155,10 @@ final class EtcdMembers {
               server.toMember().addresses(),
               server.observer(),
               url == null ? null : url.address());
-      lines.append("Member: ").append(MemberPlan.line(line)).append('\n');
+      all.put(server.id(), line);
     }
-    return lines.toString();
+    MembershipText changeable = status.changeableMembers();
+    return new MembershipText(changeable == null ? 0 : changeable.version(), all);
   }
 
   ServerView.EtcdAddress ownAddress() {

@@ -87,7 +87,8 @@ final class EtcdPort implements AutoCloseable {
     words =
         settings.member() == null
             ? null
-            : new EtcdPortWords(new FourLetterWords(config.enabledWords()), status, members::lines);
+            : new EtcdPortWords(
+                new FourLetterWords(config.enabledWords(), members::withClientUrls), status);
     KeyspaceService keyspace =
         new ReplicatedKeyspace(replica, tree, status.health(), members::all, members::status);
 

@@ -4,7 +4,6 @@ import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.Report;
 import conclave.server.admin.ServerView;
-import conclave.server.http.ActivityPages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -20,7 +19,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Answers the four-letter words of {@code conclave status} on etcd's port, for a server that may
@@ -32,7 +30,6 @@ final class EtcdPortWords implements AutoCloseable {
 
   private final FourLetterWords words;
   private final ServerView view;
-  private final Supplier<String> members;
 
   /** The answers read files, and a disk may hang. */
   private final ExecutorService threads =
@@ -44,13 +41,9 @@ final class EtcdPortWords implements AutoCloseable {
           new SynchronousQueue<>(),
           DaemonThreads.named("conclave-etcd-words"));
 
-  /**
-   * @param members returns the lines of {@code ensm} that replace a session with the server
-   */
-  EtcdPortWords(FourLetterWords words, ServerView view, Supplier<String> members) {
+  EtcdPortWords(FourLetterWords words, ServerView view) {
     this.words = words;
     this.view = view;
-    this.members = members;
   }
 
   ChannelHandler newHandler() {
@@ -65,10 +58,7 @@ final class EtcdPortWords implements AutoCloseable {
           .capture()
           .apply(new Report.Retention())
           .forEachRemaining(text::writeBytes);
-      if (word.equals("ensm")) {
-        String more = members.get() + "Commands: " + ActivityPages.ETCD_PATH + "\n";
-        text.writeBytes(more.getBytes(StandardCharsets.UTF_8));
-      }
+
     } finally {
       // From here, the answer bypasses HTTP's encoder.
       context

@@ -2,10 +2,13 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.MemberStatus;
 import conclave.admin.connection.FourLetterWord;
+import conclave.admin.connection.Target;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.harness.ChildProcess;
 import conclave.harness.Jvm;
+import conclave.protocol.HostPort;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -163,7 +166,7 @@ final class GreyMember extends ChildProcess {
   }
 
   MemberStatus status() {
-    return MemberStatus.ask(host, CLIENT_PORT, null, 5_000);
+    return new StateQuery(Target.of(host), 5_000).ask(new HostPort(host, CLIENT_PORT));
   }
 
   int probe(String path) throws IOException {

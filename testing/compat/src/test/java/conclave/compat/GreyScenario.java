@@ -13,6 +13,7 @@ import conclave.harness.Await;
 import conclave.harness.RawClient;
 import conclave.protocol.Request.SetData;
 import conclave.protocol.Request.Sync;
+import conclave.protocol.status.Role;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -90,10 +91,14 @@ final class GreyScenario {
       members.add(new GreyMember(id, home.resolve("member" + id), disk, program));
     }
     for (GreyMember member : members) {
-      Await.until("a member serves", WAIT_MS, () -> member.status().problem() == null);
+      Await.until("a member serves", WAIT_MS, () -> member.status().isServing());
       clients.put(member, new GreyClients(member));
     }
-    leader = members.stream().filter(each -> each.status().isLeader()).findAny().orElseThrow();
+    leader =
+        members.stream()
+            .filter(each -> each.status().role() == Role.LEADER)
+            .findAny()
+            .orElseThrow();
     faulty = fault.name().startsWith("LEADER") ? leader : without(leader).get(0);
     healthy = without(faulty);
     locks =
@@ -119,7 +124,7 @@ final class GreyScenario {
   }
 
   private void run() throws Exception {
-    assertThat(leader.status().isLeader()).as("no election before the fault").isTrue();
+    assertThat(leader.status().role() == Role.LEADER).as("no election before the fault").isTrue();
     takeGapMs(each -> each.sets);
     takeGapMs(each -> each.puts);
     inject();
@@ -223,7 +228,7 @@ final class GreyScenario {
         () -> members.stream().map(each -> each.status().zxid()).distinct().count() == 1);
     stopLeader();
     setWriting(true);
-    repairs.add(0, () -> assertThat(healthy.get(0).status().isLeader()).isTrue());
+    repairs.add(0, () -> assertThat(healthy.get(0).status().role() == Role.LEADER).isTrue());
   }
 
   private void setWriting(boolean isWriting) {

@@ -183,8 +183,7 @@ final class ProgressScenario {
     Await.until(
         "its connection", 60_000, () -> late.localPortTo(leader, GreyMember.QUORUM_PORT) != 0);
     long beganNanos = System.nanoTime();
-    Await.until(
-        "it serves", 300_000, () -> late.status().problem() == null && late.readKey() == 200);
+    Await.until("it serves", 300_000, () -> late.status().isServing() && late.readKey() == 200);
     System.out.printf("%s: caught up after %d ms%n", fault, msSince(beganNanos));
     assertThat(leader.status().epoch()).isEqualTo(epoch);
     assertThat(leader.metric("zk_snap_count")).isEqualTo(snapshots + 1);

@@ -3,6 +3,11 @@ package conclave.admin;
 import conclave.admin.Verdict.Finding;
 import conclave.admin.Verdict.Kind;
 import conclave.admin.Verdict.Level;
+import conclave.admin.member.Failure;
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.status.Figure;
+import conclave.protocol.status.Problem.Code;
+import conclave.protocol.status.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,18 +35,22 @@ final class Diagnosis {
   private static final Duration MIN_CERTIFICATE_LIFE = Duration.ofDays(14);
 
   /** The metrics for a limit and its use, with the limit's name for operators. */
-  private record Limit(Kind kind, String used, String max, String name) {}
+  private record Limit(Kind kind, Figure used, Figure max, String name) {}
 
   private static final List<Limit> LIMITS =
       List.of(
-          new Limit(Kind.MEMORY, "memory_bytes", "max_memory_bytes", "maxMemoryBytes"),
-          new Limit(Kind.MEMORY, "tree_bytes", "max_tree_bytes", "maxTreeBytes"),
-          new Limit(Kind.MEMORY, "unread_bytes", "max_unread_bytes", "maxUnreadBytes"),
-          new Limit(Kind.MEMORY, "etcd_used_bytes", "etcd_quota_bytes", "etcdQuotaBackendBytes"),
+          new Limit(Kind.MEMORY, Figure.MEMORY_BYTES, Figure.MAX_MEMORY_BYTES, "maxMemoryBytes"),
+          new Limit(Kind.MEMORY, Figure.TREE_BYTES, Figure.MAX_TREE_BYTES, "maxTreeBytes"),
+          new Limit(Kind.MEMORY, Figure.UNREAD_BYTES, Figure.MAX_UNREAD_BYTES, "maxUnreadBytes"),
+          new Limit(
+              Kind.MEMORY,
+              Figure.ETCD_USED_BYTES,
+              Figure.ETCD_QUOTA_BYTES,
+              "etcdQuotaBackendBytes"),
           new Limit(
               Kind.FILES,
-              "open_file_descriptor_count",
-              "max_file_descriptor_count",
+              Figure.OPEN_FILE_DESCRIPTOR_COUNT,
+              Figure.MAX_FILE_DESCRIPTOR_COUNT,
               "the limit for open files"));
 
   private final EnsembleReport report;
@@ -58,26 +67,27 @@ final class Diagnosis {
     checkLeaderTimeout();
     checkIds();
     checkOutsiders();
+    checkAlarm();
     for (MemberStatus server : report.servers()) {
       checkService(server);
       checkStalls(server);
       checkData(server);
-      checkDisk(server, "data_dir", "dataDir");
-      checkDisk(server, "log_dir", "dataLogDir");
+      checkDisk(server, Figure.DATA_DIR_FREE_BYTES, Figure.DATA_DIR_TOTAL_BYTES, "dataDir");
+      checkDisk(server, Figure.LOG_DIR_FREE_BYTES, Figure.LOG_DIR_TOTAL_BYTES, "dataLogDir");
       checkPurging(server);
       checkLimits(server);
       checkCertificate(server);
       server
-          .identity()
-          .openPorts()
+          .state()
+          .texts(Code.OPEN_PORT)
           .forEach(port -> add(Level.WARNING, Kind.SECURITY, server, port));
     }
     noteUnchecked(
-        "mntr isn't in 4lw.commands.whitelist, so disks, memory and certificates",
-        server -> server.monitored().isEmpty());
+        "mntr isn't in 4lw.commands.whitelist, and no AdminServer gives its metrics, so disks, memory and certificates",
+        server -> !server.hasMetrics());
     noteUnchecked(
         "only Conclave 0.3.0 and later report disks and certificates, so they",
-        server -> !server.monitored().isEmpty() && server.monitored("data_dir_total_bytes") < 0);
+        server -> server.hasMetrics() && server.figure(Figure.DATA_DIR_TOTAL_BYTES) < 0);
     return new Verdict(report.mayFail(), findings);
   }
 
@@ -86,11 +96,7 @@ final class Diagnosis {
       boolean mayHaveOne =
           report.votersUp() > 0
               || report.servers().stream()
-                  .anyMatch(
-                      each ->
-                          each.withholdsState()
-                              || each.isObserver()
-                              || each.role().equals("follower"));
+                  .anyMatch(each -> each.withholdsState() || each.role().followsLeader());
       add(
           mayHaveOne ? Level.WARNING : Level.CRITICAL,
           Kind.QUORUM,
@@ -106,7 +112,7 @@ final class Diagnosis {
   }
 
   private void checkLeaderTimeout() {
-    if (report.servers().stream().anyMatch(each -> each.identity().awaitsSyncLimit())) {
+    if (report.servers().stream().anyMatch(each -> each.state().has(Code.SLOW_ELECTIONS))) {
       add(
           Level.OK,
           Kind.QUORUM,
@@ -120,7 +126,7 @@ final class Diagnosis {
 
   private void checkIds() {
     if (report.servers().stream()
-            .map(each -> each.identity().ensembleId())
+            .map(each -> each.state().ensembleId())
             .filter(Objects::nonNull)
             .distinct()
             .count()
@@ -131,7 +137,9 @@ final class Diagnosis {
 
   private void checkOutsiders() {
     List<MemberStatus> outsiders =
-        report.servers().stream().filter(each -> each.identity().isOutsideConfiguration()).toList();
+        report.servers().stream()
+            .filter(each -> each.state().has(Code.OUTSIDE_CONFIGURATION))
+            .toList();
     for (MemberStatus server : outsiders) {
       add(
           Level.WARNING,
@@ -140,8 +148,8 @@ final class Diagnosis {
           "runs, but is no member: it was removed, or hasn't been added. Stop it, or add it");
     }
     MemberStatus leader = report.leader();
-    long named = outsiders.stream().filter(each -> each.role().equals("follower")).count();
-    long others = leader == null ? 0 : leader.monitored("synced_non_voting_followers") - named;
+    long named = outsiders.stream().filter(each -> each.role() == Role.FOLLOWER).count();
+    long others = leader == null ? 0 : leader.figure(Figure.SYNCED_NON_VOTING_FOLLOWERS) - named;
     if (others > 0) {
       add(
           Level.WARNING,
@@ -153,13 +161,13 @@ final class Diagnosis {
   }
 
   private void checkService(MemberStatus server) {
-    String problem = server.problem();
+    Failure failure = server.failure();
     Long lag = report.lag(server);
-    if (problem != null) {
-      add(Level.WARNING, Kind.MEMBER, server, problem);
+    if (failure != null) {
+      add(Level.WARNING, Kind.MEMBER, server, failure.text());
     } else if (server.refusesWrites()) {
       add(Level.WARNING, Kind.MEMBER, server, "has no leader, and serves only reads");
-    } else if (server.role().equals("standalone") && report.servers().size() > 1) {
+    } else if (server.role() == Role.STANDALONE && report.servers().size() > 1) {
       add(
           Level.CRITICAL,
           Kind.DIVERGENCE,
@@ -171,21 +179,24 @@ final class Diagnosis {
   }
 
   private void checkStalls(MemberStatus server) {
-    MemberIdentity said = server.identity();
-    if (said.hungDisk() != null) {
-      add(Level.CRITICAL, Kind.DISK, server, "its disk hangs: " + said.hungDisk());
-    }
-    if (server.monitored("audit_queue_full") > 0) {
+    server
+        .state()
+        .texts(Code.DISK_HANGS)
+        .forEach(how -> add(Level.CRITICAL, Kind.DISK, server, "its disk hangs: " + how));
+    if (server.figure(Figure.AUDIT_QUEUE_FULL) > 0) {
       add(Level.CRITICAL, Kind.MEMBER, server, "writes wait, because its audit log is blocked");
     }
   }
 
   private void checkData(MemberStatus server) {
-    if (!server.identity().conflicts().isEmpty()) {
+    if (server.state().has(Code.CONFLICT)) {
       add(Level.CRITICAL, Kind.DIVERGENCE, server, "is in conflict with another server");
     }
-    server.identity().warnings().forEach(each -> add(Level.WARNING, Kind.DIVERGENCE, server, each));
-    if (server.monitored("digest_mismatches_count") > 0) {
+    server
+        .state()
+        .texts(Code.WARNING)
+        .forEach(each -> add(Level.WARNING, Kind.DIVERGENCE, server, each));
+    if (server.figure(Figure.DIGEST_MISMATCHES_COUNT) > 0) {
       add(
           Level.CRITICAL,
           Kind.DIVERGENCE,
@@ -194,9 +205,9 @@ final class Diagnosis {
     }
   }
 
-  private void checkDisk(MemberStatus server, String metric, String setting) {
-    long free = server.monitored(metric + "_free_bytes");
-    long total = server.monitored(metric + "_total_bytes");
+  private void checkDisk(MemberStatus server, Figure freeBytes, Figure totalBytes, String setting) {
+    long free = server.figure(freeBytes);
+    long total = server.figure(totalBytes);
     boolean isFull = free < MIN_FREE_DISK_BYTES;
     if (total > 0 && (isFull || 100.0 * free / total < MIN_FREE_DISK_PERCENT)) {
       add(
@@ -208,10 +219,10 @@ final class Diagnosis {
   }
 
   private void checkPurging(MemberStatus server) {
-    if (server.monitored("purge_interval_hours") != 0) {
+    if (server.figure(Figure.PURGE_INTERVAL_HOURS) != 0) {
       return;
     }
-    Duration left = Duration.ofSeconds(server.monitored("disk_full_in_seconds"));
+    Duration left = Duration.ofSeconds(server.figure(Figure.DISK_FULL_IN_SECONDS));
     String text = "keeps all snapshots and logs (autopurge.purgeInterval=0)";
     if (left.isNegative()) {
       add(Level.OK, Kind.DISK, server, text);
@@ -219,7 +230,7 @@ final class Diagnosis {
     }
     boolean isSoon =
         left.compareTo(MIN_DISK_LIFE) < 0
-            && server.monitored("uptime") >= MIN_OBSERVED_GROWTH.toMillis();
+            && server.figure(Figure.UPTIME) >= MIN_OBSERVED_GROWTH.toMillis();
     String time =
         left.toDays() > 1
             ? left.toDays() + " days"
@@ -233,8 +244,8 @@ final class Diagnosis {
 
   private void checkLimits(MemberStatus server) {
     for (Limit limit : LIMITS) {
-      long max = server.monitored(limit.max());
-      double percent = max > 0 ? 100.0 * server.monitored(limit.used()) / max : 0;
+      long max = server.figure(limit.max());
+      double percent = max > 0 ? 100.0 * server.figure(limit.used()) / max : 0;
       if (percent > MAX_USE_PERCENT) {
         add(
             percent >= 100 ? Level.CRITICAL : Level.WARNING,
@@ -243,7 +254,11 @@ final class Diagnosis {
             "uses %d %% of %s".formatted((long) percent, limit.name()));
       }
     }
-    if (server.equals(report.leader()) && server.monitored("etcd_space_alarm") > 0) {
+  }
+
+  /** The alarm is the ensemble's, so any member's report of it counts. */
+  private void checkAlarm() {
+    if (report.servers().stream().anyMatch(each -> each.figure(Figure.ETCD_SPACE_ALARM) > 0)) {
       add(
           Level.CRITICAL,
           Kind.MEMORY,
@@ -253,7 +268,7 @@ final class Diagnosis {
   }
 
   private void checkCertificate(MemberStatus server) {
-    long seconds = server.monitored("certificate_expiry_timestamp_seconds");
+    long seconds = server.figure(Figure.CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
     if (seconds > 0 && seconds < now.plus(MIN_CERTIFICATE_LIFE).getEpochSecond()) {
       Instant expiry = Instant.ofEpochSecond(seconds);
       boolean isValid = expiry.isAfter(now);
@@ -268,7 +283,7 @@ final class Diagnosis {
   private void noteUnchecked(String what, Predicate<MemberStatus> applies) {
     List<String> servers =
         report.servers().stream()
-            .filter(each -> each.problem() == null)
+            .filter(MemberStatus::isServing)
             .filter(applies)
             .map(MemberStatus::address)
             .toList();

@@ -1,7 +1,8 @@
 package conclave.admin;
 
-import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
@@ -11,6 +12,8 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -35,26 +38,24 @@ public record EnsembleProbe(
     this(commits, serverId, config, false);
   }
 
-  /** Probes a server that serves. Its port for etcd has no sessions, but has named the members. */
-  static EnsembleProbe of(MemberStatus server, ClientOptions options, int timeoutMs) {
-    EnsembleProbe known = server.identity().probe();
-    return known == null ? ask(server.address(), options, timeoutMs) : known;
+  /** Probes the leader of the latest epoch, or else any server that follows one. Blocks. */
+  static EnsembleProbe ofAny(List<MemberStatus> servers, StateQuery query) {
+    return Optional.ofNullable(EnsembleReport.leader(servers))
+        .or(() -> servers.stream().filter(server -> server.role().followsLeader()).findFirst())
+        .map(server -> of(server, query))
+        .orElse(NOTHING);
   }
 
-  /** Returns the members if the first listed server that answers does so on its port for etcd. */
-  public static Optional<MembershipText> membersAtEtcdPort(Target target, int timeoutMs) {
-    return Queries.first(
-            target.listed(),
-            at ->
-                Optional.of(
-                        MemberStatus.ask(at.host(), at.port(), target.options().tls(), timeoutMs))
-                    .filter(status -> status.problem() == null || status.refusesWrites()))
-        .map(status -> status.identity().probe())
-        .map(EnsembleProbe::config);
+  /** Probes a server that serves. Its port for etcd has no sessions, but has named the members. */
+  static EnsembleProbe of(MemberStatus server, StateQuery query) {
+    return server.state().isFromEtcdPort()
+        ? new EnsembleProbe(
+            true, Objects.requireNonNullElse(server.id(), -1L) & 0xff, server.state().members())
+        : ask(server.address(), query.target().options(), query.timeoutMs());
   }
 
   /** Opens a session with exactly this server, reads the configuration and closes the session. */
-  static EnsembleProbe ask(String address, ClientOptions options, int timeoutMs) {
+  private static EnsembleProbe ask(String address, ClientOptions options, int timeoutMs) {
     CompletableFuture<ConclaveClient> connecting =
         Target.of(
                 address,

@@ -1,20 +1,20 @@
 package conclave.admin;
 
-import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.Failure;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.admin.text.Table;
-import conclave.client.ClientOptions;
-import conclave.protocol.HostPort;
-import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
+import conclave.protocol.status.DataPosition;
+import conclave.protocol.status.Figure;
+import conclave.protocol.status.Problem.Code;
+import conclave.protocol.status.Role;
 import conclave.recipes.json.Json;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,116 +35,60 @@ public record EnsembleReport(
     long votersUp,
     EnsembleProbe probe) {
   private static final List<String> COLUMNS =
-      List.of("SERVER", "ROLE", "ZXID", "EPOCH", "CLIENTS", "OUTSTANDING", "LAG", "VERSION");
+      List.of("SERVER", "ROLE", "ZXID", "EPOCH", "CLIENTS", "OUTSTANDING", "LAG", "VERSION", "ID");
 
   /**
-   * Queries the listed servers, opens a short session with one of them, and queries the other
-   * members of its ensemble. Blocks.
+   * Asks the listed servers and the other members of their ensemble once. Blocks.
    *
    * @param timeoutMs for each answer
    */
   public static EnsembleReport ask(Target target, int timeoutMs) {
-    List<HostPort> listed = target.listed();
-    List<MemberStatus> all = askAll(listed, target, timeoutMs);
-    EnsembleProbe probe = probe(all, target.options(), timeoutMs);
-    MembershipText config = probe.config();
-    if (config == null || !mayLackMembers(target, all, config)) {
-      return of(all, listed.size(), probe);
-    }
-    List<HostPort> known = new ArrayList<>(listed);
-    Roster.unlisted(target, config, timeoutMs).values().forEach(it -> known.add(it.address()));
-    // The sessions of the search have taken zxids, which would count as lag of the first answers.
-    EnsembleReport report = of(askAll(known, target, timeoutMs), listed.size(), probe);
-    boolean isShort = Set.copyOf(listed).size() < config.members().size();
-    if (!isShort || report.leader() == null || report.votersUp() == report.voters()) {
-      return report;
-    }
-    // While all voters are up, an address without an answer is only unreachable from here.
-    List<HostPort> others =
-        config.members().values().stream()
-            .map(target::clientPortsOf)
-            .filter(probable -> probable.size() == 1 && !known.containsAll(probable))
-            .flatMap(List::stream)
-            .toList();
-    List<MemberStatus> withAbsent = new ArrayList<>(report.servers());
-    askAll(others, target, timeoutMs).stream()
-        .filter(status -> status.problem() != null)
-        .forEach(withAbsent::add);
-    return of(withAbsent, listed.size(), probe);
+    return new EnsembleSurvey(
+            new StateQuery(target, timeoutMs), EnsembleSurvey.AdminServers.AS_FOUND)
+        .ask();
   }
 
-  /** A list that is long enough may name a removed member in place of its successor. */
-  private static boolean mayLackMembers(
-      Target target, List<MemberStatus> answers, MembershipText config) {
-    List<HostPort> listed = target.listed();
-    return Set.copyOf(listed).size() < config.members().size()
-        || answers.stream().anyMatch(answer -> answer.problem() != null)
-            && config.members().values().stream()
-                .anyMatch(member -> Collections.disjoint(target.clientPortsOf(member), listed));
-  }
-
-  private static List<MemberStatus> askAll(List<HostPort> servers, Target target, int timeoutMs) {
-    return Queries.askAll(
-        servers, at -> MemberStatus.ask(at.host(), at.port(), target.options().tls(), timeoutMs));
-  }
-
-  /** Opens a short session with the leader, or else with a follower. Blocks. */
-  public static EnsembleProbe probe(List<MemberStatus> all, ClientOptions options, int timeoutMs) {
-    MemberStatus member = toProbe(all);
-    return member == null ? EnsembleProbe.NOTHING : EnsembleProbe.of(member, options, timeoutMs);
-  }
-
-  /** Returns a report from four-letter words alone. */
+  /** Returns a report without a session. */
   public static EnsembleReport of(List<MemberStatus> servers) {
-    return of(servers, EnsembleProbe.NOTHING);
+    return of(servers, servers.size(), EnsembleProbe.NOTHING);
   }
 
-  /** Returns the server to probe: the leader of the latest epoch, else any follower, else null. */
-  private static @Nullable MemberStatus toProbe(List<MemberStatus> servers) {
-    MemberStatus leader = leader(servers);
-    return leader != null
-        ? leader
-        : servers.stream()
-            .filter(server -> server.role().equals("follower") || server.isObserver())
-            .findFirst()
-            .orElse(null);
-  }
-
-  private static @Nullable MemberStatus leader(List<MemberStatus> servers) {
+  /** Returns the leader of the latest epoch, or null. */
+  static @Nullable MemberStatus leader(List<MemberStatus> servers) {
     MemberStatus leader = null;
     for (MemberStatus server : servers) {
-      if (server.isLeader() && (leader == null || server.epoch() > leader.epoch())) {
+      if (server.role() == Role.LEADER && (leader == null || server.epoch() > leader.epoch())) {
         leader = server;
       }
     }
     return leader;
   }
 
-  /** Returns a report from four-letter words and a {@link #probe}. */
-  public static EnsembleReport of(List<MemberStatus> servers, EnsembleProbe probe) {
-    return of(servers, servers.size(), probe);
-  }
-
-  private static EnsembleReport of(List<MemberStatus> servers, int listed, EnsembleProbe probe) {
+  static EnsembleReport of(List<MemberStatus> servers, int listed, EnsembleProbe probe) {
     MemberStatus leader = leader(servers);
-    if (leader == null && servers.size() == 1 && servers.get(0).role().equals("standalone")) {
+    if (leader == null && servers.size() == 1 && servers.get(0).role() == Role.STANDALONE) {
       return new EnsembleReport(servers, listed, servers.get(0), 1, 1, probe);
     }
     List<MemberStatus> members =
-        servers.stream().filter(server -> !server.identity().isOutsideConfiguration()).toList();
-    long voters = members.stream().filter(server -> !server.isObserver()).count();
-    long up = members.stream().filter(server -> server.role().equals("follower")).count();
+        servers.stream().filter(server -> !server.state().has(Code.OUTSIDE_CONFIGURATION)).toList();
+    long voters = members.stream().filter(server -> server.role() != Role.OBSERVER).count();
+    long up = members.stream().filter(server -> server.role() == Role.FOLLOWER).count();
     if (leader == null) {
       return new EnsembleReport(servers, listed, null, Math.max(voters, probe.voters()), up, probe);
     }
     // The configuration and the leader include servers that were not listed.
-    long size = probe.voters() > 0 ? probe.voters() : leader.monitored("quorum_size");
-    long synced = leader.monitored("synced_followers");
-    long withoutVote = Math.max(0, leader.monitored("synced_non_voting_followers"));
-    long silent = Math.max(0, leader.monitored("silent_voters"));
+    long size = probe.voters() > 0 ? probe.voters() : leader.figure(Figure.QUORUM_SIZE);
+    long synced = leader.figure(Figure.SYNCED_FOLLOWERS);
+    long withoutVote = Math.max(0, leader.figure(Figure.SYNCED_NON_VOTING_FOLLOWERS));
+    long silent = Math.max(0, leader.figure(Figure.SILENT_VOTERS));
     long all = size > 0 ? size : voters;
     long following = synced >= 0 ? Math.max(0, synced - withoutVote - silent) : up;
     return new EnsembleReport(servers, listed, leader, all, Math.min(all, 1 + following), probe);
+  }
+
+  /** Returns the same report, with all members as if they were listed. */
+  public EnsembleReport withAllListed() {
+    return new EnsembleReport(servers, servers.size(), leader, voters, votersUp, probe);
   }
 
   /** Judges the ensemble at the present time. */
@@ -160,8 +104,8 @@ public record EnsembleReport(
     // A voter whose disk hangs answers heartbeats, and stays synchronised until syncLimit.
     long stalled =
         servers.stream()
-            .filter(server -> server.isLeader() || server.role().equals("follower"))
-            .filter(server -> server.identity().hungDisk() != null)
+            .filter(server -> server.role() == Role.LEADER || server.role() == Role.FOLLOWER)
+            .filter(server -> server.state().has(Code.DISK_HANGS))
             .count();
     return Math.max(0, Math.min(votersUp, voters - stalled) - (voters / 2 + 1));
   }
@@ -192,16 +136,14 @@ public record EnsembleReport(
         + keys();
   }
 
-  /** Returns the number of backups that follow the leader; null if it doesn't report that. */
-  private @Nullable Integer attachedBackups() {
-    return leader == null ? null : leader.identity().attachedBackups();
+  /** Returns the number of backups that follow the leader; -1 if it doesn't report that. */
+  private long attachedBackups() {
+    return leader == null ? -1 : leader.figure(Figure.ATTACHED_BACKUPS);
   }
 
   private String backups() {
-    Integer count = attachedBackups();
-    return count == null
-        ? ""
-        : "Continuous backups: " + (count == 0 ? "none" : count) + " attached.\n";
+    long count = attachedBackups();
+    return count < 0 ? "" : "Continuous backups: " + (count == 0 ? "none" : count) + " attached.\n";
   }
 
   private IdentityReport identities() {
@@ -209,22 +151,26 @@ public record EnsembleReport(
   }
 
   private List<String> row(MemberStatus server) {
-    String problem = server.problem();
-    if (problem != null) {
-      DataPosition position = server.identity().position();
+    Failure failure = server.failure();
+    if (failure != null) {
+      DataPosition position = server.state().position();
       return List.of(
-          server.address(), position == null ? problem : problem + "; " + position.text());
+          server.address(),
+          failure.text()
+              + (position == null ? "" : "; " + position.text())
+              + (server.id() == null ? "" : " (id " + server.id() + ")"));
     }
     Long lag = lag(server);
     return List.of(
         server.address(),
-        server.role(),
+        server.role().word(),
         "0x" + Long.toHexString(server.zxid()),
         Long.toString(server.epoch()),
         Long.toString(server.clients()),
-        Long.toString(server.outstanding()),
+        Long.toString(Math.max(0, server.figure(Figure.OUTSTANDING_REQUESTS))),
         lag == null ? "-" : lag.toString(),
-        server.version());
+        server.version(),
+        server.id() == null ? "-" : server.id().toString());
   }
 
   /** Returns the lag of a server; null for the leader, or without a leader. */
@@ -234,56 +180,53 @@ public record EnsembleReport(
 
   /** Describes the keys of etcd's clients; empty if the leader has no figures about them. */
   private String keys() {
-    if (leader == null || leader.monitored("etcd_keys") < 0) {
+    if (leader == null || leader.figure(Figure.ETCD_KEYS) < 0) {
       return "";
     }
     long percent =
         Math.round(
-            100.0 * leader.monitored("etcd_used_bytes") / leader.monitored("etcd_quota_bytes"));
+            100.0 * leader.figure(Figure.ETCD_USED_BYTES) / leader.figure(Figure.ETCD_QUOTA_BYTES));
     return "Clients of etcd: keys=%d leases=%d watchers=%d revision=%d quota=%d%%%s\n"
         .formatted(
-            leader.monitored("etcd_keys"),
-            leader.monitored("etcd_leases"),
+            leader.figure(Figure.ETCD_KEYS),
+            leader.figure(Figure.ETCD_LEASES),
             watchers(),
-            leader.monitored("etcd_revision"),
+            leader.figure(Figure.ETCD_REVISION),
             percent,
-            leader.monitored("etcd_space_alarm") > 0 ? " (full: writes are refused)" : "");
+            leader.figure(Figure.ETCD_SPACE_ALARM) > 0 ? " (full: writes are refused)" : "");
   }
 
   private long watchers() {
-    return servers.stream().mapToLong(each -> Math.max(0, each.monitored("etcd_watchers"))).sum();
+    return servers.stream().mapToLong(each -> Math.max(0, each.figure(Figure.ETCD_WATCHERS))).sum();
   }
 
   private @Nullable Map<String, @Nullable Object> keysAsJson() {
-    return leader == null || leader.monitored("etcd_keys") < 0
+    return leader == null || leader.figure(Figure.ETCD_KEYS) < 0
         ? null
         : Json.object(
-            "keys", leader.monitored("etcd_keys"),
-            "leases", leader.monitored("etcd_leases"),
+            "keys", leader.figure(Figure.ETCD_KEYS),
+            "leases", leader.figure(Figure.ETCD_LEASES),
             "watchers", watchers(),
-            "revision", leader.monitored("etcd_revision"),
-            "used_bytes", leader.monitored("etcd_used_bytes"),
-            "quota_bytes", leader.monitored("etcd_quota_bytes"),
-            "alarm", leader.monitored("etcd_space_alarm") > 0);
+            "revision", leader.figure(Figure.ETCD_REVISION),
+            "used_bytes", leader.figure(Figure.ETCD_USED_BYTES),
+            "quota_bytes", leader.figure(Figure.ETCD_QUOTA_BYTES),
+            "alarm", leader.figure(Figure.ETCD_SPACE_ALARM) > 0);
   }
 
   /** Describes the leader and its quorum. */
   public String sentence() {
     if (leader == null) {
-      if (servers.stream().anyMatch(each -> each.role().equals("follower") || each.isObserver())) {
+      if (servers.stream().anyMatch(each -> each.role().followsLeader())) {
         return "None of the listed servers is the leader, but one of them follows a leader. List"
             + " all servers.";
       }
       if (servers.stream().noneMatch(MemberStatus::refusesWrites)
           || servers.stream().anyMatch(MemberStatus::withholdsState)) {
-        long silent =
-            servers.stream()
-                .filter(each -> each.problem() != null && !each.refusesWrites())
-                .count();
+        long silent = servers.stream().filter(each -> !each.hasState()).count();
         return "No leader found: %d of %d listed servers did not report their state."
             .formatted(silent, servers.size());
       }
-      long answered = servers.stream().filter(server -> server.problem() == null).count();
+      long answered = servers.stream().filter(MemberStatus::isServing).count();
       return "No leader: "
           + answered
           + " of "
@@ -291,7 +234,7 @@ public record EnsembleReport(
           + " listed servers serve clients. Writes are refused until a quorum of voters is"
           + " connected.";
     }
-    if (leader.role().equals("standalone")) {
+    if (leader.role() == Role.STANDALONE) {
       return "Standalone server.";
     }
     return "Leader " + leader.address() + ", epoch " + leader.epoch() + "; " + quorum();
@@ -324,8 +267,8 @@ public record EnsembleReport(
    * and doesn't serve clients.
    */
   private boolean otherVoterIsDown() {
-    return leader != null && leader.monitored("synced_followers") == 0
-        || servers.stream().filter(server -> !server.isObserver()).count() == 2;
+    return leader != null && leader.figure(Figure.SYNCED_FOLLOWERS) == 0
+        || servers.stream().filter(server -> server.role() != Role.OBSERVER).count() == 2;
   }
 
   /** Returns the report as JSON. */
@@ -356,8 +299,8 @@ public record EnsembleReport(
                 verdict().fields(),
                 "etcd",
                 keysAsJson()));
-    Integer backups = attachedBackups();
-    if (backups != null) {
+    long backups = attachedBackups();
+    if (backups >= 0) {
       fields.put("attached_backups", backups);
     }
     String step = NextStep.of(servers);
@@ -369,39 +312,42 @@ public record EnsembleReport(
 
   private Map<String, @Nullable Object> json(MemberStatus server) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>(state(server));
-    DataPosition position = server.identity().position();
+    DataPosition position = server.state().position();
     if (position != null) {
       fields.put("last_zxid", Zxid.hex(position.lastZxid()));
       fields.put("current_epoch", position.epoch());
       fields.put("incomplete", position.isIncomplete());
     }
-    if (server.identity().ensembleId() != null) {
-      fields.put("ensemble_id", server.identity().ensembleId());
+    if (server.state().ensembleId() != null) {
+      fields.put("ensemble_id", server.state().ensembleId());
     }
-    if (server.identity().supersededBy() != null) {
-      fields.put("superseded_by", server.identity().supersededBy());
+    if (server.state().text(Code.SUPERSEDED) != null) {
+      fields.put("superseded_by", server.state().text(Code.SUPERSEDED));
     }
-    if (server.identity().isOutsideConfiguration()) {
+    if (server.state().has(Code.OUTSIDE_CONFIGURATION)) {
       fields.put("in_configuration", false);
     }
-    if (!server.identity().conflicts().isEmpty()) {
-      fields.put("conflicts", server.identity().conflicts());
+    if (server.state().has(Code.CONFLICT)) {
+      fields.put("conflicts", server.state().texts(Code.CONFLICT));
+    }
+    if (server.id() != null) {
+      fields.put("id", server.id());
     }
     return fields;
   }
 
   private Map<String, @Nullable Object> state(MemberStatus server) {
-    String problem = server.problem();
-    if (problem != null) {
-      return Json.object("server", server.address(), "error", problem);
+    Failure failure = server.failure();
+    if (failure != null) {
+      return Json.object("server", server.address(), "error", failure.text());
     }
     return Json.object(
         "server", server.address(),
-        "role", server.role(),
+        "role", server.role().word(),
         "zxid", "0x" + Long.toHexString(server.zxid()),
         "epoch", server.epoch(),
         "clients", server.clients(),
-        "outstanding", server.outstanding(),
+        "outstanding", Math.max(0, server.figure(Figure.OUTSTANDING_REQUESTS)),
         "lag", lag(server),
         "version", server.version());
   }

@@ -1,5 +1,7 @@
 package conclave.admin;
 
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.status.Problem.Code;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,21 +14,19 @@ record IdentityReport(List<MemberStatus> servers, @Nullable MemberStatus leader)
 
   /** The id of the servers that serve clients, or else the only one; null if that is unknown. */
   @Nullable String ensembleId() {
-    if (leader != null && leader.identity().ensembleId() != null) {
-      return leader.identity().ensembleId();
+    if (leader != null && leader.state().ensembleId() != null) {
+      return leader.state().ensembleId();
     }
     Map<String, List<String>> ids =
         addressesById(
-            leader == null
-                ? servers
-                : servers.stream().filter(server -> server.problem() == null).toList());
+            leader == null ? servers : servers.stream().filter(MemberStatus::isServing).toList());
     return ids.size() == 1 ? ids.keySet().iterator().next() : null;
   }
 
   private static Map<String, List<String>> addressesById(List<MemberStatus> some) {
     Map<String, List<String>> byId = new LinkedHashMap<>();
     for (MemberStatus server : some) {
-      String id = server.identity().ensembleId();
+      String id = server.state().ensembleId();
       if (id != null) {
         byId.computeIfAbsent(id, any -> new ArrayList<>()).add(server.address());
       }
@@ -52,13 +52,16 @@ record IdentityReport(List<MemberStatus> servers, @Nullable MemberStatus leader)
   private String conflicts() {
     List<String> lines = new ArrayList<>();
     for (MemberStatus server : servers) {
-      server.identity().conflicts().forEach(each -> lines.add(server.address() + ": " + each));
+      server
+          .state()
+          .texts(Code.CONFLICT)
+          .forEach(each -> lines.add(server.address() + ": " + each));
     }
     if (lines.isEmpty()) {
       return "";
     }
     servers.stream()
-        .flatMap(server -> server.identity().advice().stream())
+        .flatMap(server -> server.state().texts(Code.CONFLICT_ADVICE).stream())
         .distinct()
         .forEach(lines::add);
     return lines.stream().collect(Collectors.joining("\n", "", "\n\n"));

@@ -1,17 +1,25 @@
 package conclave.admin;
 
+import conclave.admin.member.MemberStatus;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.DeadlineException;
 import conclave.client.RefusedException;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HandOverRequest;
+import conclave.protocol.status.Role;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** Asks the leader to hand over to a voter, and waits for the result. */
-record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
+/**
+ * Asks the leader to hand over to a voter, and waits for the result.
+ *
+ * @param request sends the request, and returns the reason if it is refused
+ */
+record LeaderChange(Supplier<Roster> members, Function<Roster, Optional<String>> request, long id) {
   private static final long PAUSE_MS = 100;
 
   /** A leader checks its successor for up to 2 s, and then hands over within 500 ms. */
@@ -19,14 +27,14 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
 
   /** Returns the reason if the server hasn't become the leader. */
   Optional<String> run(Duration limit) throws InterruptedException {
-    Roster before = ensemble.roster();
+    Roster before = members.get();
     if (!before.voters().contains(id)) {
       return Optional.of("Server %d is no voter; the voters are %s".formatted(id, before.voters()));
     }
     if (leader(before).equals(Optional.of(id))) {
       return Optional.empty();
     }
-    Optional<String> refusal = request();
+    Optional<String> refusal = request.apply(before);
     if (refusal.isPresent() && !before.serving().containsKey(id)) {
       return Optional.of(
           "Server %d is down, or can't be reached from here. %s".formatted(id, refusal.get()));
@@ -53,7 +61,8 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     return refusal;
   }
 
-  private Optional<String> request() {
+  /** Sends the request in a session. */
+  static Optional<String> request(ConclaveClient client, long id) {
     try {
       client
           .blocking()
@@ -65,11 +74,11 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
     } catch (ConnectionLostException possiblyAccepted) {
       return Optional.empty();
     } catch (RefusedException e) {
-      return explain(e);
+      return explain(e, id);
     }
   }
 
-  private Optional<String> explain(RefusedException answer) {
+  private static Optional<String> explain(RefusedException answer, long id) {
     if (answer.error() == HandOverRequest.ACCEPTED) {
       return Optional.empty();
     }
@@ -87,7 +96,7 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
 
   private Optional<Long> currentLeader() {
     try {
-      return leader(ensemble.roster());
+      return leader(members.get());
     } catch (ConnectionLostException | DeadlineException duringTheElection) {
       return Optional.empty();
     }
@@ -104,8 +113,8 @@ record LeaderChange(ConclaveClient client, MemberChanges ensemble, long id) {
   }
 
   private static Optional<Long> leaderOf(long server, MemberStatus status) {
-    return status.isLeader()
+    return status.role() == Role.LEADER
         ? Optional.of(server)
-        : Optional.ofNullable(status.identity().leaderId());
+        : Optional.ofNullable(status.state().leaderId());
   }
 }

@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class MemberChanges {
   private static final long PAUSE_MS = 200;
 
-  private static final int ANSWER_WITHIN_MS = 3_000;
   private static final long NO_SUCH_VERSION = Long.MAX_VALUE;
 
   private final ConclaveClient client;
@@ -74,7 +73,7 @@ public final class MemberChanges {
     if (candidate != null) {
       all.putIfAbsent(candidate.serverId(), candidate);
     }
-    return Roster.ask(config, all.values(), target, ANSWER_WITHIN_MS);
+    return Roster.ask(config, all.values(), target, Roster.ANSWER_WITHIN_MS);
   }
 
   /** Returns the latest configuration; that of a standalone server has no members. */
@@ -108,7 +107,9 @@ public final class MemberChanges {
     if (old == null || MemberPlan.hasSameAddresses(old, server)) {
       return add(server, limit);
     }
-    if (Roster.ask(config(), List.of(old), target, ANSWER_WITHIN_MS).roles().containsKey(id)) {
+    if (Roster.ask(config(), List.of(old), target, Roster.ANSWER_WITHIN_MS)
+        .roles()
+        .containsKey(id)) {
       return Optional.of(
           "Server %d is running. Stop it first, or give the new server another id".formatted(id));
     }
@@ -122,7 +123,8 @@ public final class MemberChanges {
 
   /** Makes a voter the leader. Returns the reason if that wasn't completed. */
   public Optional<String> lead(long id, Duration limit) throws InterruptedException {
-    return new LeaderChange(client, this, id).run(limit);
+    return new LeaderChange(this::roster, before -> LeaderChange.request(client, id), id)
+        .run(limit);
   }
 
   private Optional<String> run(MemberPlan plan, Duration limit) throws InterruptedException {

@@ -1,5 +1,8 @@
 package conclave.admin;
 
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.status.DataPosition;
+import conclave.protocol.status.Problem.Code;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,7 +20,7 @@ final class NextStep {
   static @Nullable String of(List<MemberStatus> servers) {
     Map<String, List<String>> addressesByReason = new LinkedHashMap<>();
     for (MemberStatus server : servers) {
-      String reason = server.identity().waitReason();
+      String reason = server.state().text(Code.WAITS);
       if (reason != null) {
         addressesByReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(server.address());
       }
@@ -40,7 +43,7 @@ final class NextStep {
     }
     List<String> hung =
         servers.stream()
-            .filter(each -> each.identity().hungDisk() != null)
+            .filter(each -> each.state().has(Code.DISK_HANGS))
             .map(MemberStatus::address)
             .toList();
     if (!hung.isEmpty()) {
@@ -48,12 +51,12 @@ final class NextStep {
           .formatted(String.join(", ", hung));
     }
     for (MemberStatus server : servers) {
-      if (server.identity().nextStep() != null) {
-        return server.identity().nextStep();
+      if (server.state().has(Code.NEXT_STEP)) {
+        return server.state().text(Code.NEXT_STEP);
       }
     }
     List<MemberStatus> known =
-        servers.stream().filter(each -> each.identity().position() != null).toList();
+        servers.stream().filter(each -> each.state().position() != null).toList();
     long incomplete = known.stream().filter(each -> position(each).isIncomplete()).count();
     if (incomplete == 0
         && known.stream().allMatch(each -> position(each).epoch() == 0)
@@ -75,17 +78,17 @@ final class NextStep {
     } else {
       first = "Start the unreachable servers. If a majority is lost for good";
     }
-    String file = (known.isEmpty() ? servers : known).get(0).identity().configFile();
+    String file = (known.isEmpty() ? servers : known).get(0).state().configFile();
     return "%s, stop %s and run `conclave recover %s` there.".formatted(first, where, file);
   }
 
   private static boolean needsOtherAdvice(MemberStatus server) {
-    return server.problem() == null && !server.refusesWrites()
+    return server.isServing() && !server.refusesWrites()
         || server.withholdsState()
-        || !server.identity().conflicts().isEmpty();
+        || server.state().has(Code.CONFLICT);
   }
 
   private static DataPosition position(MemberStatus server) {
-    return Objects.requireNonNull(server.identity().position());
+    return Objects.requireNonNull(server.state().position());
   }
 }

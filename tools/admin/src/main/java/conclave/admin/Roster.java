@@ -2,10 +2,12 @@ package conclave.admin;
 
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.client.ClientOptions;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
+import conclave.protocol.status.Role;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -24,6 +26,8 @@ import java.util.stream.Collectors;
  * @param serving by id, each server that serves and has caught up with this configuration
  */
 public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
+  static final int ANSWER_WITHIN_MS = 3_000;
+
   /** A member at the client port where it has answered. */
   public record Found(HostPort address, MemberStatus status) {}
 
@@ -33,8 +37,8 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
     Set<HostPort> addresses = new LinkedHashSet<>(target.listed());
     servers.forEach(server -> addresses.addAll(target.clientPortsOf(server)));
     SortedMap<Long, Found> serving = new TreeMap<>();
-    for (Answer answer :
-        Queries.askAll(addresses, at -> Answer.from(at, target.options(), timeoutMs))) {
+    StateQuery query = new StateQuery(target, timeoutMs);
+    for (Answer answer : Queries.askAll(addresses, at -> Answer.from(at, query))) {
       List<EnsembleMember> matching =
           servers.stream()
               .filter(server -> answer.isFrom(server, config, target.clientPortsOf(server)))
@@ -48,8 +52,7 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
   }
 
   /** Finds the serving members that the target doesn't list, by id. Blocks. */
-  public static SortedMap<Long, Found> unlisted(
-      Target target, MembershipText config, int timeoutMs) {
+  static SortedMap<Long, Found> unlisted(Target target, MembershipText config, int timeoutMs) {
     List<HostPort> listed = target.listed();
     SortedMap<Long, Found> found =
         new TreeMap<>(ask(config, config.members().values(), target, timeoutMs).serving());
@@ -60,30 +63,27 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
   /** Returns the roles of the serving members, by id. */
   public Map<Long, String> roles() {
     Map<Long, String> roles = new TreeMap<>();
-    serving.forEach((id, member) -> roles.put(id, member.status().role()));
+    serving.forEach((id, member) -> roles.put(id, member.status().role().word()));
     return roles;
   }
 
   private record Answer(HostPort address, MemberStatus status, EnsembleProbe session) {
-    static Answer from(HostPort at, ClientOptions options, int timeoutMs) {
-      MemberStatus status = MemberStatus.ask(at.host(), at.port(), options.tls(), timeoutMs);
+    static Answer from(HostPort at, StateQuery query) {
+      MemberStatus status = query.ask(at);
       return new Answer(
-          at,
-          status,
-          status.problem() == null
-              ? EnsembleProbe.of(status, options, timeoutMs)
-              : EnsembleProbe.NOTHING);
+          at, status, status.isServing() ? EnsembleProbe.of(status, query) : EnsembleProbe.NOTHING);
     }
 
     boolean isFrom(EnsembleMember server, MembershipText config, List<HostPort> itsAddresses) {
       MembershipText its = session.config();
       if (its == null) {
         // With leaderServes=no, a leader opens no sessions.
-        return status.isLeader() && !session.commits() && itsAddresses.contains(address);
+        return status.role() == Role.LEADER && !session.commits() && itsAddresses.contains(address);
       }
-      // Without a version, each server has the lines of its own file.
+      // Without a version, each server has the lines of its own file. The URLs for etcd change
+      // without one.
       return session.serverId() == (server.serverId() & 0xff)
-          && (config.version() == 0
+          && (config.version() == 0 || status.state().isFromEtcdPort()
               ? its.members().keySet().equals(config.members().keySet())
               : its.equals(config));
     }

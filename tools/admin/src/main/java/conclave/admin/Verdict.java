@@ -77,7 +77,7 @@ public record Verdict(@Nullable Long mayFail, List<Finding> findings) {
         + findings.stream().map(Finding::line).collect(Collectors.joining());
   }
 
-  Map<String, @Nullable Object> fields() {
+  public Map<String, @Nullable Object> fields() {
     return Json.object(
         "level",
         name(level()),

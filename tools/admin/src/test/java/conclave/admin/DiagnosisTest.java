@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.Verdict.Kind;
 import conclave.admin.Verdict.Level;
+import conclave.admin.member.MemberStatus;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -34,7 +35,11 @@ class DiagnosisTest {
     for (String metric : metrics) {
       all.put(metric.split("=")[0], metric.split("=")[1]);
     }
-    return new MemberStatus(role + ":1", null, role, zxid, 0, 0, "", all, MemberIdentity.UNKNOWN);
+    return Statuses.telling(reporting(role, zxid, ""), all);
+  }
+
+  private static MemberStatus reporting(String role, long zxid, String ensm) {
+    return Statuses.parse(role + ":1", "Mode: %s\nZxid: 0x%x".formatted(role, zxid), ensm);
   }
 
   private static Verdict of(MemberStatus... servers) {
@@ -68,7 +73,7 @@ class DiagnosisTest {
   @ParameterizedTest
   @CsvSource({"Disk hangs: long, CRITICAL, DISK", "Cut off: alone, WARNING, MEMBER"})
   void aStalledVoterIsAFindingWithoutMntrAndCountsAsFailed(String ensm, Level level, Kind kind) {
-    MemberStatus stalled = server("follower", 1).with(Map.of(), MemberIdentity.parse(ensm));
+    MemberStatus stalled = reporting("follower", 1, ensm);
     Verdict verdict = of(server("leader", 1), server("follower", 1), stalled);
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.findings()).extracting(Verdict.Finding::kind).contains(kind);
@@ -86,8 +91,10 @@ class DiagnosisTest {
 
   @Test
   void leaderThatIsCutOffIsNoLeader() {
-    MemberStatus former = server("leader", 1, "quorum_size=3", "synced_followers=2");
-    former = former.with(former.monitored(), MemberIdentity.parse("Cut off: alone"));
+    MemberStatus former =
+        Statuses.telling(
+            reporting("leader", 1, "Cut off: alone"),
+            Map.of("quorum_size", "3", "synced_followers", "2"));
     assertThat(of(former).level()).isEqualTo(Level.CRITICAL);
     assertThat(EnsembleReport.of(List.of(former, server("leader", 1L << 32))).json())
         .containsOnlyOnce("\"role\":\"leader\"")
@@ -96,18 +103,15 @@ class DiagnosisTest {
 
   @Test
   void hungDiskNeedsARepairAndNoRecovery() {
-    MemberStatus hung =
-        MemberStatus.parse("a:1", "not currently serving")
-            .with(Map.of(), MemberIdentity.parse("Disk hangs: long"));
-    assertThat(NextStep.of(List.of(hung, MemberStatus.unknown("b:1", "unreachable"))))
+    MemberStatus hung = Statuses.parse("a:1", "not currently serving", "Disk hangs: long");
+    assertThat(NextStep.of(List.of(hung, Statuses.down("b:1"))))
         .startsWith("Repair the disk of a:1")
         .doesNotContain("recover");
   }
 
   @Test
   void syncLimitForASilentLeaderIsNoted() {
-    MemberStatus upgraded =
-        server("follower", 1).with(Map.of(), MemberIdentity.parse("Leader timeout: syncLimit"));
+    MemberStatus upgraded = reporting("follower", 1, "Leader timeout: syncLimit");
     Verdict verdict = of(server("leader", 1), server("follower", 1), upgraded);
     assertThat(verdict.level()).isEqualTo(Level.OK);
     assertThat(verdict.text()).contains("syncLimit", "two holders");
@@ -118,7 +122,7 @@ class DiagnosisTest {
     assertThat(
             of(
                     server("leader", 20_001),
-                    MemberStatus.unknown("c:1", "unreachable"),
+                    Statuses.down("c:1"),
                     server("follower", 1, "tree_bytes=105"))
                 .text())
         .isEqualTo(
@@ -126,21 +130,21 @@ class DiagnosisTest {
         Verdict: critical; no voter may fail.
           critical  follower:1: uses 105 % of maxTreeBytes
           warning   only 2 of 3 voters are known to be up
-          warning   c:1: unreachable
+          warning   c:1: unreachable: connection refused
           warning   follower:1: 20000 transactions behind the leader
         """);
   }
 
   @Test
   void aServerThatWithholdsItsStateIsNoOutage() {
-    assertThat(of(MemberStatus.parse("a:1", "")).level()).isEqualTo(Level.WARNING);
-    assertThat(of(MemberStatus.parse("a:1", "not currently serving")).level())
+    assertThat(of(Statuses.parse("a:1", "")).level()).isEqualTo(Level.WARNING);
+    assertThat(of(Statuses.parse("a:1", "not currently serving")).level())
         .isEqualTo(Level.CRITICAL);
   }
 
   @Test
   void missingMetricsAreNamed() {
-    assertThat(of(MemberStatus.parse("a:1", "Mode: standalone")).text())
+    assertThat(of(Statuses.parse("a:1", "Mode: standalone")).text())
         .startsWith("Verdict: ok")
         .contains("aren't checked at a:1");
   }
@@ -176,19 +180,13 @@ class DiagnosisTest {
   @CsvSource({"0, only as many new servers", "1, conclave recover"})
   void growingStandaloneServerNeedsNoRecovery(int epoch, String advice) {
     MemberStatus first =
-        server("read-only", 5)
-            .with(
-                Map.of(),
-                MemberIdentity.parse("Server id: 1\nLast zxid: 0x5\nCurrent epoch: " + epoch));
-    assertThat(NextStep.of(List.of(first, MemberStatus.unknown("b:1", "unreachable"))))
-        .contains(advice);
+        reporting("read-only", 5, "Server id: 1\nLast zxid: 0x5\nCurrent epoch: " + epoch);
+    assertThat(NextStep.of(List.of(first, Statuses.down("b:1")))).contains(advice);
   }
 
   @Test
   void theAdviceOfASupervisorReplacesTheUsualOne() {
-    MemberStatus pod =
-        server("read-only", 5).with(Map.of(), MemberIdentity.parse("Next step: Start the pods."));
-    assertThat(NextStep.of(List.of(MemberStatus.unknown("b:1", "unreachable"), pod)))
-        .isEqualTo("Start the pods.");
+    MemberStatus pod = reporting("read-only", 5, "Next step: Start the pods.");
+    assertThat(NextStep.of(List.of(Statuses.down("b:1"), pod))).isEqualTo("Start the pods.");
   }
 }

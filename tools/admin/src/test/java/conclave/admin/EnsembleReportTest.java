@@ -1,14 +1,16 @@
 package conclave.admin;
 
+import static conclave.admin.Statuses.telling;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.member.MemberStatus;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EnsembleReportTest {
   private static MemberStatus server(String address, String mode, String zxid) {
-    return MemberStatus.parse(
+    return Statuses.parse(
         address,
         "Zookeeper version: 3.9.5-0123456789012345678901234567890123456789, built on 2026-01-01 00:00 UTC\n"
             + "Latency min/avg/max: 0/0.0/0\nReceived: 2\nSent: 1\nConnections: 4\nOutstanding: 2\nZxid: "
@@ -16,19 +18,6 @@ class EnsembleReportTest {
             + "\nMode: "
             + mode
             + "\nNode count: 5\n");
-  }
-
-  private static MemberStatus telling(MemberStatus leader, Map<String, String> monitored) {
-    return new MemberStatus(
-        leader.address(),
-        null,
-        leader.role(),
-        leader.zxid(),
-        leader.clients(),
-        leader.outstanding(),
-        leader.version(),
-        monitored,
-        leader.identity());
   }
 
   @Test
@@ -43,10 +32,10 @@ class EnsembleReportTest {
     assertThat(report.hasQuorum()).isTrue();
     assertThat(report.table())
         .isEqualTo(
-            "SERVER  ROLE      ZXID         EPOCH  CLIENTS  OUTSTANDING  LAG  VERSION\n"
-                + "a:1     follower  0x20000000a  2      3        2            5    3.9.5\n"
-                + "b:2     leader    0x20000000f  2      3        2            -    3.9.5\n"
-                + "c:3     observer  0x100000007  1      3        2            15   3.9.5\n"
+            "SERVER  ROLE      ZXID         EPOCH  CLIENTS  OUTSTANDING  LAG  VERSION  ID\n"
+                + "a:1     follower  0x20000000a  2      3        2            5    3.9.5    -\n"
+                + "b:2     leader    0x20000000f  2      3        2            -    3.9.5    -\n"
+                + "c:3     observer  0x100000007  1      3        2            15   3.9.5    -\n"
                 + "\nLeader b:2, epoch 2; 2 of 2 voters are up.\n");
     assertThat(report.json())
         .startsWith(
@@ -96,7 +85,7 @@ class EnsembleReportTest {
             List.of(
                 server("a:1", "follower", "0x100000000"),
                 server("b:2", "leader", "0x100000000"),
-                MemberStatus.unknown("c:3", "unreachable: connection refused")));
+                Statuses.down("c:3")));
 
     assertThat(report.hasQuorum()).isTrue();
     assertThat(report.table())
@@ -126,7 +115,7 @@ class EnsembleReportTest {
     EnsembleReport report =
         EnsembleReport.of(
             List.of(
-                MemberStatus.parse(
+                Statuses.parse(
                     "a:1", "This ZooKeeper instance is not currently serving requests\n"),
                 server("b:2", "read-only", "0x100000000")));
 
@@ -138,9 +127,9 @@ class EnsembleReportTest {
 
   @Test
   void writesAreCalledRefusedOnlyIfTheServersSaySo() {
-    MemberStatus looking = MemberStatus.parse("a:1", "is not currently serving requests\n");
-    MemberStatus down = MemberStatus.unknown("b:2", "unreachable: connection refused");
-    MemberStatus closed = MemberStatus.parse("c:3", "");
+    MemberStatus looking = Statuses.parse("a:1", "is not currently serving requests\n");
+    MemberStatus down = Statuses.down("b:2");
+    MemberStatus closed = Statuses.parse("c:3", "");
 
     assertThat(EnsembleReport.of(List.of(looking, down, down)).table())
         .contains("Writes are refused");
@@ -183,11 +172,12 @@ class EnsembleReportTest {
   @Test
   void unusableResponsesAreExplained() {
     assertThat(
-            MemberStatus.parse("a:1", "srvr is not executed because it is not in the whitelist.\n")
-                .problem())
+            Statuses.parse("a:1", "srvr is not executed because it is not in the whitelist.\n")
+                .failure()
+                .text())
         .contains("4lw.commands.whitelist");
-    assertThat(MemberStatus.parse("a:1", "").problem()).contains("TLS");
-    assertThat(MemberStatus.parse("a:1", "HTTP/1.1 400 Bad Request").problem())
+    assertThat(Statuses.parse("a:1", "").failure().text()).contains("TLS");
+    assertThat(Statuses.parse("a:1", "HTTP/1.1 400 Bad Request").failure().text())
         .contains("not respond like a ZooKeeper server");
   }
 }

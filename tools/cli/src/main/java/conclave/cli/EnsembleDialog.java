@@ -1,7 +1,7 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
@@ -9,6 +9,7 @@ import conclave.launch.LaunchException;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.MemberProcess;
 import conclave.launch.ensemble.RunningEnsemble;
+import conclave.protocol.status.Role;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -74,7 +75,7 @@ final class EnsembleDialog {
       }
       ensemble.requireAllAlive();
       EnsembleReport report = ensemble.ask();
-      long serving = report.servers().stream().filter(server -> server.problem() == null).count();
+      long serving = report.servers().stream().filter(MemberStatus::isServing).count();
       if (serving == processes.size() && report.leader() != null) {
         return true;
       }
@@ -109,7 +110,7 @@ final class EnsembleDialog {
       rows.add(
           new String[] {
             Integer.toString(process.member().id()),
-            report.servers().get(i).role(),
+            report.servers().get(i).isServing() ? report.servers().get(i).role().word() : "",
             process.member().address(),
             EnsembleLayout.shown(process.member().data()),
             Long.toString(process.pid())
@@ -217,10 +218,10 @@ final class EnsembleDialog {
       if (status.equals(leader)) {
         continue;
       }
-      if (status.problem() != null) {
+      if (!status.isServing()) {
         (processes.get(i).isAlive() ? idle : down).add(id);
       } else {
-        (status.isObserver() ? observing : following).add(id);
+        (status.role() == Role.OBSERVER ? observing : following).add(id);
       }
     }
     StringBuilder text =

@@ -3,6 +3,8 @@ package conclave.cli;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.HealthProbe;
+import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
@@ -12,12 +14,10 @@ import conclave.cli.common.VisibleText;
 import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
 import conclave.server.config.Environment;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "A server is ready if it serves clients, has caught up with the leader and hasn't diverged."
           + " The command asks the AdminServer, and prints the reasons for a failure."
-          + " With --server, it finds the AdminServer of each listed client port, and checks all."
+          + " With --server or --profile, it finds the AdminServer of each listed client port, and checks all."
+          + " A member that is started as etcd is asked at its client URL."
     },
     footer = {
       "@|bold Exit status:|@",
@@ -47,12 +48,16 @@ import picocli.CommandLine.Parameters;
     })
 final class HealthCommand implements Callable<Integer> {
   private static final int DEFAULT_PORT = 8080;
+  private static final String USUAL_ETCD_URL = "http://127.0.0.1:2379";
+
+  /** etcd itself doesn't answer a four-letter word. */
+  private static final int ETCD_WAIT_MS = 1_000;
 
   @Parameters(
       arity = "0..1",
       paramLabel = "HOST[:PORT]",
       description =
-          "The AdminServer; with https:// in front for TLS. Default: 127.0.0.1:8080, or what the server's CONCLAVE_ADMIN_* variables and JVMFLAGS set.")
+          "The AdminServer; with https:// in front for TLS. Default: 127.0.0.1:8080, or what the server's CONCLAVE_ADMIN_* variables and JVMFLAGS set; if that port is closed, a member that is started as etcd.")
   @Nullable String address;
 
   @Option(
@@ -90,9 +95,10 @@ final class HealthCommand implements Callable<Integer> {
   @Override
   public Integer call() throws CommandFailure {
     int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
-    if (connection.typedServers() == null) {
-      HttpEndpoint server = endpoint(address == null ? localAddress() : address);
-      return print(server.url().getAuthority(), "", reasons(server, timeoutMs));
+    HealthProbe probe = new HealthProbe(state(), timeoutMs);
+    if (connection.typedServers() == null
+        && (address != null || !connection.typedProfileNamesServers())) {
+      return askOne(probe);
     }
     Target target = connection.target(address);
     List<HostPort> servers = TargetOptions.listed(target);
@@ -100,7 +106,7 @@ final class HealthCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE, "List the servers; health doesn't look up srv: names.");
     }
-    List<List<?>> all = Queries.askAll(servers, server -> reasons(target, server, timeoutMs));
+    List<List<String>> all = Queries.askAll(servers, server -> probe.ask(target, server).reasons());
     int code = ExitCode.DONE;
     for (int i = 0; i < servers.size(); i++) {
       String name = servers.get(i).toString();
@@ -109,11 +115,43 @@ final class HealthCommand implements Callable<Integer> {
     return code;
   }
 
+  private int askOne(HealthProbe probe) throws CommandFailure {
+    HttpEndpoint server = endpoint(address == null ? localAddress() : address);
+    HealthProbe.Result result = probe.ask(server);
+    if (address == null && result.isPortClosed() && server.url().getPort() == DEFAULT_PORT) {
+      HttpEndpoint etcd = localEtcdPort();
+      if (etcd != null) {
+        return print(etcd.url().getAuthority(), "", probe.ask(etcd).reasons());
+      }
+    }
+    return print(server.url().getAuthority(), "", result.reasons());
+  }
+
+  /** Returns the client URL of a member on this machine that is started as etcd, or null. */
+  private @Nullable HttpEndpoint localEtcdPort() throws CommandFailure {
+    String urls =
+        Environment.ofThisProcess()
+            .variables()
+            .getOrDefault("ETCD_LISTEN_CLIENT_URLS", USUAL_ETCD_URL);
+    URI bound = HttpEndpoint.parse(urls.replaceFirst(",.*", "").strip());
+    if (bound == null || bound.getPort() < 0) {
+      return null;
+    }
+    String url =
+        HttpEndpoint.atHost(bound, Consoles.host(bound.getHost(), Consoles.LOOPBACK))
+            .resolve("/")
+            .toString();
+    Target target = url.startsWith("https") ? connection.target().at(url) : Target.of(url);
+    return new StateQuery(target, ETCD_WAIT_MS).membersAtEtcdPort().isPresent()
+        ? target.endpoint(URI.create(url))
+        : null;
+  }
+
   private String state() {
     return live ? "live" : "ready";
   }
 
-  private int print(String server, String prefix, List<?> reasons) {
+  private int print(String server, String prefix, List<String> reasons) {
     if (json) {
       System.out.println(
           Json.line(Json.object("server", server, state(), reasons.isEmpty(), "reasons", reasons)));
@@ -155,35 +193,5 @@ final class HealthCommand implements Callable<Integer> {
     boolean usesOptions =
         root.getScheme().equals("https") && System.getProperty("javax.net.ssl.trustStore") == null;
     return usesOptions ? connection.target().endpoint(root) : new HttpEndpoint(root, null);
-  }
-
-  private List<?> reasons(Target target, HostPort server, int timeoutMs) {
-    try {
-      Optional<HttpEndpoint> commands = target.adminServer(server, timeoutMs);
-      return commands.isEmpty()
-          ? List.of("it names no AdminServer that can be reached from here; give that address")
-          : reasons(target.endpoint(commands.get().url().resolve("/")), timeoutMs);
-    } catch (IOException e) {
-      return List.of("no answer from its client port (" + e.getMessage() + ")");
-    }
-  }
-
-  /** Returns why the probe fails; nothing if it succeeds. */
-  private List<?> reasons(HttpEndpoint server, int timeoutMs) {
-    URI page = server.url().resolve("/" + state());
-    try (HttpEndpoint.Response answer = server.get("/" + state(), timeoutMs)) {
-      // The body counts, too, because many other programs use port 8080.
-      if (answer.json().get("reasons") instanceof List<?> reasons
-          && reasons.isEmpty() == (answer.status() == 200)) {
-        return reasons;
-      }
-      return List.of(
-          page
-              + " (HTTP "
-              + answer.status()
-              + ") isn't the AdminServer of Conclave 0.3.0 or later");
-    } catch (IOException e) {
-      return List.of("no valid answer from " + page + " (" + e + ")");
-    }
   }
 }

@@ -5,11 +5,13 @@ import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.Console;
 import conclave.console.ConsoleOptions;
+import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
 import conclave.console.web.JsonEndpoint;
 import conclave.console.web.SharedHeap;
 import conclave.http.HttpLimits;
+import conclave.protocol.HostPort;
 import conclave.replica.admission.Budget;
 import conclave.server.ConclaveServer;
 import conclave.server.auth.Authorities;
@@ -78,6 +80,9 @@ final class ServerConsole {
         (config.ensemble().leaderServes() ? List.of(self()) : members())
             .stream().map(Member::name).collect(Collectors.joining(","));
     Target etcd = etcd();
+    Backend backend = Consoles.backend(servers, client, config);
+    // Members that are started as etcd reach each other only at their ports for etcd.
+    boolean isEtcd = config.ports().etcd().member() != null;
     var archive =
         new BoundedArchive(config.directories().dataDir(), config.directories().dataLogDir());
     Budget memory = server.consoleMemory();
@@ -89,8 +94,9 @@ final class ServerConsole {
             port ->
                 new ConsoleOptions(
                     port,
-                    Consoles.backend(servers, client, config),
-                    this::members,
+                    backend,
+                    isEtcd && etcd != null ? etcd : backend.own(),
+                    isEtcd ? () -> List.of(selfAtEtcdPort()) : this::members,
                     etcd,
                     archive,
                     heap,
@@ -130,6 +136,11 @@ final class ServerConsole {
         address, admin(Consoles.host(config.adminServer().address(), Consoles.LOOPBACK)));
   }
 
+  private Member selfAtEtcdPort() {
+    return new Member(
+        new HostPort(localHost(config.ports().etcd().port()), server.etcdClientPort()), null, true);
+  }
+
   private List<Member> members() {
     ServerConfig.Ensemble ensemble = server.config().ensemble();
     return ensemble.isDistributed()
@@ -149,11 +160,11 @@ final class ServerConsole {
                 .filter(each -> each.addresses().get(0).host().equals(host))
                 .count()
             > 1;
-    return new Member(
+    HostPort address =
         client == null || clientTls != null
-            ? InetSocketAddress.createUnresolved(host, self().address().port())
-            : InetSocketAddress.createUnresolved(Consoles.host(client.host(), host), client.port()),
-        sharesHost ? null : admin(host));
+            ? new HostPort(host, self().address().port())
+            : new HostPort(Consoles.host(client.host(), host), client.port());
+    return new Member(address, sharesHost ? null : admin(host), sharesHost);
   }
 
   private @Nullable JsonEndpoint admin(String host) {

@@ -1,7 +1,9 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
+import conclave.admin.EnsembleSurvey;
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.admin.security.SecurityReport;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Parameters;
       "  EPOCH        epoch of that transaction",
       "  CLIENTS      client connections",
       "  OUTSTANDING  requests being processed",
-      "  LAG          transactions behind the leader"
+      "  LAG          transactions behind the leader",
+      "  ID           the N of its server.N line"
     },
     footer = {
       "@|bold Exit status:|@",
@@ -56,7 +59,8 @@ final class StatusCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "HOST:PORT[,...]",
-      description = "The servers, as for --server. The command finds the other members from them.")
+      description =
+          "The servers, as for --server, or etcd's client URLs. The command finds the other members from them.")
   List<String> hosts = new ArrayList<>();
 
   @Option(
@@ -92,9 +96,11 @@ final class StatusCommand implements Callable<Integer> {
     Repetition repetition = new Repetition(Timeouts.ms("--watch", interval), json);
     Target target = connection.target(String.join(",", hosts));
     TargetOptions.listed(target);
+    EnsembleSurvey survey =
+        new EnsembleSurvey(new StateQuery(target, timeoutMs), EnsembleSurvey.AdminServers.AS_FOUND);
     PrintStream out = StandardOutput.open(false);
     while (true) {
-      Answer answer = security ? askSecurity(target, timeoutMs) : askStatus(target, timeoutMs);
+      Answer answer = security ? askSecurity(target, timeoutMs) : status(survey.ask(), timeoutMs);
       repetition.clearScreen();
       out.println(json ? answer.json() : VisibleText.of(answer.text()).stripTrailing());
       out.flush();
@@ -106,8 +112,7 @@ final class StatusCommand implements Callable<Integer> {
 
   private record Answer(String text, String json, int exitCode) {}
 
-  private static Answer askStatus(Target target, int timeoutMs) {
-    EnsembleReport report = EnsembleReport.ask(target, timeoutMs);
+  private static Answer status(EnsembleReport report, int timeoutMs) {
     String waiting =
         WaitingPods.among(report.servers(), Environment.ofThisProcess(), timeoutMs).stream()
             .map(line -> line + "\n")

@@ -2,10 +2,12 @@ package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.MemberStatus;
+import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.harness.Await;
 import conclave.harness.Directories;
 import conclave.protocol.Acl;
+import conclave.protocol.HostPort;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
@@ -157,7 +159,9 @@ class MixedUpMembersTest extends ThreeMembers {
   }
 
   private long zxidOf(long member) {
-    return MemberStatus.ask("127.0.0.1", ensemble.server(member).clientPort(), null, 20_000).zxid();
+    return new StateQuery(Target.of(ensemble.connectString()), 20_000)
+        .ask(new HostPort("127.0.0.1", ensemble.server(member).clientPort()))
+        .zxid();
   }
 
   /** Stops all members after the same transaction. */

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.admin.EnsembleProbe;
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
-import conclave.client.ClientOptions;
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,8 +24,7 @@ class RequiredLoginProbeTest {
           "enforce.auth.enabled=true",
           "enforce.auth.schemes=digest");
       members.serve(1);
-      MemberStatus leader = MemberStatus.ask("127.0.0.1", members.ports(1).client(), null, 20_000);
-      assertThat(EnsembleReport.probe(List.of(leader), ClientOptions.defaults(), 20_000))
+      assertThat(EnsembleReport.ask(Target.of(members.address(1)), 20_000).probe())
           .isEqualTo(new EnsembleProbe(true, 1, null, true));
       // A page needs an extension, for which the client asks first.
       try (ConclaveClient client = ConclaveClient.connect(members.address(1)).join()) {

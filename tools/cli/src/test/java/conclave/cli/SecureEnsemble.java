@@ -158,6 +158,10 @@ final class SecureEnsemble implements AutoCloseable {
 
   /** Writes the configuration of a failover group with the nodes one and two. */
   Path failoverFile(String name, String ensemble) throws IOException {
+    return failoverFile(home, name, ensemble);
+  }
+
+  static Path failoverFile(Path home, String name, String ensemble) throws IOException {
     return Files.writeString(
         home.resolve(name + ".yaml"),
         """

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a {@link Console}.
  *
+ * @param monitoring has the TLS settings and credentials for the members
  * @param members returns the servers to monitor, which may change
  * @param etcd leads to the members' ports for etcd, with their TLS settings; null without keys
  * @param archive the source of the history; null without one
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public record ConsoleOptions(
     Port port,
     Backend backend,
+    Target monitoring,
     Supplier<List<Member>> members,
     @Nullable Target etcd,
     @Nullable Archive archive,
@@ -36,7 +38,15 @@ public record ConsoleOptions(
       Supplier<List<Member>> members,
       @Nullable Target etcd,
       @Nullable Archive archive) {
-    this(port, backend, members, etcd, archive, SharedHeap.UNLIMITED, SocketShare.unlimited());
+    this(
+        port,
+        backend,
+        backend.own(),
+        members,
+        etcd,
+        archive,
+        SharedHeap.UNLIMITED,
+        SocketShare.unlimited());
   }
 
   /**

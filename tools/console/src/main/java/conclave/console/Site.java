@@ -58,11 +58,11 @@ final class Site implements AutoCloseable {
         new OriginGuard(
             port.scheme(), port.address().getHostString(), port.origins(), port.corsOrigins());
     router = new Router(workers, memory, options.heap(), port.isReadOnly());
-    Members members = new Members(options.members(), options.backend().own(), workers.probes());
+    Members members = new Members(options.members(), options.monitoring(), workers.probes());
     visitors =
         new Visitors(
             options.backend(),
-            members::servers,
+            () -> members.servers(options.backend().own()),
             new ServerProtections(members)::get,
             new ServerConnections(members),
             options.sockets());

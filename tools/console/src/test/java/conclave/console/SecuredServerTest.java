@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.access.Backend;
@@ -148,7 +149,8 @@ class SecuredServerTest {
   }
 
   private static int status(Target target, HostPort port) throws Exception {
-    try (var answer = target.adminServer(port, 60_000).orElseThrow().get("/tenants", 60_000)) {
+    StateQuery query = new StateQuery(target, 60_000);
+    try (var answer = query.adminServer(query.ask(port)).get("/tenants", 60_000)) {
       return answer.status();
     }
   }

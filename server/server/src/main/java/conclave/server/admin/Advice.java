@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.protocol.status.MemberState;
 import conclave.server.config.ServerConfig;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param supervised replaces all sentences with such commands; null without a supervisor
  */
 public record Advice(String configFile, @Nullable String supervised) {
-  public static final Advice PLAIN = new Advice("zoo.cfg", null);
+  public static final Advice PLAIN = new Advice(MemberState.USUAL_CONFIG_FILE, null);
 
   private static final Pattern SENTENCE_END = Pattern.compile("(?<=\\.) (?=[A-Z])");
   private static final Pattern COMMAND =

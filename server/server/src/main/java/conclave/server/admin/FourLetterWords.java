@@ -1,27 +1,21 @@
 package conclave.server.admin;
 
 import conclave.protocol.KeeperFlag;
-import conclave.protocol.Zxid;
-import conclave.replica.LogPosition;
-import conclave.replica.identity.Conflict;
-import conclave.replica.members.Wait;
+import conclave.protocol.MembershipText;
+import conclave.protocol.status.MemberStateText;
 import conclave.server.config.FourLetterWordNames;
-import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
-import conclave.state.Lineage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,13 +45,22 @@ public final class FourLetterWords {
   private static final long DEFAULT_TRACE_MASK = 0x132;
 
   private final Set<String> enabled;
+  private final Supplier<@Nullable MembershipText> members;
   private volatile long traceMask = DEFAULT_TRACE_MASK;
 
   /**
    * @param enabled the whitelist, see {@link ServerConfig#enabledWords()}
    */
   public FourLetterWords(Set<String> enabled) {
+    this(enabled, () -> null);
+  }
+
+  /**
+   * @param members returns what replaces a session with the server, on etcd's port
+   */
+  public FourLetterWords(Set<String> enabled, Supplier<@Nullable MembershipText> members) {
     this.enabled = Set.copyOf(enabled);
+    this.members = members;
   }
 
   /**
@@ -157,10 +160,11 @@ public final class FourLetterWords {
 
   private String shortAnswer(String word, ServerView view, boolean isServing) {
     if (word.equals(ENSEMBLE) && enabled.contains("srvr")) {
-      return ensemble(view);
+      return MemberStateText.encode(
+          new MemberStates(view).state(enabled.contains("mntr"), members.get()));
     }
     if (word.equals(SECURITY) && enabled.contains("srvr")) {
-      return view.exposure().stream().map(each -> each.line() + "\n").collect(Collectors.joining());
+      return security(view);
     }
     if (word.equals(FEATURE_FLAGS) && enabled.contains("srvr")) {
       return view.isServing() ? featureFlags(view.keeperFlags()) : NOT_SERVING + "\n";
@@ -177,6 +181,11 @@ public final class FourLetterWords {
       case "hash" -> view.isServing() ? digests(view) : NOT_SERVING;
       default -> isServing ? answerServing(word, view) : NOT_SERVING + "\n";
     };
+  }
+
+  /** The answer to {@code secu}. Reads files. */
+  public static String security(ServerView view) {
+    return view.exposure().stream().map(each -> each.line() + "\n").collect(Collectors.joining());
   }
 
   /** The mask for {@code gtmk}. */
@@ -217,97 +226,6 @@ public final class FourLetterWords {
           throw new IllegalArgumentException(
               "word=" + word + " is not one of " + FourLetterWordNames.ALL);
     };
-  }
-
-  private static void appendStanding(StringBuilder out, ServerView view, Advice wording) {
-    Wait wait = view.waitReason();
-    if (wait != null) {
-      out.append("Waits: ").append(wording.fit(wait.text())).append('\n');
-    }
-    long successor = view.supersededBy();
-    if (successor != 0) {
-      out.append("Superseded by: ").append(Lineage.format(successor)).append('\n');
-    }
-    if (view.isOutsideConfiguration()) {
-      out.append("In configuration: false\n");
-    }
-    if (!wording.configFile().equals(Advice.PLAIN.configFile())) {
-      out.append("Configuration file: ").append(wording.configFile()).append('\n');
-    }
-  }
-
-  private static String ensemble(ServerView view) {
-    StringBuilder out = new StringBuilder("Ensemble id: ");
-    out.append(Lineage.format(view.ensembleId())).append('\n');
-    LogPosition position = view.position();
-    if (position != null) {
-      out.append(
-          "Server id: %s\nLast zxid: %s\nCurrent epoch: %s\nIncomplete: %s\n"
-              .formatted(
-                  view.config().directories().serverId(),
-                  Zxid.hex(position.lastZxid()),
-                  position.currentEpoch(),
-                  position.isIncomplete()));
-    }
-    Advice wording = Advice.of(view.config(), view.assessment());
-    appendStanding(out, view, wording);
-    List<Conflict> conflicts = view.conflicts();
-    conflicts.forEach(each -> out.append("Conflict: ").append(each.description()).append('\n'));
-    String supervised = wording.supervised();
-    if (supervised != null) {
-      out.append("Next step: ").append(supervised).append('\n');
-    }
-    conflicts.stream()
-        .map(each -> supervised == null ? wording.fit(each.advice()) : supervised)
-        .distinct()
-        .forEach(advice -> out.append("Advice: ").append(advice).append('\n'));
-    long unsyncedMs = view.unsyncedAgeMs();
-    if (unsyncedMs >= HungDisk.AFTER_MS) {
-      out.append("Disk hangs: a write has waited for ").append(unsyncedMs).append(" ms\n");
-    }
-    if (view.isCutOff()) {
-      out.append("Cut off: no quorum confirms its heartbeats, so it answers no clients\n");
-    }
-    ServerView.MemberView member = view.member();
-    boolean hasPeers = member != null && member.voters() > 1;
-    if (hasPeers && view.isServing() && !view.isReadOnly() && view.leaderTimeoutMs() == 0) {
-      out.append("Leader timeout: syncLimit\n");
-    }
-    if (member != null && member.isLearner() && !member.self().observer() && view.isServing()) {
-      out.append("Follows: ").append(member.leaderId()).append('\n');
-    }
-    ServerView.LeaderView leader = member == null ? null : member.leader();
-    if (leader != null) {
-      out.append("Attached backups: ").append(leader.attachedBackups()).append('\n');
-    }
-    view.warnings().forEach(each -> out.append("Warning: ").append(each).append('\n'));
-    view.openPorts().forEach(each -> out.append("Open port: ").append(each).append('\n'));
-    return out + "Protects: " + protections(view.config()) + "\n" + otherPorts(view);
-  }
-
-  /** Names the settings {@code protect.*} that are in effect. */
-  private static String protections(ServerConfig config) {
-    Protection protection = config.security().protection();
-    return Stream.of(
-            protection.root() ? "root" : null,
-            protection.subtrees() && !config.features().skipAcl() ? "subtrees" : null,
-            protection.coversSnapshots() ? "snapshots" : null,
-            protection.commands() ? "commands" : null,
-            protection.keys() ? "keys" : null)
-        .filter(Objects::nonNull)
-        .reduce((names, name) -> names + "," + name)
-        .orElse("none");
-  }
-
-  /** Lets the tools find all ports of a server from its client port. */
-  private static String otherPorts(ServerView view) {
-    ServerView.EtcdAddress etcd = view.etcdAddress();
-    return "AdminServer: "
-        + Objects.requireNonNullElse(view.adminUrl(), "none")
-        + (etcd == null
-            ? "\nEtcd URL: none\n"
-            : "\nEtcd URL: %s\nEtcd cluster id: %s\n"
-                .formatted(etcd.url(), Long.toUnsignedString(etcd.clusterId())));
   }
 
   private static String environment(ServerView view) {

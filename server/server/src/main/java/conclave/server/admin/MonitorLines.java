@@ -9,7 +9,7 @@ public final class MonitorLines implements MetricSink {
 
   private final BiConsumer<String, Object> line;
 
-  private MonitorLines(BiConsumer<String, Object> line) {
+  MonitorLines(BiConsumer<String, Object> line) {
     this.line = line;
   }
 

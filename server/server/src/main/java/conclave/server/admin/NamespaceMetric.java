@@ -1,9 +1,8 @@
 package conclave.server.admin;
 
-import conclave.http.Metric;
 
 /** Measurements by namespace, with their names in {@code mntr} without the namespace. */
-public enum NamespaceMetric implements Metric {
+public enum NamespaceMetric implements ServerMetric {
   READ_PER_NAMESPACE(Type.SUMMARY, "bytes of one read"),
   WRITE_PER_NAMESPACE(Type.SUMMARY, "bytes of one write"),
   QUOTA_EXCEEDED_ERROR_PER_NAMESPACE(Type.COUNTER, "writes refused because of the quota");
@@ -14,6 +13,11 @@ public enum NamespaceMetric implements Metric {
   NamespaceMetric(Type type, String help) {
     this.type = type;
     this.help = help;
+  }
+
+  @Override
+  public Topic topic() {
+    return Topic.NAMESPACES;
   }
 
   @Override

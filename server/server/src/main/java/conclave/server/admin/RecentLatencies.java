@@ -1,8 +1,8 @@
 package conclave.server.admin;
 
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The 99th percentiles of the last ten seconds, or since the previous request for them if that is
@@ -11,33 +11,26 @@ import java.util.Map;
 final class RecentLatencies {
   private static final long WINDOW_MS = 10_000;
 
-  private static final Map<Gauge, List<Summary>> SOURCES =
-      new EnumMap<>(
-          Map.of(
-              Gauge.RECENT_P99_LATENCY, List.of(Summary.READLATENCY, Summary.UPDATELATENCY),
-              Gauge.RECENT_P99_ETCD_LATENCY, List.of(Summary.ETCD_LATENCY),
-              Gauge.RECENT_P99_FSYNCTIME, List.of(Summary.SYNC_PROCESSOR_QUEUE_FLUSH_TIME_MS)));
+  private static final List<Summary> MEASURED =
+      List.of(
+          Summary.READLATENCY,
+          Summary.UPDATELATENCY,
+          Summary.ETCD_LATENCY,
+          Summary.SYNC_PROCESSOR_QUEUE_FLUSH_TIME_MS);
 
   private final RecentQuantiles quantiles;
   private long uptimeMs;
 
   RecentLatencies(ServerMetrics metrics) {
-    List<Summary> all = SOURCES.values().stream().flatMap(List::stream).toList();
-    this.quantiles = new RecentQuantiles(metrics, () -> uptimeMs, all, WINDOW_MS);
+
+    this.quantiles = new RecentQuantiles(metrics, () -> uptimeMs, MEASURED, WINDOW_MS);
   }
 
-  /** Returns the gauges that have recent values. */
-  synchronized Map<Gauge, Long> read(long nowUptimeMs) {
+  /** Returns the percentile of these summaries together; null without recent values. */
+  synchronized @Nullable Long p99(long nowUptimeMs, Summary... summaries) {
     uptimeMs = nowUptimeMs;
     quantiles.update();
-    Map<Gauge, Long> values = new EnumMap<>(Gauge.class);
-    SOURCES.forEach(
-        (gauge, summaries) -> {
-          double ms = quantiles.of(summaries.stream().map(Summary::key).toList(), 0.99);
-          if (!Double.isNaN(ms)) {
-            values.put(gauge, (long) ms);
-          }
-        });
-    return values;
+    double ms = quantiles.of(Stream.of(summaries).map(Summary::key).toList(), 0.99);
+    return Double.isNaN(ms) ? null : (long) ms;
   }
 }

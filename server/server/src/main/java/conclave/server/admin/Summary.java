@@ -1,51 +1,51 @@
 package conclave.server.admin;
 
-import conclave.http.Metric;
 
 /**
  * Measurements with their names in {@code mntr}: times in milliseconds, sizes, lengths of queues.
  * As with {@link Counter}, those without a help text stay at zero.
  */
-public enum Summary implements Metric {
+public enum Summary implements ServerMetric {
   COMMIT_COMMIT_PROC_REQ_QUEUED,
   COMMIT_PROCESS_TIME,
   CONCURRENT_REQUEST_PROCESSING_IN_COMMIT_PROCESSOR,
   CONNECTION_TOKEN_DEFICIT,
-  DBINITTIME("time to read the data at the start"),
-  ELECTION_TIME("time for an election"),
-  FOLLOWER_SYNC_TIME("follower: time to synchronise with the leader"),
-  FSYNCTIME("time for one sync of the transaction log"),
+  DBINITTIME(Topic.SERVER, "time to read the data at the start"),
+  ELECTION_TIME(Topic.ENSEMBLE, "time for an election"),
+  FOLLOWER_SYNC_TIME(Topic.ENSEMBLE, "follower: time to synchronise with the leader"),
+  FSYNCTIME(Topic.LOG, "time for one sync of the transaction log"),
   INFLIGHT_DIFF_COUNT,
   INFLIGHT_SNAP_COUNT,
-  LEADER_UNAVAILABLE_TIME("leader: time without serving clients, recorded when service resumes"),
+  LEADER_UNAVAILABLE_TIME(
+      Topic.ENSEMBLE, "leader: time without serving clients, recorded when service resumes"),
   LEARNER_REQUEST_PROCESSOR_QUEUE_SIZE,
   NETTY_QUEUED_BUFFER_CAPACITY,
-  NODE_CHANGED_WATCH_COUNT("watches triggered by one change of data"),
-  NODE_CHILDREN_WATCH_COUNT("watches triggered by one change of children"),
-  NODE_CREATED_WATCH_COUNT("watches triggered by one creation"),
-  NODE_DELETED_WATCH_COUNT("watches triggered by one deletion"),
-  OBSERVER_SYNC_TIME("observer: time to synchronise with the leader"),
+  NODE_CHANGED_WATCH_COUNT(Topic.REQUESTS, "watches triggered by one change of data"),
+  NODE_CHILDREN_WATCH_COUNT(Topic.REQUESTS, "watches triggered by one change of children"),
+  NODE_CREATED_WATCH_COUNT(Topic.REQUESTS, "watches triggered by one creation"),
+  NODE_DELETED_WATCH_COUNT(Topic.REQUESTS, "watches triggered by one deletion"),
+  OBSERVER_SYNC_TIME(Topic.ENSEMBLE, "observer: time to synchronise with the leader"),
   PENDING_SESSION_QUEUE_SIZE,
   PREP_PROCESS_TIME,
-  PREP_PROCESSOR_QUEUE_SIZE("requests that wait for the replica's thread"),
+  PREP_PROCESSOR_QUEUE_SIZE(Topic.LOG, "requests that wait for the replica's thread"),
   PROPOSAL_PROCESS_TIME,
   READ_COMMIT_PROC_ISSUED,
   READ_COMMIT_PROC_REQ_QUEUED,
   READS_AFTER_WRITE_IN_SESSION_QUEUE,
   READS_ISSUED_FROM_SESSION_QUEUE,
   REQUESTS_IN_SESSION_QUEUE,
-  RESTORE_TIME("time for a restore command"),
+  RESTORE_TIME(Topic.LOG, "time for a restore command"),
   SESSION_QUEUES_DRAINED,
-  SNAPSHOTTIME("time to write a snapshot"),
+  SNAPSHOTTIME(Topic.LOG, "time to write a snapshot"),
   SOCKET_CLOSING_TIME,
   STARTUP_SNAP_LOAD_TIME,
   STARTUP_TXNS_LOAD_TIME,
-  STARTUP_TXNS_LOADED("transactions replayed at the start"),
+  STARTUP_TXNS_LOADED(Topic.SERVER, "transactions replayed at the start"),
   SYNC_PROCESS_TIME,
-  SYNC_PROCESSOR_BATCH_SIZE("transactions in one sync"),
+  SYNC_PROCESSOR_BATCH_SIZE(Topic.LOG, "transactions in one sync"),
   SYNC_PROCESSOR_QUEUE_SIZE,
   TIME_WAITING_EMPTY_POOL_IN_COMMIT_PROCESSOR_READ_MS,
-  UNAVAILABLE_TIME("time without serving clients, recorded when service resumes"),
+  UNAVAILABLE_TIME(Topic.ENSEMBLE, "time without serving clients, recorded when service resumes"),
   WRITE_BATCH_TIME_IN_COMMIT_PROCESSOR,
   WRITE_COMMIT_PROC_ISSUED,
   WRITE_COMMIT_PROC_REQ_QUEUED,
@@ -54,41 +54,49 @@ public enum Summary implements Metric {
   CLOSE_SESSION_PREP_TIME,
   COMMIT_PROPAGATION_LATENCY,
   DEAD_WATCHERS_CLEANER_LATENCY,
-  ETCD_LATENCY("time from the arrival of a call for keys or leases to its answer"),
-  JVM_PAUSE_TIME_MS("pauses of the process, from 30 ms"),
+  ETCD_LATENCY(Topic.REQUESTS, "time from the arrival of a call for keys or leases to its answer"),
+  JVM_PAUSE_TIME_MS(Topic.REQUESTS, "pauses of the process, from 30 ms"),
   LOCAL_WRITE_COMMITTED_TIME_MS,
   OM_COMMIT_PROCESS_TIME_MS,
   OM_PROPOSAL_PROCESS_TIME_MS,
-  PREP_PROCESSOR_QUEUE_TIME_MS("time that a request waits for the replica's thread"),
+  PREP_PROCESSOR_QUEUE_TIME_MS(Topic.LOG, "time that a request waits for the replica's thread"),
   PROPAGATION_LATENCY,
   PROPOSAL_ACK_CREATION_LATENCY,
   PROPOSAL_LATENCY,
   QUORUM_ACK_LATENCY,
   READ_COMMITPROC_TIME_MS,
   READ_FINAL_PROC_TIME_MS,
-  READLATENCY("time from the arrival of a read to its answer"),
-  REQUEST_THROTTLE_QUEUE_TIME_MS("time that requests had to wait"),
+  READLATENCY(Topic.REQUESTS, "time from the arrival of a read to its answer"),
+  REQUEST_THROTTLE_QUEUE_TIME_MS(Topic.REQUESTS, "time that requests had to wait"),
   SERVER_WRITE_COMMITTED_TIME_MS,
   SYNC_PROCESSOR_QUEUE_AND_FLUSH_TIME_MS,
-  SYNC_PROCESSOR_QUEUE_FLUSH_TIME_MS("time for one sync of the transaction log, with percentiles"),
+  SYNC_PROCESSOR_QUEUE_FLUSH_TIME_MS(
+      Topic.LOG, "time for one sync of the transaction log, with percentiles"),
   SYNC_PROCESSOR_QUEUE_TIME_MS,
-  UPDATELATENCY("time from the arrival of a write to its answer"),
+  UPDATELATENCY(Topic.REQUESTS, "time from the arrival of a write to its answer"),
   WRITE_COMMITPROC_TIME_MS,
   WRITE_FINAL_PROC_TIME_MS,
 
   // Listed among the gauges.
-  LATENCY("time from the arrival of a request to its answer"),
-  CLIENT_RESPONSE_SIZE("bytes of a reply");
+  LATENCY(Topic.REQUESTS, "time from the arrival of a request to its answer"),
+  CLIENT_RESPONSE_SIZE(Topic.REQUESTS, "bytes of a reply");
 
+  private final Topic topic;
   private final String help;
 
   /** Declares a metric that is always zero. */
   Summary() {
-    this(Counter.ALWAYS_ZERO);
+    this(Topic.ALWAYS_ZERO, Counter.ALWAYS_ZERO);
   }
 
-  Summary(String help) {
+  Summary(Topic topic, String help) {
+    this.topic = topic;
     this.help = help;
+  }
+
+  @Override
+  public Topic topic() {
+    return topic;
   }
 
   @Override

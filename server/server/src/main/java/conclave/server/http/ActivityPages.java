@@ -8,6 +8,7 @@ import conclave.http.RequestHead;
 import conclave.http.Routes;
 import conclave.keyspace.KeyEscapes;
 import conclave.protocol.Paths;
+import conclave.protocol.status.MemberState;
 import conclave.server.activity.ActivityLog;
 import conclave.server.activity.Api;
 import conclave.server.activity.Event;
@@ -15,6 +16,7 @@ import conclave.server.activity.Origin;
 import conclave.server.activity.Size;
 import conclave.server.activity.SizeQuery;
 import conclave.server.admin.DaemonThreads;
+import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
 import conclave.server.loop.DataSizes;
 import conclave.state.StateMachine;
@@ -31,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The commands behind {@code conclave top}, {@code du} and {@code report}. They need no quorum. */
 public final class ActivityPages implements AutoCloseable {
-  /** Where a member that is started as etcd serves them, because it may have no AdminServer. */
-  public static final String ETCD_PATH = "/commands";
+  /** The answer to {@code secu}, for etcd's port, which may show it only like the settings. */
+  private static final String SECURITY = "security";
 
   static final Set<String> NAMES = Set.of("activity", "authors", "diagnostics", "events", "sizes");
 
@@ -65,12 +67,13 @@ public final class ActivityPages implements AutoCloseable {
     thread.running(request -> page(request, "")).serve(exchange);
   }
 
+  /** For a member that is started as etcd, because it may have no AdminServer. */
   public void addToEtcdPort(Routes routes) {
     routes.add(
         Routes.GET,
         path ->
-            path.startsWith(ETCD_PATH + "/")
-                && NAMES.contains(path.substring(ETCD_PATH.length() + 1)),
+            Stream.concat(NAMES.stream(), Stream.of(SECURITY))
+                .anyMatch(name -> path.equals(MemberState.COMMANDS_PATH + "/" + name)),
         thread.running(
             request -> {
               X509Certificate certificate = request.certificate();
@@ -94,7 +97,7 @@ public final class ActivityPages implements AutoCloseable {
           case "events" -> true;
           case "sizes" ->
               viewer.sees(request.parameters().containsKey("prefix") ? Api.KEYS : Api.ZNODES);
-          case "diagnostics" -> viewer.apis().size() == Api.values().length;
+          case "diagnostics", SECURITY -> viewer.apis().size() == Api.values().length;
           default -> !viewer.apis().isEmpty();
         };
     if (!isAllowed) {
@@ -105,6 +108,9 @@ public final class ActivityPages implements AutoCloseable {
     }
     try {
       Map<String, @Nullable Object> members = answer(name, request, viewer);
+      if (AdminAccess.isForVisitor(request)) {
+        members.put("visitor", true);
+      }
       members.put("command", name);
       members.put("error", null);
       return AdminSite.json(200, members);
@@ -129,6 +135,7 @@ public final class ActivityPages implements AutoCloseable {
                   .toList());
       case "sizes" -> sizes(request.parameters(), viewer);
       case "authors" -> authors(request, json);
+      case SECURITY -> Json.object("text", FourLetterWords.security(view));
       default -> Diagnostics.of(view);
     };
   }

@@ -121,13 +121,13 @@ public record AdminAccess(
     }
     if (AclRules.isSuper(ids)
         || (auth.isEnabled()
-            ? auth.isAdmin(etcdUser) || isEtcdRoot(auth, request)
+            ? (!isForVisitor(request) && auth.isAdmin(etcdUser)) || isEtcdRoot(auth, request)
             : !protection.keys() && (isAdministrator || !protection.commands()))) {
       apis.add(Api.KEYS);
     }
-    // The console asks for visitors that have fewer rights than it has.
-    List<Id> reader =
-        request.parameters().containsKey("anonymous") ? List.of() : isAdministrator ? null : ids;
+    // A console sends "anonymous" for the sake of 0.4.0, which doesn't know "visitor".
+    boolean isAnonymous = request.parameters().containsKey("anonymous") && !isForVisitor(request);
+    List<Id> reader = isAnonymous ? List.of() : isAdministrator ? null : ids;
     return new Viewer(apis, skipAcl ? null : reader, tree, identities.schemes());
   }
 
@@ -160,7 +160,18 @@ public record AdminAccess(
     return ids;
   }
 
+  /**
+   * Whether a console asks on behalf of a visitor. Then only the passwords count, and not the
+   * connection's address or certificate.
+   */
+  static boolean isForVisitor(RequestHead request) {
+    return request.parameters().containsKey("visitor");
+  }
+
   private List<Id> connectionIds(RequestHead request) {
+    if (isForVisitor(request)) {
+      return List.of();
+    }
     List<Id> ids = identities.ofAddress(request.client());
     return request.certificate() == null
         ? ids

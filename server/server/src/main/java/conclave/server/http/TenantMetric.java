@@ -1,9 +1,9 @@
 package conclave.server.http;
 
-import conclave.http.Metric;
+import conclave.server.admin.ServerMetric;
 
 /** The metrics that {@link TenantSeries} writes for each tenant. */
-enum TenantMetric implements Metric {
+enum TenantMetric implements ServerMetric {
   TENANT_OPERATIONS(Type.COUNTER, "reads, writes and connected sessions"),
   TENANT_RECEIVED_BYTES(Type.COUNTER, "bytes from the clients"),
   TENANT_SENT_BYTES(Type.COUNTER, "bytes to the clients"),
@@ -20,6 +20,11 @@ enum TenantMetric implements Metric {
   TenantMetric(Type type, String help) {
     this.type = type;
     this.help = help;
+  }
+
+  @Override
+  public Topic topic() {
+    return Topic.TENANTS;
   }
 
   @Override

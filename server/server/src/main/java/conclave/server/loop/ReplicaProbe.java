@@ -4,6 +4,7 @@ import conclave.keyspace.Keyspace;
 import conclave.keyspace.Lease;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Txn;
+import conclave.protocol.status.ElectionText;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.server.activity.ActivityInbox;
@@ -47,9 +48,7 @@ final class ReplicaProbe {
     if (outage != null
         && (view.serving() != Serving.NONE
             || role == RoleView.Kind.LEADING && !leaderServes && view.epoch() >= 0)) {
-      String text =
-          "Server %s leads epoch %s. Cause: %s"
-              .formatted(view.leader(), view.epoch(), outage.text());
+      String text = new ElectionText(view.leader(), view.epoch(), outage.text()).text();
       inbox.happened(Event.lasting(Event.Kind.ELECTION, outage.time(), text));
       inbox.leaderless(null);
     }

@@ -8,6 +8,7 @@ import conclave.protocol.MemberRecord;
 import conclave.protocol.Request;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
+import conclave.protocol.status.ElectionText;
 import conclave.replica.Delivery;
 import conclave.replica.Host;
 import conclave.replica.Peers;
@@ -82,7 +83,7 @@ final class ServerHost implements Host {
   void began(RoleView role) {
     if (role.role() == RoleView.Kind.LOOKING) {
       ensembleFigures.began();
-      probe.roleEnded("this member has started");
+      probe.roleEnded(ElectionText.START);
     }
   }
 

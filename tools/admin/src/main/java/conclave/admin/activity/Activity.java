@@ -59,7 +59,7 @@ public record Activity(
                 ended.stream().filter(each -> !each.isExpiry()).limit(MAX_ENTRIES / 4))
             .sorted(Comparator.comparingLong(Ended::timeMs).reversed())
             .toList();
-    int answered = (int) answers.stream().filter(each -> each.problem() == null).count();
+    int answered = (int) answers.stream().filter(Answer::isGiven).count();
     return new Activity(
         nowMs,
         answered,
@@ -84,10 +84,7 @@ public record Activity(
   }
 
   private static List<String> gaps(List<Answer> answers) {
-    Stream<String> silent =
-        answers.stream()
-            .filter(each -> each.problem() != null)
-            .map(each -> each.server() + ": " + each.problem() + ".");
+    Stream<String> silent = answers.stream().flatMap(each -> Stream.ofNullable(each.gap()));
     Stream<String> hidden =
         answers.stream()
             .flatMap(each -> each.body().texts("hidden").stream())

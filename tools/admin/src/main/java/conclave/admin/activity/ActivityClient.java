@@ -1,16 +1,16 @@
 package conclave.admin.activity;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.Failure;
+import conclave.admin.member.Item;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.protocol.HostPort;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +36,12 @@ public record ActivityClient(
   /** So many ids fit into the first line of a request. */
   private static final int IDS_IN_A_REQUEST = 150;
 
-  /** What the problem of a member begins with that wants an administrator. */
-  public static final String REFUSED = "refused: ";
+  private static final String NO_LISTS = "no lists: they need Conclave 0.4.0 or later";
+
+  private static final Failure CLOSED =
+      new Failure(
+          Failure.Code.UNREACHABLE,
+          "it closes connections without an answer. If maxClientCnxns is reached, name its AdminServer with --admin-port; if it expects TLS, use --cacert or --profile");
 
   public ActivityClient(Target target, List<HostPort> servers, int timeoutMs) {
     this(target, servers, timeoutMs, server -> null);
@@ -46,11 +49,7 @@ public record ActivityClient(
 
   /** Returns the client ports of the members that a status has found. */
   public static List<HostPort> serversIn(EnsembleReport status) {
-    return status.servers().stream()
-        .map(MemberStatus::address)
-        .distinct()
-        .flatMap(address -> Target.of(address).listed().stream())
-        .toList();
+    return status.servers().stream().map(MemberStatus::at).distinct().toList();
   }
 
   /** Runs a command, which may have a query, on all members side by side. */
@@ -60,58 +59,45 @@ public record ActivityClient(
 
   private Answer ask(HostPort server, String command) {
     String name = server.toString();
-    try {
-      HttpEndpoint port = portOf(server);
-      if (port == null) {
-        return Answer.failed(
-            name,
-            "no lists: they need Conclave 0.4.0 or later, and an AdminServer that can be reached from here");
-      }
-      return read(name, port, command);
-    } catch (IOException e) {
-      return Answer.failed(name, reason(e));
+    HttpEndpoint named = given.apply(server);
+    if (named != null) {
+      return read(name, target.withLogin(named), command);
     }
+    StateQuery query = new StateQuery(target, timeoutMs);
+    MemberStatus status = query.ask(server);
+    Failure failure = status.failure();
+    if (failure != null && !status.hasState()) {
+      return Answer.failed(name, failure.code() == Failure.Code.CLOSED ? CLOSED : failure);
+    }
+    HttpEndpoint port = query.lists(status);
+    return port == null
+        ? failed(name, NO_LISTS + ", and an AdminServer that can be reached from here")
+        : read(name, port, command);
+  }
+
+  private static Answer failed(String name, String text) {
+    return Answer.failed(name, new Failure(Failure.Code.OTHER, text));
   }
 
   private Answer read(String name, HttpEndpoint port, String command) {
     try (HttpEndpoint.Response response = port.get("/" + command, timeoutMs)) {
       Item body = new Item(response.json());
-      if (response.status() == 401 || response.status() == 403) {
-        return Answer.failed(
-            name,
-            REFUSED
-                + (command.startsWith("sizes") && body.text("error").contains("ACL")
-                    ? body.text("error")
-                    : "this needs an administrator's certificate or correct password"));
+      if (response.isRefusal()) {
+        String reason =
+            command.startsWith("sizes") && body.text("error").contains("ACL")
+                ? body.text("error")
+                : "this needs an administrator's certificate or correct password";
+        return Answer.failed(name, new Failure(Failure.Code.FORBIDDEN, reason));
       }
       if (body.text("error").startsWith("Unknown command") || !body.has("command")) {
-        return Answer.failed(name, "no lists: they need Conclave 0.4.0 or later");
+        return failed(name, NO_LISTS);
       }
       return body.has("error")
-          ? Answer.failed(name, body.text("error"))
+          ? failed(name, body.text("error"))
           : Answer.of(name, body, System.currentTimeMillis());
     } catch (IOException e) {
-      return Answer.failed(name, port + ": " + reason(e));
+      return failed(name, port + ": " + Failure.of(e, timeoutMs).text());
     }
-  }
-
-  private @Nullable HttpEndpoint portOf(HostPort server) throws IOException {
-    HttpEndpoint named = given.apply(server);
-    return named == null
-        ? target.activityPort(server, timeoutMs).orElse(null)
-        : target.withLogin(named);
-  }
-
-  private String reason(IOException e) {
-    if (e instanceof UnknownHostException) {
-      return "unreachable: no such host";
-    }
-    if (e instanceof SocketTimeoutException) {
-      return "no answer within " + timeoutMs + " ms";
-    }
-    return e instanceof ConnectException
-        ? "unreachable: connection refused"
-        : (e instanceof SSLException ? "no TLS connection: " : "unreachable: ") + e.getMessage();
   }
 
   /**
@@ -135,9 +121,7 @@ public record ActivityClient(
       others.add(answer);
     }
     return Collections.min(
-        others,
-        Comparator.comparingInt(
-            each -> each.problem() == null ? 0 : each.problem().startsWith(REFUSED) ? 1 : 2));
+        others, Comparator.comparingInt(each -> each.isGiven() ? 0 : each.isRefused() ? 1 : 2));
   }
 
   /** Returns the clients of those sessions that a member still knows. */
@@ -172,7 +156,7 @@ public record ActivityClient(
     List<Answer> answers = askAll("authors");
     List<HostPort> up =
         IntStream.range(0, servers.size())
-            .filter(i -> answers.get(i).problem() == null)
+            .filter(i -> answers.get(i).isGiven())
             .mapToObj(servers::get)
             .toList();
     return new ActivityClient(target, up, timeoutMs, given);

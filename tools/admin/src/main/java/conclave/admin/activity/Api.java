@@ -1,5 +1,7 @@
 package conclave.admin.activity;
 
+import conclave.admin.member.Item;
+
 /** The data that a path belongs to. */
 public enum Api {
   ZNODES("znode"),

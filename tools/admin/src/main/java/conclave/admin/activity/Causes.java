@@ -1,7 +1,9 @@
 package conclave.admin.activity;
 
+import conclave.admin.member.Failure;
 import conclave.admin.text.Amounts;
 import conclave.admin.text.Sizes;
+import conclave.protocol.status.ElectionText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -50,9 +52,8 @@ final class Causes {
 
   void addSilentMembers(List<Answer> answers) {
     for (Answer answer : answers) {
-      String problem = answer.problem();
-      if (problem != null
-          && (problem.startsWith("unreachable") || problem.startsWith("no answer"))) {
+      Failure failure = answer.failure();
+      if (failure != null && failure.isSilence()) {
         String advice =
             "It is down, frozen, full or cut off, and what its clients do is missing here.";
         add(
@@ -60,10 +61,7 @@ final class Causes {
                 "events",
                 "silent_member",
                 0,
-                answer.server()
-                    + " doesn't answer: "
-                    + problem.replaceFirst("^unreachable: ", "")
-                    + ".",
+                answer.server() + " doesn't answer: " + failure.detail() + ".",
                 advice,
                 Api.ZNODES,
                 "",
@@ -73,15 +71,13 @@ final class Causes {
   }
 
   void addEvents(List<Event> events, List<Subtree> subtrees) {
-    Set<String> elections = new HashSet<>();
+    Set<Long> elections = new HashSet<>();
     for (Event event : events) {
       boolean isDeletion = event.kind().equals("deletion");
       String advice = isDeletion && isRestored(event, subtrees) ? null : advice(event);
       // Each member reports the same election, with a gap and a cause of its own.
-      boolean isRepeated =
-          event.kind().equals("election")
-              && advice != null
-              && !elections.add(event.text().replaceAll(".*?(epoch \\d+).*", "$1"));
+      ElectionText election = event.election();
+      boolean isRepeated = election != null && advice != null && !elections.add(election.epoch());
       if (advice != null
           && !isRepeated
           && nowMs - event.timeMs() < (isDeletion ? RECENT_DELETION_MS : RECENT_MS)) {

@@ -1,6 +1,8 @@
 package conclave.admin.activity;
 
+import conclave.admin.member.Item;
 import conclave.admin.text.Amounts;
+import conclave.protocol.status.ElectionText;
 import conclave.recipes.json.Json;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param count occurrences; for a deletion, its znodes or keys
  * @param text sentences that describe it, without the member
  * @param path empty except for a deletion
+ * @param election null for other kinds
  */
 public record Event(
     String server,
@@ -27,13 +30,13 @@ public record Event(
     String text,
     Api api,
     String path,
-    @Nullable Client client) {
+    @Nullable Client client,
+    @Nullable ElectionText election) {
 
   /** From this length, a pause can cost a member its leader. */
   static final long LONG_PAUSE_MS = 500;
 
-  private static final String OWN_PAUSE = "Cause: this member had paused.";
-  private static final String START = " Cause: this member has started";
+  private static final String OWN_PAUSE = "this member had paused";
 
   /** Returns the events of all members, the newest first. */
   public static List<Event> in(List<Answer> answers) {
@@ -48,14 +51,17 @@ public record Event(
     List<Event> events =
         answer.body().objects("events").stream().map(item -> of(answer, item)).toList();
     return events.stream()
-        .map(each -> each.followsPauseAmong(events) ? each.causedByPause() : each)
+        .map(
+            each ->
+                each.election != null && each.followsPauseAmong(events)
+                    ? each.causedByPause(each.election)
+                    : each)
         .toList();
   }
 
   /** A member that has paused finds its leader silent, although the leader never was. */
   private boolean followsPauseAmong(List<Event> events) {
-    return kind.equals("election")
-        && !isStart()
+    return !isStart()
         && events.stream()
             .anyMatch(
                 each ->
@@ -64,7 +70,8 @@ public record Event(
                         && Math.abs(each.timeMs - sinceMs) < LONG_PAUSE_MS);
   }
 
-  private Event causedByPause() {
+  private Event causedByPause(ElectionText reported) {
+    ElectionText corrected = new ElectionText(reported.leaderId(), reported.epoch(), OWN_PAUSE);
     return new Event(
         server,
         kind,
@@ -72,17 +79,20 @@ public record Event(
         timeMs,
         count,
         longestMs,
-        text.replaceFirst("Cause: .*", OWN_PAUSE),
+        describe(corrected, longestMs),
         api,
         path,
-        client);
+        client,
+        corrected);
   }
 
   boolean isAfterOwnPause() {
-    return kind.equals("election") && text.endsWith(OWN_PAUSE);
+    return election != null && election.cause().equals(OWN_PAUSE);
   }
 
   private static Event of(Answer answer, Item item) {
+    ElectionText election =
+        item.text("kind").equals("election") ? ElectionText.parse(item.text("text")) : null;
     return new Event(
         answer.server(),
         item.text("kind"),
@@ -90,10 +100,18 @@ public record Event(
         answer.timeMs(item, "time_ms"),
         item.number("count"),
         item.number("longest_ms"),
-        describe(item),
+        election == null ? describe(item) : describe(election, item.number("longest_ms")),
         Api.in(item),
         item.text("path"),
-        item.has("client") ? Client.of(item.object("client")) : null);
+        item.has("client") ? Client.of(item.object("client")) : null,
+        election);
+  }
+
+  private static String describe(ElectionText election, long durationMs) {
+    String duration = Amounts.duration(durationMs);
+    return election.isStart()
+        ? "Started, and joined after " + duration + ". " + election.outcome()
+        : "No leader for " + duration + ". " + election.text() + ".";
   }
 
   private static String describe(Item item) {
@@ -102,10 +120,6 @@ public record Event(
     String times = Amounts.number((double) count);
     String text = item.text("text");
     return switch (item.text("kind")) {
-      case "election" ->
-          text.endsWith(START)
-              ? "Started, and joined after " + longest + ". " + text.replace(START, "")
-              : "No leader for " + longest + ". " + text + ".";
       case "no_leader" ->
           "It has no quorum now"
               + (item.number("longest_ms") == 0 ? "" : ", for " + longest)
@@ -137,7 +151,7 @@ public record Event(
 
   /** Whether it is the first election of a member that has started. */
   public boolean isStart() {
-    return kind.equals("election") && text.startsWith("Started");
+    return election != null && election.isStart();
   }
 
   public Object json() {

@@ -1,5 +1,7 @@
 package conclave.admin.activity;
 
+import conclave.admin.member.Item;
+
 /**
  * The requests or events of one connection, of one operation, for one path.
  *

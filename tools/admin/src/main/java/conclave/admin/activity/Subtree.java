@@ -1,5 +1,6 @@
 package conclave.admin.activity;
 
+import conclave.admin.member.Item;
 import conclave.recipes.json.Json;
 import java.util.List;
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.client.ConnectString;
 import conclave.protocol.HostPort;
+import conclave.protocol.status.MemberState;
+import conclave.protocol.status.MemberStateText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -12,10 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +24,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Behind a tunnel or a container's port mapping, an address that a server names may lead to
  * another cluster. So every port that the user hasn't named must show the same cluster id first.
  */
-final class EtcdPorts {
+public final class EtcdPorts {
   private static final int LONGEST_WAIT_MS = 3_000;
 
   /** A client port answers the first four letters, and an HTTP port refuses the request at once. */
   private static final String WORD_OR_REQUEST = "ensm / HTTP/1.0\r\n\r\n";
 
+  private static final String CLOSED = "the server closed the connection";
   private static final String CLOSED_WITHOUT_TLS =
-      "the server closed the connection; if it expects TLS, use --cacert or --profile";
+      CLOSED + "; if it expects TLS, use --cacert or --profile";
 
   /** A port that answers, and what it knows about its cluster. */
   private record Contact(HttpEndpoint port, @Nullable String clusterId, List<URI> members) {}
@@ -41,8 +42,6 @@ final class EtcdPorts {
 
   /** Why client ports that have answered lead to no port for etcd. */
   private final Queue<String> obstacles = new ConcurrentLinkedQueue<>();
-
-  private final Map<URI, SSLException> tlsRefusals = new ConcurrentHashMap<>();
 
   EtcdPorts(Target target) {
     this.target = target;
@@ -56,33 +55,50 @@ final class EtcdPorts {
             .map(String::strip)
             .filter(e -> !e.isEmpty())
             .toList();
-    List<URI> named =
-        target.etcd().isEmpty() ? entries.stream().map(this::url).toList() : target.etcd();
+    List<HttpEndpoint> named =
+        target.etcd().isEmpty()
+            ? entries.stream().map(this::unconfirmed).toList()
+            : target.etcd().stream().map(target::endpoint).toList();
     Optional<Contact> contact =
         target.etcd().isEmpty()
             ? Queries.first(entries, this::contactEntry)
-            : Queries.first(named, url -> contact(target.endpoint(url), timeoutMs))
+            : Queries.first(named, port -> contact(port, timeoutMs))
                 .or(() -> Queries.first(entries, this::contactEntry).filter(this::hasNamedHost));
     if (contact.isEmpty()) {
       if (target.etcd().isEmpty() && !obstacles.isEmpty()) {
         throw new IllegalArgumentException(obstacles.element());
       }
       // The caller's requests report why they fail.
-      return named.stream().map(this::explained).toList();
+      return named;
     }
     return ports(contact.get());
   }
 
-  /** An HTTP request would report a refusal by TLS only as a closed connection. */
-  private HttpEndpoint explained(URI url) {
-    SSLException refusal = tlsRefusals.get(url);
-    HttpEndpoint port = target.endpoint(url);
-    return refusal == null
+  /** An address without a scheme may be a client port, which would log a request as bad input. */
+  private HttpEndpoint unconfirmed(String entry) {
+    HttpEndpoint port = target.endpoint(urlOf(entry));
+    return entry.contains("://")
         ? port
-        : port.checkedBy(
-            () -> {
-              throw refusal;
-            });
+        : port.checkedBy(() -> requireHttp(target.ask(address(entry), WORD_OR_REQUEST, timeoutMs)));
+  }
+
+  private void requireHttp(String answer) throws IOException {
+    if (answer.isEmpty()) {
+      throw new IOException(target.options().tls() == null ? CLOSED_WITHOUT_TLS : CLOSED);
+    }
+    if (!answer.startsWith("HTTP/")) {
+      throw new IOException("it is no port for etcd's clients");
+    }
+  }
+
+  /** Returns where etcd's port may be. The server's name for itself may be unknown here. */
+  public static List<URI> candidates(HostPort reached, MemberState.Ports ports) {
+    URI advertised = ports.etcdUrl() == null ? null : HttpEndpoint.parse(ports.etcdUrl());
+    return advertised == null
+        ? List.of()
+        : Stream.of(HttpEndpoint.atHost(advertised, reached.host()), advertised)
+            .distinct()
+            .toList();
   }
 
   private List<HttpEndpoint> ports(Contact contact) {
@@ -107,12 +123,15 @@ final class EtcdPorts {
                     .anyMatch(url -> Hosts.isSame(url.getHost(), member.getHost())));
   }
 
-  private URI url(String entry) {
-    URI url =
-        HttpEndpoint.parse(
-            entry.contains("://")
-                ? entry
-                : (target.options().tls() == null ? "http://" : "https://") + address(entry));
+  private URI urlOf(String entry) {
+    return url(
+        entry.contains("://")
+            ? entry
+            : (target.options().tls() == null ? "http://" : "https://") + address(entry));
+  }
+
+  static URI url(String entry) {
+    URI url = HttpEndpoint.parse(entry);
     if (url == null || url.getPath().length() > 1) {
       throw new IllegalArgumentException(
           "\"" + entry + "\" is not an address of etcd's port, such as zk1:2379");
@@ -134,43 +153,41 @@ final class EtcdPorts {
       HostPort address = address(entry);
       try {
         String answer = target.ask(address, WORD_OR_REQUEST, timeoutMs);
-        if (answer.isEmpty() && target.options().tls() == null) {
-          tlsRefusals.put(url(entry), new SSLException(CLOSED_WITHOUT_TLS));
+        if (MemberStateText.isReport(answer)) {
+          return contactReported(address, MemberStateText.decode(answer).ports());
         }
-        Announcement said = Announcement.parse(address, answer);
-        if (said.isFromClientPort()) {
-          return contactAnnounced(said);
-        }
-      } catch (SSLException refused) {
-        tlsRefusals.put(url(entry), refused);
-        return Optional.empty();
-      } catch (IOException unreachable) {
+        requireHttp(answer);
+      } catch (IOException unusable) {
         return Optional.empty();
       }
     }
-    return contact(target.endpoint(url(entry)), timeoutMs);
+    return contact(target.endpoint(urlOf(entry)), timeoutMs);
   }
 
   /** The server has just answered, so it gets the time of a request: it may be cold or busy. */
-  private Optional<Contact> contactAnnounced(Announcement said) {
+  private Optional<Contact> contactReported(HostPort reached, MemberState.@Nullable Ports ports) {
+    if (ports == null) {
+      obstacles.add(
+          reached
+              + " is older than 0.4.0, and doesn't name its port for etcd; give that port instead");
+      return Optional.empty();
+    }
     int waitMs = (int) Math.min(Integer.MAX_VALUE, target.options().requestTimeoutMs());
+    List<URI> candidates = candidates(reached, ports);
+    String clusterId = Long.toUnsignedString(ports.etcdClusterId());
     Optional<Contact> contact =
         Queries.first(
-            said.etcdCandidates(),
+            candidates,
             url ->
                 contact(target.endpoint(url), waitMs)
-                    .filter(found -> said.etcdClusterId().equals(found.clusterId())));
+                    .filter(found -> clusterId.equals(found.clusterId())));
     if (contact.isEmpty()) {
-      obstacles.add(said.reached() + obstacle(said));
+      obstacles.add(reached + obstacle(candidates));
     }
     return contact;
   }
 
-  private static String obstacle(Announcement said) {
-    List<URI> candidates = said.etcdCandidates();
-    if (!said.namesPorts()) {
-      return " is older than 0.4.0, and doesn't name its port for etcd; give that port instead";
-    }
+  private static String obstacle(List<URI> candidates) {
     return candidates.isEmpty()
         ? " has no port for etcd's clients; set etcdClientPort"
         : " has its port for etcd at %s, which can't be reached from here; check its address and TLS"

@@ -8,8 +8,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -103,17 +101,5 @@ public final class FourLetterWord {
       socket.setSSLParameters(parameters);
     }
     return socket;
-  }
-
-  /** Parses the {@code name: value} lines of a response such as that to {@code srvr}. */
-  public static Map<String, String> lines(String answer) {
-    Map<String, String> lines = new HashMap<>();
-    for (String line : answer.lines().toList()) {
-      int colon = line.indexOf(": ");
-      if (colon > 0) {
-        lines.put(line.substring(0, colon), line.substring(colon + 2).strip());
-      }
-    }
-    return lines;
   }
 }

@@ -13,11 +13,11 @@ public final class Hosts {
     return host.matches("[\\[\\]0.:]*");
   }
 
-  static boolean isLoopback(String host) {
+  public static boolean isLoopback(String host) {
     return addresses(host).stream().anyMatch(InetAddress::isLoopbackAddress);
   }
 
-  static boolean isSame(String one, String other) {
+  public static boolean isSame(String one, String other) {
     return one.equalsIgnoreCase(other)
         || addresses(one).stream().anyMatch(addresses(other)::contains);
   }

@@ -3,6 +3,7 @@ package conclave.admin.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.client.TlsOptions;
+import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,12 @@ public final class HttpEndpoint {
       } catch (IllegalArgumentException notJson) {
         return Map.of();
       }
+    }
+
+    /** Whether the server wants other credentials. */
+    public boolean isRefusal() {
+      return status == HttpURLConnection.HTTP_UNAUTHORIZED
+          || status == HttpURLConnection.HTTP_FORBIDDEN;
     }
 
     @Override
@@ -78,6 +85,15 @@ public final class HttpEndpoint {
     } catch (URISyntaxException e) {
       return null;
     }
+  }
+
+  /** Returns the same port and path at another host. */
+  public static URI atHost(URI url, String host) {
+    return URI.create(
+        url.getScheme()
+            + "://"
+            + new HostPort(host.replaceAll("[\\[\\]]", ""), url.getPort())
+            + url.getRawPath());
   }
 
   public URI url() {

@@ -12,15 +12,18 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 
 /**
  * An ensemble as a tool reaches it. All connections of the tools are opened here.
  *
- * @param servers a connection string
+ * @param servers a connection string, or URLs of ports for etcd's clients
  * @param options TLS, SASL, credentials and timeouts
  * @param etcd ports for etcd's clients that the user has named
  */
@@ -53,7 +56,44 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    * @throws IllegalArgumentException if the connection string is malformed
    */
   public CompletableFuture<ConclaveClient> connect() {
-    return ConclaveClient.connect(servers, options);
+    Target ports = withoutUrls();
+    return ConclaveClient.connect(ports.servers, ports.options);
+  }
+
+  /** Returns the target with {@code host:port} in place of each URL. {@code https} turns on TLS. */
+  public Target withoutUrls() {
+    if (!servers.contains("://")) {
+      return this;
+    }
+    List<String> entries = Stream.of(servers.split(",")).map(String::strip).toList();
+    boolean lacksTls =
+        options.tls() == null && entries.stream().anyMatch(each -> each.startsWith("https://"));
+    return new Target(
+        entries.stream().map(Target::withoutScheme).collect(Collectors.joining(",")),
+        lacksTls ? options.withTls(defaultTls()) : options,
+        etcd);
+  }
+
+  private static String withoutScheme(String entry) {
+    if (!entry.contains("://")) {
+      return entry;
+    }
+    URI url = EtcdPorts.url(entry);
+    int usual = url.getScheme().equals("https") ? 443 : 80;
+    return url.getHost() + ":" + (url.getPort() < 0 ? usual : url.getPort());
+  }
+
+  private static TlsOptions defaultTls() {
+    try {
+      return TlsOptions.of(SSLContext.getDefault());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalArgumentException("TLS can't be set up: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the URL of a server's port, with TLS if the target has it. */
+  public URI url(HostPort port) {
+    return URI.create((options.tls() == null ? "http://" : "https://") + port);
   }
 
   public HttpEndpoint endpoint(URI url) {
@@ -83,7 +123,7 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    * @throws IllegalArgumentException if the connection string is malformed
    */
   public List<HostPort> listed() {
-    return ConnectString.parse(servers).servers().stream()
+    return ConnectString.parse(withoutUrls().servers).servers().stream()
         .map(at -> new HostPort(at.getHostString(), at.getPort()))
         .toList();
   }
@@ -108,23 +148,6 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
     return FourLetterWord.ask(server.host(), server.port(), options.tls(), word, timeoutMs);
   }
 
-  /** Whether a listed server answers, and all that do have this setting {@code protect.*}. */
-  public boolean protects(String setting, int timeoutMs) {
-    List<Optional<Protections>> answers =
-        Queries.askAll(
-            listed(),
-            server -> {
-              try {
-                String answer = ask(server, "ensm", timeoutMs);
-                return Optional.of(Protections.of(FourLetterWord.lines(answer)));
-              } catch (IOException down) {
-                return Optional.empty();
-              }
-            });
-    return answers.stream().anyMatch(Optional::isPresent)
-        && answers.stream().flatMap(Optional::stream).allMatch(each -> each.has(setting));
-  }
-
   /** Whether a port accepts connections. Blocks. */
   public static boolean isOpen(HostPort port, int timeoutMs) {
     try (Socket socket = new Socket()) {
@@ -133,39 +156,6 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
     } catch (IOException unreachable) {
       return false;
     }
-  }
-
-  /**
-   * Asks a client port for the URL of its AdminServer's commands. Blocks.
-   *
-   * @return empty if the server has none that can be reached, or is older than 0.4.0
-   */
-  public Optional<HttpEndpoint> adminServer(HostPort server, int timeoutMs) throws IOException {
-    Announcement announced = Announcement.parse(server, ask(server, "ensm", timeoutMs));
-    return Optional.ofNullable(announced.adminServer())
-        .map(
-            url ->
-                new HttpEndpoint(
-                    url, options.tls(), announced.protectsCommands() ? login(url) : List.of()));
-  }
-
-  /**
-   * Asks a client port where the server has its lists of activity: at its AdminServer, or on this
-   * port if it is started as etcd. Requests to the result carry the digest passwords. Blocks.
-   *
-   * @return empty if the server has no such port that can be reached, or is older than 0.4.0
-   */
-  public Optional<HttpEndpoint> activityPort(HostPort server, int timeoutMs) throws IOException {
-    String answer = ask(server, "ensm", timeoutMs);
-    // ZooKeeper closes the connection only for a word that it doesn't know.
-    if (answer.isEmpty() && ask(server, "srvr", timeoutMs).isEmpty()) {
-      throw new IOException(
-          "it closes connections without an answer. If maxClientCnxns is reached, name its AdminServer with --admin-port; if it expects TLS, use --cacert or --profile");
-    }
-    Announcement announced = Announcement.parse(server, answer);
-    return Optional.ofNullable(announced.ownCommands(options.tls() != null))
-        .or(() -> Optional.ofNullable(announced.adminServer()))
-        .map(url -> withLogin(endpoint(url)));
   }
 
   /** Returns the same port, for requests that carry the digest passwords. */

@@ -235,6 +235,11 @@ public final class KeyClient {
     call(Call.repeatable("conclave/import", Map.of("value", Requests.base64(step.toBytes()))));
   }
 
+  /** Lets the leader hand over to a voter, and waits for that. Only the leader accepts this. */
+  public void moveLeader(long serverId) {
+    write("maintenance/transfer-leadership", Map.of("targetID", Long.toString(serverId)));
+  }
+
   private boolean commit(List<Object> conditions, List<Object> operations) {
     return write("kv/txn", Map.of("compare", conditions, "success", operations))
         .isTrue("succeeded");

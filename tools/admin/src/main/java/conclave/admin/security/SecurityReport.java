@@ -1,9 +1,11 @@
 package conclave.admin.security;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.Failure;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.admin.security.SecurityFinding.Level;
 import conclave.protocol.MembershipText;
 import conclave.recipes.json.Json;
@@ -19,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The ports of all members, and what is open to clients without credentials. */
 public record SecurityReport(List<SecurityFinding> findings) {
-  /** Asks each member with the word {@code secu}, and reads the ACLs at the top. Blocks. */
+  /** Asks each member, and reads the ACLs at the top. Blocks. */
   public static SecurityReport ask(Target target, int timeoutMs) {
     EnsembleReport ensemble = EnsembleReport.ask(target, timeoutMs);
     List<SecurityFinding> findings = new ArrayList<>();
-    Queries.askAll(ensemble.servers(), server -> ask(target, server, timeoutMs))
+    Queries.askAll(ensemble.servers(), server -> ask(new StateQuery(target, timeoutMs), server))
         .forEach(findings::addAll);
     MembershipText config = ensemble.probe().config();
     int unfound = config == null ? 0 : config.members().size() - ensemble.servers().size();
@@ -33,22 +35,48 @@ public record SecurityReport(List<SecurityFinding> findings) {
               Level.UNKNOWN, "", unfound + " of the members weren't found", "start and list them"));
     }
     boolean admitsAnonymous = findings.stream().anyMatch(SecurityFinding::givesSessions);
-    // The top of the tree is outside a chroot.
-    findings.addAll(
-        TopAcls.check(target.at(target.servers().replaceFirst("/.*", "")), admitsAnonymous));
+    if (ensemble.servers().stream().anyMatch(server -> server.state().isFromEtcdPort())) {
+      findings.addAll(aclsBehindEtcdPorts(target.withoutUrls(), findings, admitsAnonymous));
+    } else {
+      // The top of the tree is outside a chroot.
+      findings.addAll(
+          TopAcls.check(
+              target.at(target.withoutUrls().servers().replaceFirst("/.*", "")), admitsAnonymous));
+    }
     return new SecurityReport(List.copyOf(findings));
   }
 
-  private static List<SecurityFinding> ask(Target target, MemberStatus server, int timeoutMs) {
+  /** A member that is started as etcd usually has no port for znodes, and then no ACL matters. */
+  private static List<SecurityFinding> aclsBehindEtcdPorts(
+      Target target, List<SecurityFinding> ports, boolean admitsAnonymous) {
+    if (ports.stream().noneMatch(each -> each.port().matches("clientPort|secureClientPort"))) {
+      return List.of();
+    }
+    String usable = target.options().tls() == null ? "clientPort" : "secureClientPort";
+    String servers =
+        ports.stream()
+            .filter(each -> each.port().equals(usable))
+            .map(
+                each ->
+                    each.server().replaceFirst("\\d+$", "")
+                        + each.address().replaceFirst(".*:", ""))
+            .collect(Collectors.joining(","));
+    return servers.isEmpty()
+        ? unknown(
+            "", "the ACLs need a port for ZooKeeper's clients", "run the command at that port")
+        : TopAcls.check(target.at(servers), admitsAnonymous);
+  }
+
+  private static List<SecurityFinding> ask(StateQuery query, MemberStatus server) {
     String name = server.address();
-    String problem = server.problem();
-    if (problem == null && !server.version().contains("conclave")) {
+    Failure failure = server.failure();
+    if (failure == null && !server.isConclave()) {
       return unknown(name, "ZooKeeper doesn't report its ports", "check its settings by hand");
     }
     try {
       List<SecurityFinding> found =
-          target
-              .ask(target.at(name).listed().get(0), "secu", timeoutMs)
+          query
+              .security(server)
               .lines()
               .map(line -> SecurityFinding.parse(name, line))
               .filter(Objects::nonNull)
@@ -56,16 +84,22 @@ public record SecurityReport(List<SecurityFinding> findings) {
       if (!found.isEmpty()) {
         return found;
       }
+    } catch (StateQuery.AdministratorNeededException e) {
+      return unknown(
+          name,
+          "etcd's port shows this only to its user root",
+          "give --auth digest:root:PASSWORD, or root's certificate");
     } catch (IOException e) {
-      problem = Objects.requireNonNullElse(problem, "no answer: " + e.getMessage());
+      failure = Objects.requireNonNullElse(failure, Failure.of(e, query.timeoutMs()));
     }
-    return problem == null
-        ? unknown(name, "only 0.4.0 and later report their ports", "upgrade it")
-        : unknown(name, problem, cure(problem));
+    String since = server.state().isFromEtcdPort() ? "0.5.0" : "0.4.0";
+    return failure == null
+        ? unknown(name, "only " + since + " and later report their ports", "upgrade it")
+        : unknown(name, failure.text(), cure(failure));
   }
 
-  private static String cure(String problem) {
-    return problem.contains("validity check failed") || problem.contains("certificate_expired")
+  private static String cure(Failure failure) {
+    return failure.code() == Failure.Code.EXPIRED_CERTIFICATE
         ? "a certificate has expired; see \"conclave cert list\" and \"conclave cert renew\""
         : "start it, or check the options for TLS";
   }

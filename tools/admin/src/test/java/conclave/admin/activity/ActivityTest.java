@@ -2,6 +2,8 @@ package conclave.admin.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.member.Failure;
+import conclave.admin.member.Item;
 import conclave.recipes.json.Json;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -32,7 +34,7 @@ class ActivityTest {
         of(
             answer("a", NOW_MS, "'traffic':[" + flow("/app/x", 1_500, false, "[::1]:1") + "]"),
             answer("b", NOW_MS, "'traffic':[" + flow("/app/x", 1_500, false, "[::1]:2") + "]"),
-            Answer.failed("c", "unreachable"));
+            Answer.failed("c", new Failure(Failure.Code.UNREACHABLE, "no such host")));
     assertThat(activity.hotPaths())
         .extracting(each -> each.name() + " " + each.reads())
         .containsExactly("/app/x 3000.0");

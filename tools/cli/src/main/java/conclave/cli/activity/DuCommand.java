@@ -117,8 +117,8 @@ public final class DuCommand implements Callable<Integer> {
   }
 
   private static @Nullable String remark(Answer answer) {
-    if (answer.problem() != null) {
-      return "A part is left out. " + answer.server() + ": " + answer.problem() + ".";
+    if (!answer.isGiven()) {
+      return "A part is left out. " + answer.gap();
     }
     long historyBytes = answer.body().number("history_bytes");
     if (answer.body().text("serving").equals("true") && historyBytes >= NOTABLE_HISTORY_BYTES) {

@@ -1,16 +1,18 @@
 package conclave.cli.activity;
 
 import conclave.admin.EnsembleReport;
+import conclave.admin.EnsembleSurvey;
 import conclave.admin.activity.ActivityClient;
 import conclave.admin.activity.Answer;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
 import conclave.protocol.HostPort;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -37,14 +39,18 @@ final class MemberOptions {
 
   @Mixin TargetOptions connection = new TargetOptions();
 
-  /** The members, and their state. */
-  record Found(EnsembleReport status, ActivityClient client) {}
+  /** The members, and their state at the first round of the survey. */
+  record Found(EnsembleSurvey survey, EnsembleReport status, ActivityClient client) {}
 
   /** Finds the other members from the listed ones, as {@code status} does. */
   Found findAll() throws CommandFailure {
     Target target = checkedTarget();
-    EnsembleReport status = EnsembleReport.ask(target, Timeouts.positiveMs("--timeout", timeout));
-    return new Found(status, clientOf(target, ActivityClient.serversIn(status)));
+    EnsembleSurvey survey =
+        new EnsembleSurvey(
+            new StateQuery(target, Timeouts.positiveMs("--timeout", timeout)),
+            (server, found) -> adminPort == 0 ? found : target.withLogin(given(target, server)));
+    EnsembleReport status = survey.ask();
+    return new Found(survey, status, clientOf(target, ActivityClient.serversIn(status)));
   }
 
   /** Returns a client for the listed members only. */
@@ -62,34 +68,29 @@ final class MemberOptions {
     if (adminPort < 0 || adminPort > 65_535) {
       throw new CommandFailure(ExitCode.USAGE, "--admin-port must be a port from 1 to 65535.");
     }
-    return target;
+    return target.withoutUrls();
   }
 
   private ActivityClient clientOf(Target target, List<HostPort> servers) throws CommandFailure {
-    String scheme = target.options().tls() == null ? "http://" : "https://";
+
     return new ActivityClient(
         target,
         servers,
         Timeouts.positiveMs("--timeout", timeout),
-        server ->
-            adminPort == 0
-                ? null
-                : target.endpoint(
-                    URI.create(scheme + new HostPort(server.host(), adminPort) + "/commands")));
+        server -> adminPort == 0 ? null : given(target, server));
+  }
+
+  private HttpEndpoint given(Target target, HostPort server) {
+    return target.endpoint(target.url(new HostPort(server.host(), adminPort)).resolve("/commands"));
   }
 
   /** Fails unless a member has answered. */
   static void requireAny(List<Answer> answers) throws CommandFailure {
-    if (answers.stream().anyMatch(each -> each.problem() == null)) {
+    if (answers.stream().anyMatch(Answer::isGiven)) {
       return;
     }
-    boolean isRefused =
-        answers.stream()
-            .anyMatch(each -> String.valueOf(each.problem()).startsWith(ActivityClient.REFUSED));
-    String problems =
-        answers.stream()
-            .map(each -> each.server() + ": " + each.problem() + ".")
-            .collect(Collectors.joining("\n"));
+    boolean isRefused = answers.stream().anyMatch(Answer::isRefused);
+    String problems = answers.stream().map(Answer::gap).collect(Collectors.joining("\n"));
     throw new CommandFailure(isRefused ? ExitCode.REFUSED : ExitCode.NO_CONNECTION, problems);
   }
 }

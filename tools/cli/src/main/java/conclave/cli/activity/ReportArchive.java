@@ -1,11 +1,11 @@
 package conclave.cli.activity;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
 import conclave.admin.activity.Activity;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.HotPath;
-import conclave.admin.activity.Item;
+import conclave.admin.member.Failure;
+import conclave.admin.member.Item;
 import conclave.recipes.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,7 +38,15 @@ final class ReportArchive {
   private final Map<String, String> files = new LinkedHashMap<>();
   private final List<String> gaps = new ArrayList<>();
 
-  ReportArchive(EnsembleReport status, List<Answer> lists, List<Answer> diagnostics, Instant now) {
+  /**
+   * @param metrics those of {@code mntr}, in the order of the servers
+   */
+  ReportArchive(
+      EnsembleReport status,
+      List<Map<String, String>> metrics,
+      List<Answer> lists,
+      List<Answer> diagnostics,
+      Instant now) {
     Activity activity = Activity.of(lists, now.toEpochMilli());
     gaps.addAll(activity.gaps());
     files.put("status.txt", status.table() + status.verdict().text());
@@ -51,12 +59,13 @@ final class ReportArchive {
       files.put("top.json", Json.pretty(activity.fields()) + "\n");
     }
     // ZooKeeper and older versions have at least mntr.
-    for (MemberStatus member : status.servers()) {
+    for (int i = 0; i < metrics.size(); i++) {
       addLines(
-          folder(member.address()) + "metrics.txt", new Item(new TreeMap<>(member.monitored())));
+          folder(status.servers().get(i).address()) + "metrics.txt",
+          new Item(new TreeMap<>(metrics.get(i))));
     }
     lists.stream()
-        .filter(each -> each.problem() == null)
+        .filter(Answer::isGiven)
         .forEach(
             each ->
                 files.put(
@@ -69,9 +78,10 @@ final class ReportArchive {
   }
 
   private void addDiagnostics(Answer answer) {
-    if (answer.problem() != null) {
+    Failure failure = answer.failure();
+    if (failure != null) {
       if (gaps.stream().noneMatch(gap -> gap.startsWith(answer.server() + ":"))) {
-        gaps.add(answer.server() + ": no settings and threads; " + answer.problem() + ".");
+        gaps.add(answer.server() + ": no settings and threads; " + failure.text() + ".");
       }
       return;
     }

@@ -2,6 +2,9 @@ package conclave.cli.activity;
 
 import conclave.admin.activity.Answer;
 import conclave.admin.files.PrivateFiles;
+import conclave.admin.connection.Queries;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
@@ -15,6 +18,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,14 +70,22 @@ public final class ReportCommand implements Callable<Integer> {
     }
     MemberOptions.Found found = members.findAll();
     List<Answer> lists = found.client().askAll("activity");
-    if (found.status().servers().stream()
-        .allMatch(each -> each.problem() != null && !each.problem().startsWith("not serving"))) {
+    if (found.status().servers().stream().noneMatch(MemberStatus::hasState)) {
       MemberOptions.requireAny(lists);
     }
     List<Answer> diagnostics = found.client().askAll("diagnostics");
+    StateQuery query = new StateQuery(found.client().target(), found.client().timeoutMs());
+    List<Map<String, String>> metrics =
+        Queries.askAll(
+            found.status().servers(),
+            each -> each.isServing() ? query.metrics(each.at()) : Map.of());
     ReportArchive archive =
         new ReportArchive(
-            found.status(), lists, diagnostics, Instant.now().truncatedTo(ChronoUnit.MILLIS));
+            found.status(),
+            metrics,
+            lists,
+            diagnostics,
+            Instant.now().truncatedTo(ChronoUnit.MILLIS));
     try {
       PrivateFiles.write(to, new ByteArrayInputStream(archive.zip(name)));
     } catch (IOException e) {

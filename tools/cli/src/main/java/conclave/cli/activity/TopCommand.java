@@ -1,7 +1,8 @@
 package conclave.cli.activity;
 
+import conclave.admin.EnsembleReport;
+import conclave.admin.Verdict;
 import conclave.admin.activity.Activity;
-import conclave.admin.activity.ActivityClient;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.HotPath;
 import conclave.cli.activity.ActivityText.Section;
@@ -11,12 +12,15 @@ import conclave.cli.common.ExitCode;
 import conclave.cli.common.Repetition;
 import conclave.cli.common.StandardOutput;
 import conclave.cli.common.Timeouts;
+import conclave.cli.common.VisibleText;
 import conclave.recipes.json.Json;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +36,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "It asks all members, also without a quorum, and covers znodes and etcd's keys. Where data is protected, it needs an administrator.",
       "",
-      "  causes  what stands out in the other lists",
+      "  causes  the verdict of status unless it is ok, and what stands out in the other lists",
       "  hot     the busiest paths and prefixes, with their clients",
       "  growth  the largest subtrees and prefixes, and their growth",
       "  slow    the latest slow requests, and where each waited",
@@ -99,26 +103,37 @@ public final class TopCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.USAGE, "-n must be positive.");
     }
     Repetition repetition = new Repetition(Timeouts.ms("--watch", interval), json);
-    ActivityClient client = members.findAll().client();
+    MemberOptions.Found found = members.findAll();
+    EnsembleReport status = found.status();
     PrintStream out = StandardOutput.open(false);
-    do {
-      List<Answer> answers = client.askAll("activity");
+    while (true) {
+      List<Answer> answers = found.client().askAll("activity");
       if (interval.isZero()) {
         MemberOptions.requireAny(answers);
       }
       Activity activity = Activity.of(answers, System.currentTimeMillis());
       repetition.clearScreen();
       if (json) {
-        out.println(Json.line(activity.fields()));
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(activity.fields());
+        fields.put("verdict", status.verdict().fields());
+        out.println(Json.line(fields));
       } else if (activity.answered() > 0) {
+        Verdict verdict = status.verdict();
+        if (verdict.level() != Verdict.Level.OK
+            && (sections.isEmpty() || sections.contains(Section.CAUSES))) {
+          out.println(VisibleText.of(verdict.text()));
+        }
         out.print(
             new ActivityText(activity, most, by)
                 .of(sections.isEmpty() ? List.of(Section.values()) : sections));
       }
       out.flush();
       activity.gaps().forEach(gap -> System.err.println(ActivityText.line(gap)));
-    } while (!out.checkError() && repetition.awaitNext());
-    return ExitCode.DONE;
+      if (out.checkError() || !repetition.awaitNext()) {
+        return ExitCode.DONE;
+      }
+      status = found.survey().ask();
+    }
   }
 
   private static <E extends Enum<E>> E choose(E[] all, String typed, String noun, String hint)

@@ -2,9 +2,9 @@ package conclave.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.EnsembleProbe;
 import conclave.admin.connection.Hosts;
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.backup.capture.DirectorySource;
 import conclave.backup.capture.EnsembleSource;
 import conclave.backup.capture.Source;
@@ -13,10 +13,12 @@ import conclave.backup.repository.Repository;
 import conclave.backup.store.Retries;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.Explain;
 import conclave.cli.common.HistoryFailure;
 import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
+import conclave.client.ConnectionLostException;
 import conclave.history.DataDirectory;
 import conclave.protocol.HostPort;
 import conclave.protocol.MalformedRecordException;
@@ -191,7 +193,7 @@ final class CaptureOptions {
   }
 
   private static MembershipText members(Target target) throws IOException {
-    Optional<MembershipText> known = EnsembleProbe.membersAtEtcdPort(target, WORD_TIMEOUT_MS);
+    Optional<MembershipText> known = new StateQuery(target, WORD_TIMEOUT_MS).membersAtEtcdPort();
     if (known.isPresent()) {
       return known.get();
     }
@@ -200,7 +202,10 @@ final class CaptureOptions {
       return MembershipText.parse(text == null ? "" : new String(text, UTF_8));
     } catch (CommandFailure e) {
       // The advice of other commands names --server.
-      String reason = e.text().replaceFirst(" Start a server .*", "");
+      String reason =
+          e.getCause() instanceof ConnectionLostException lost
+              ? Explain.capital(lost.getMessage()) + "."
+              : e.text();
       throw e.exitCode() == ExitCode.USAGE
           ? new RefusedBackupException(e.text())
           : new IOException(reason, e);

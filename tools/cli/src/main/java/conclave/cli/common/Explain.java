@@ -2,6 +2,7 @@ package conclave.cli.common;
 
 import conclave.client.ConclaveException;
 import conclave.client.ConnectionLostException;
+import conclave.client.ConnectionLostException.Obstacle;
 import conclave.client.DeadlineException;
 import conclave.client.RefusedException;
 import conclave.client.SessionEndedException;
@@ -54,28 +55,31 @@ public final class Explain {
     if (e instanceof TooLargeException) {
       return new CommandFailure(ExitCode.NO_CONNECTION, capital(e.getMessage()) + ".", e);
     }
-    if (e instanceof ConnectionLostException) {
-      return new CommandFailure(ExitCode.NO_CONNECTION, noConnection(e, option), e);
+    if (e instanceof ConnectionLostException lost) {
+      return new CommandFailure(ExitCode.NO_CONNECTION, noConnection(lost, option), e);
     }
     throw new IllegalStateException("unknown exception type", e);
   }
 
-  private static String capital(@Nullable String message) {
+  public static String capital(@Nullable String message) {
     String text = String.valueOf(message);
     return Character.toUpperCase(text.charAt(0)) + text.substring(1);
   }
 
-  private static String noConnection(ConclaveException e, String option) {
+  private static String noConnection(ConnectionLostException e, String option) {
     String message = capital(e.getMessage());
     String advice = "";
-    if (message.contains("connection refused")) {
+    if (e.hasMet(Obstacle.HTTP_PORT)) {
+      advice =
+          " This command needs a port for ZooKeeper's clients: clientPort, or --listen-zookeeper-url of \"conclave etcd\". At etcd's port, use \"conclave key\" for keys, and etcdctl to change members.";
+    } else if (e.hasMet(Obstacle.CONNECTION_REFUSED)) {
       advice =
           " Start a server with \"conclave server\", or choose another with "
               + option
               + " host:port.";
-    } else if (message.contains("no such host")) {
+    } else if (e.hasMet(Obstacle.NO_SUCH_HOST)) {
       advice = " Check the host in " + option + " host:port.";
-    } else if (message.contains("no quorum")) {
+    } else if (e.hasMet(Obstacle.CLOSED)) {
       advice = " \"conclave status\" shows whether there is a leader.";
     }
     return message + "." + advice;

@@ -69,9 +69,23 @@ public final class TargetOptions {
   /** A file may be a pipe, which can be read only once. */
   private @Nullable Profile given;
 
+  private @Nullable Profile typedProfile;
+
   /** Returns the value of {@code --server}; null without that option. */
   public @Nullable String typedServers() {
     return servers;
+  }
+
+  /** Whether the file of {@code --profile} names servers. Variables don't count. */
+  public boolean typedProfileNamesServers() throws CommandFailure {
+    return profile != null && typedProfile(profile).servers() != null;
+  }
+
+  private Profile typedProfile(Path file) throws CommandFailure {
+    if (typedProfile == null) {
+      typedProfile = Profile.read(file);
+    }
+    return typedProfile;
   }
 
   /** Whether an option, a profile or a variable names servers. */
@@ -143,7 +157,7 @@ public final class TargetOptions {
     if (given == null) {
       Profile all = typed();
       String byDefault = variable("CONCLAVE_PROFILE");
-      all = profile == null ? all : all.over(Profile.read(profile));
+      all = profile == null ? all : all.over(typedProfile(profile));
       all = all.over(Profile.ofServers(variable("CONCLAVE_SERVER")));
       given =
           profile == null && byDefault != null ? all.over(Profile.read(Path.of(byDefault))) : all;

@@ -1,13 +1,16 @@
 package conclave.cli.member;
 
+import conclave.admin.MembersAtEtcdPort;
 import conclave.admin.Roster;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
 import conclave.consensus.members.MemberPlan;
 import conclave.protocol.EnsembleMember;
 import conclave.recipes.json.Json;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,7 +34,12 @@ final class MemberListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws CommandFailure, InterruptedException {
-    return session.run(ensemble -> print(ensemble.roster()));
+    Optional<MembersAtEtcdPort> etcd = session.atEtcdPort();
+    if (etcd.isEmpty()) {
+      return session.run(ensemble -> print(ensemble.roster()));
+    }
+    print(etcd.get().roster());
+    return ExitCode.DONE;
   }
 
   private void print(Roster roster) {

@@ -1,6 +1,7 @@
 package conclave.cli.member;
 
 import conclave.admin.MemberChanges;
+import conclave.admin.MembersAtEtcdPort;
 import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -11,6 +12,7 @@ import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.RefusedException;
 import conclave.protocol.MalformedRecordException;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /** The session of a subcommand, and the explanations of its failures. */
@@ -20,6 +22,13 @@ final class MemberSession {
   /** What a subcommand does with the ensemble. */
   interface Work {
     void run(MemberChanges ensemble) throws CommandFailure, InterruptedException;
+  }
+
+  /** Returns the members if the servers are started as etcd, and so may have no sessions. */
+  Optional<MembersAtEtcdPort> atEtcdPort() throws CommandFailure {
+    Target target = options.target();
+    TargetOptions.listed(target);
+    return MembersAtEtcdPort.find(target);
   }
 
   int run(Work work) throws CommandFailure, InterruptedException {

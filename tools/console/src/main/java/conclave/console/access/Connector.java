@@ -2,7 +2,6 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.connection.Protections;
 import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
@@ -15,9 +14,11 @@ import conclave.console.web.Problem;
 import conclave.console.web.Tokens;
 import conclave.protocol.ClientInfo;
 import conclave.protocol.Id;
+import conclave.protocol.status.MemberState.Protected;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,12 +31,12 @@ final class Connector {
   private final Backend backend;
   private final ConnectionBudget budget;
   private final Supplier<String> servers;
-  private final Supplier<CompletableFuture<Protections>> protections;
+  private final Supplier<CompletableFuture<Set<Protected>>> protections;
 
   Connector(
       Backend backend,
       Supplier<String> servers,
-      Supplier<CompletableFuture<Protections>> protections,
+      Supplier<CompletableFuture<Set<Protected>>> protections,
       ConnectionBudget budget) {
     this.budget = budget;
     this.protections = protections;

@@ -2,7 +2,6 @@ package conclave.console.access;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.connection.Protections;
 import conclave.admin.subtree.Acls;
 import conclave.client.ChildPage;
 import conclave.client.Children;
@@ -17,10 +16,12 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
+import conclave.protocol.status.MemberState.Protected;
 import conclave.state.AclRules;
 import conclave.state.TreeProtection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class GuardedClient {
   private final ConclaveClient client;
   private final Backend backend;
-  private final Supplier<CompletableFuture<Protections>> protections;
+  private final Supplier<CompletableFuture<Set<Protected>>> protections;
   private final Supplier<CompletableFuture<Identities>> identify;
   private final AtomicReference<@Nullable CompletableFuture<Identities>> identities =
       new AtomicReference<>();
@@ -41,7 +42,7 @@ public final class GuardedClient {
   GuardedClient(
       ConclaveClient client,
       Backend backend,
-      Supplier<CompletableFuture<Protections>> protections,
+      Supplier<CompletableFuture<Set<Protected>>> protections,
       Supplier<CompletableFuture<Identities>> identify) {
     this.client = client;
     this.backend = backend;
@@ -92,7 +93,7 @@ public final class GuardedClient {
     return client.getAcl(path).thenCompose(acl -> require(path, acl.orThrow(), permissions));
   }
 
-  CompletableFuture<Protections> protections() {
+  CompletableFuture<Set<Protected>> protections() {
     return protections.get();
   }
 
@@ -104,7 +105,7 @@ public final class GuardedClient {
         : protections()
             .thenCompose(
                 settings ->
-                    settings.has("subtrees")
+                    settings.contains(Protected.SUBTREES)
                         ? requireListable(path.substring(0, endOfTop), path)
                         : completedFuture(true));
   }
@@ -132,7 +133,9 @@ public final class GuardedClient {
             settings -> {
               TreeProtection rules =
                   new TreeProtection(
-                      settings.has("root"), settings.has("snapshots"), settings.has("subtrees"));
+                      settings.contains(Protected.ROOT),
+                      settings.contains(Protected.SNAPSHOTS),
+                      settings.contains(Protected.SUBTREES));
               boolean isReserved =
                   permission == Acl.ADMIN
                       ? rules.reservesAcl(path)

@@ -1,14 +1,15 @@
 package conclave.console.access;
 
-import conclave.admin.connection.Protections;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
+import conclave.protocol.status.MemberState.Protected;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -53,9 +54,10 @@ public record Overseers(Visitors visitors, Predicate<Call> isEtcdRoot) {
 
   /** Applications often protect only their own top znode, so an open root proves nothing. */
   private static boolean isOpenServer(GuardedClient client, List<Acl> rootAcl) {
-    Protections protections = client.protections().join();
+    Set<Protected> protections = client.protections().join();
     if (!Identities.grantsAllToAnyone(rootAcl)
-        || Stream.of("root", "subtrees", "commands").anyMatch(protections::has)) {
+        || Stream.of(Protected.ROOT, Protected.SUBTREES, Protected.COMMANDS)
+            .anyMatch(protections::contains)) {
       return false;
     }
     var checks =

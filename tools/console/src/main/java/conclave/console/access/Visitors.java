@@ -3,13 +3,14 @@ package conclave.console.access;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.connection.Protections;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.http.SocketShare;
+import conclave.protocol.status.MemberState.Protected;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -38,7 +39,7 @@ public final class Visitors implements AutoCloseable {
   public Visitors(
       Backend backend,
       Supplier<String> servers,
-      Supplier<CompletableFuture<Protections>> protections,
+      Supplier<CompletableFuture<Set<Protected>>> protections,
       ConnectionBudget.Servers connections,
       SocketShare sockets) {
     connector =

@@ -2,16 +2,21 @@ package conclave.console.ensemble;
 
 import conclave.admin.activity.Activity;
 import conclave.admin.activity.ActivityClient;
+import conclave.admin.activity.Answer;
 import conclave.admin.activity.Client;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
+import conclave.admin.keys.KeyException;
+import conclave.admin.member.Failure;
 import conclave.console.access.Credentials;
+import conclave.console.access.GuardedClient;
 import conclave.console.access.Overseers;
 import conclave.console.web.Call;
 import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
+import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.http.Page;
@@ -21,11 +26,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 
-/** The lists of {@code conclave top}, and the clients behind changes. For administrators. */
+/**
+ * The lists of {@code conclave top}, for those visitors whom the members would show them, and the
+ * clients behind changes, for administrators.
+ */
 public final class ActivityApi {
   /** A member's answer with full lists, as text and as values. */
   private static final int ANSWER_BYTES = 2 << 20;
+
+  private static final Failure NO_VISITORS =
+      new Failure(
+          Failure.Code.FORBIDDEN,
+          "before 0.5.0, its lists are only for the console's administrators");
 
   private final Overseers overseers;
   private final Members members;
@@ -41,18 +57,47 @@ public final class ActivityApi {
   }
 
   private Page activity(Call call) {
-    // On an open server every visitor gets here, and ACLs deeper in the tree still hide names.
-    String command =
-        overseers.isAdministrator(overseers.require(call)) ? "activity" : "activity?anonymous";
-    ActivityClient client = clientFor(call);
-    call.memory().reserve((long) ANSWER_BYTES * client.servers().size());
-    return Replies.json(
-        200, Activity.of(client.askAll(command), System.currentTimeMillis()).fields());
+    call.memory().reserve((long) ANSWER_BYTES * members.all().size());
+    boolean hasLogin = !overseers.visitors().credentials(call).accounts().isEmpty();
+    List<Answer> answers =
+        hasLogin && overseer(call).filter(overseers::isAdministrator).isPresent()
+            ? clientFor(call, members.target()).askAll("activity")
+            : askAsVisitor(call);
+    if (answers.stream().anyMatch(Answer::isRefused)
+        && answers.stream().noneMatch(Answer::isGiven)) {
+      throw Kind.FORBIDDEN.because(
+          "The data is protected, so this is for administrators. Log in as the super user, or as a user with all permissions on /.");
+    }
+    return Replies.json(200, Activity.of(answers, System.currentTimeMillis()).fields());
+  }
+
+  /**
+   * Lets the members apply their rule for {@code top} to the visitor's passwords alone. Version
+   * 0.4.0 also counts the console's address and certificate, and only hides names.
+   */
+  private List<Answer> askAsVisitor(Call call) {
+    List<Answer> answers =
+        clientFor(call, members.target().withoutCredentials()).askAll("activity?visitor&anonymous");
+    Predicate<Answer> isForConsole = each -> each.isGiven() && !each.body().isTrue("visitor");
+    return answers.stream().noneMatch(isForConsole) || overseer(call).isPresent()
+        ? answers
+        : answers.stream()
+            .map(each -> isForConsole.test(each) ? Answer.failed(each.server(), NO_VISITORS) : each)
+            .toList();
+  }
+
+  /** Returns empty also if the visitor has no session: without a quorum, or at etcd's ports. */
+  private Optional<GuardedClient> overseer(Call call) {
+    try {
+      return Optional.of(overseers.require(call));
+    } catch (Problem | CompletionException | KeyException e) {
+      return Optional.empty();
+    }
   }
 
   private Page authors(Call call) {
     overseers.require(call);
-    ActivityClient client = clientFor(call);
+    ActivityClient client = clientFor(call, members.target());
     return Replies.object(
         "sessions", json(client.clientsOfSessions(ids(call, "session"))),
         "deletions", json(client.deletersOfKeys(ids(call, "zxid"))));
@@ -74,9 +119,9 @@ public final class ActivityApi {
   }
 
   /** A console inside a server has no credentials, so the visitor's passwords go along. */
-  private ActivityClient clientFor(Call call) {
+  private ActivityClient clientFor(Call call, Target own) {
     Credentials credentials = overseers.visitors().credentials(call);
-    Target target = members.target();
+    Target target = own;
     for (Credentials.Scheme scheme : List.of(Credentials.Scheme.DIGEST, Credentials.Scheme.ETCD)) {
       Credentials.Account account = credentials.in(scheme);
       if (account != null) {

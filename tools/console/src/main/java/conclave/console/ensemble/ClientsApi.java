@@ -1,8 +1,10 @@
 package conclave.console.ensemble;
 
+import conclave.admin.member.MemberClients;
+import conclave.admin.member.MemberClients.Connection;
+import conclave.admin.member.TenantLoad;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Overseers;
-import conclave.console.ensemble.MemberClients.Connection;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
@@ -154,11 +156,30 @@ public final class ClientsApi {
   }
 
   private OfMember ask(Member member, CallMemory memory) {
-    MemberClients clients = new MemberClients(members, member, memory);
+    MemberClients clients = members.clientsOf(member, memory);
     Optional<List<Connection>> connections = clients.connections();
     return connections.isEmpty()
         ? new OfMember(member.name(), connections, Optional.empty(), Optional.empty(), List.of())
         : new OfMember(
-            member.name(), connections, clients.ephemerals(), clients.watches(), clients.tenants());
+            member.name(),
+            connections,
+            members.paths(member, memory, MemberClients::ephemerals),
+            members.paths(member, memory, MemberClients::watches),
+            clients.tenants().stream()
+                .limit(Limits.PAGE_ITEMS)
+                .map(each -> json(member, each))
+                .toList());
+  }
+
+  private static Object json(Member member, TenantLoad tenant) {
+    return Json.object(
+        "name", tenant.name(),
+        "server", member.name(),
+        "operations", tenant.operations(),
+        "receivedBytes", tenant.received(),
+        "sentBytes", tenant.sent(),
+        "waitedMs", tenant.waitedMs(),
+        "quotaMs", tenant.quotaMs(),
+        "sessions", tenant.sessions());
   }
 }

@@ -1,5 +1,6 @@
 package conclave.console.ensemble;
 
+import conclave.admin.member.MemberClients;
 import conclave.console.web.CallMemory;
 import conclave.protocol.Paths;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class EphemeralPaths {
     List<Member> all = members.all();
     for (int tried = 0; tried < all.size(); tried++) {
       var bySession =
-          new MemberClients(members, all.get(preferred % all.size()), memory).ephemerals();
+          members.paths(all.get(preferred % all.size()), memory, MemberClients::ephemerals);
       if (bySession.isPresent()) {
         return Optional.of(
             bySession.get().values().stream()

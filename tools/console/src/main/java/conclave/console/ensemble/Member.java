@@ -1,5 +1,6 @@
 package conclave.console.ensemble;
 
+import conclave.admin.connection.HttpEndpoint;
 import conclave.console.web.JsonEndpoint;
 import conclave.protocol.HostPort;
 import java.net.InetSocketAddress;
@@ -17,6 +18,11 @@ public record Member(HostPort address, @Nullable JsonEndpoint commands, boolean 
 
   public Member(InetSocketAddress address, @Nullable JsonEndpoint commands) {
     this(new HostPort(address.getHostString(), address.getPort()), commands, false);
+  }
+
+  /** Returns the commands of its AdminServer, given the one that was found; null for none. */
+  @Nullable HttpEndpoint adminServer(@Nullable HttpEndpoint found) {
+    return asksAdminServer && found != null ? found : commands == null ? null : commands.port();
   }
 
   /** Returns {@code host:port}. */

@@ -1,6 +1,7 @@
 package conclave.console.ensemble;
 
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.status.Figure;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -13,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  */
 record MemberGrowth(@Nullable MemberStatus before, MemberStatus now) {
   /** Sums the counters that the member has, and hasn't reset; -1 without any. */
-  long of(String... counters) {
+  long of(Figure... counters) {
     return known(
         Stream.of(counters)
             .mapToLong(
                 counter ->
-                    before == null || before.monitored(counter) < 0
+                    before == null || before.figure(counter) < 0
                         ? -1
-                        : now.monitored(counter) - before.monitored(counter)));
+                        : now.figure(counter) - before.figure(counter)));
   }
 
-  static long sum(List<MemberGrowth> members, String... counters) {
+  static long sum(List<MemberGrowth> members, Figure... counters) {
     return known(members.stream().mapToLong(member -> member.of(counters)));
   }
 

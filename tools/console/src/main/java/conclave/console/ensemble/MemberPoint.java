@@ -1,6 +1,7 @@
 package conclave.console.ensemble;
 
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.status.Figure;
 import conclave.recipes.json.Json;
 import org.jspecify.annotations.Nullable;
 
@@ -26,30 +27,30 @@ record MemberPoint(
     MemberStatus now = growth.now();
     return new MemberPoint(
         now.address(),
-        MemberGrowth.ratio(1000 * growth.of("packets_received"), elapsedMs),
-        now.monitored("etcd_keys") < 0
+        MemberGrowth.ratio(1000 * growth.of(Figure.PACKETS_RECEIVED), elapsedMs),
+        now.figure(Figure.ETCD_KEYS) < 0
             ? null
-            : MemberGrowth.ratio(1000 * growth.of("cnt_etcd_latency"), elapsedMs),
-        gauge(now, "recent_p99_latency"),
-        gauge(now, "recent_p99_etcd_latency"),
-        gauge(now, "recent_p99_fsynctime"),
+            : MemberGrowth.ratio(1000 * growth.of(Figure.CNT_ETCD_LATENCY), elapsedMs),
+        gauge(now, Figure.RECENT_P99_LATENCY),
+        gauge(now, Figure.RECENT_P99_ETCD_LATENCY),
+        gauge(now, Figure.RECENT_P99_FSYNCTIME),
         MemberGrowth.ratio(
-            growth.of("sum_readlatency", "sum_updatelatency"),
-            growth.of("cnt_readlatency", "cnt_updatelatency")),
-        MemberGrowth.ratio(growth.of("sum_fsynctime"), growth.of("cnt_fsynctime")),
+            growth.of(Figure.SUM_READLATENCY, Figure.SUM_UPDATELATENCY),
+            growth.of(Figure.CNT_READLATENCY, Figure.CNT_UPDATELATENCY)),
+        MemberGrowth.ratio(growth.of(Figure.SUM_FSYNCTIME), growth.of(Figure.CNT_FSYNCTIME)),
         dataBytes(now));
   }
 
-  private static @Nullable Long gauge(MemberStatus server, String name) {
-    return server.monitored(name) < 0 ? null : server.monitored(name);
+  private static @Nullable Long gauge(MemberStatus server, Figure figure) {
+    return server.figure(figure) < 0 ? null : server.figure(figure);
   }
 
   /** Returns -1 for a member without metrics. */
   static long dataBytes(MemberStatus server) {
-    long tree = server.monitored("tree_bytes");
+    long tree = server.figure(Figure.TREE_BYTES);
     return tree < 0
-        ? server.monitored("approximate_data_size")
-        : tree + Math.max(0, server.monitored("etcd_used_bytes"));
+        ? server.figure(Figure.APPROXIMATE_DATA_SIZE)
+        : tree + Math.max(0, server.figure(Figure.ETCD_USED_BYTES));
   }
 
   Object json() {

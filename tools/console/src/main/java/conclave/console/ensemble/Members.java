@@ -1,20 +1,22 @@
 package conclave.console.ensemble;
 
-import conclave.admin.EnsembleProbe;
-import conclave.admin.MemberStatus;
-import conclave.admin.Roster;
+import conclave.admin.EnsembleReport;
+import conclave.admin.EnsembleSurvey;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.Item;
+import conclave.admin.member.MemberClients;
+import conclave.admin.member.StateQuery;
 import conclave.console.web.CallMemory;
-import conclave.console.web.Fields;
 import conclave.console.web.JsonEndpoint;
-import conclave.protocol.MembershipText;
+import conclave.console.web.Problem;
+import conclave.protocol.HostPort;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -22,69 +24,72 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The members of the ensemble, and the means to query them. Thread-safe. */
 public final class Members {
   private final Supplier<List<Member>> listed;
-  private final Target target;
+  private final StateQuery query;
   private final Executor threads;
 
-  /** The members that weren't listed, by id. Only the sampler's thread changes it. */
-  private volatile SortedMap<Long, Member> found = new TreeMap<>();
+  private final EnsembleSurvey survey;
 
   /**
    * @param target with the console's own credentials
    */
   public Members(Supplier<List<Member>> listed, Target target, Executor threads) {
     this.listed = listed;
-    this.target = target;
+    this.query = new StateQuery(target, Member.TIMEOUT_MS);
+    this.survey = new EnsembleSurvey(query, this::adminServer);
     this.threads = threads;
   }
 
   Target target() {
-    return target;
+    return query.target();
+  }
+
+  StateQuery query() {
+    return query;
   }
 
   List<Member> all() {
-    return Stream.concat(listed.get().stream(), found.values().stream()).toList();
-  }
-
-  /** Returns a connection string with the target's servers, and the members found from them. */
-  public String servers() {
-    return Stream.concat(Stream.of(target.servers()), found.values().stream().map(Member::name))
-        .collect(Collectors.joining(","));
-  }
-
-  /**
-   * Adds the members of a probe's configuration, and drops those that have left. Blocks.
-   *
-   * @return whether the members have changed
-   */
-  boolean complete(EnsembleProbe probe) {
-    MembershipText config = probe.config();
     List<Member> given = listed.get();
-    if (config == null || given.isEmpty()) {
-      return false;
-    }
-    SortedMap<Long, Member> next = new TreeMap<>(found);
-    next.keySet().retainAll(config.members().keySet());
-    if (given.size() + next.size() < config.members().size()) {
-      Target known = target.at(given.stream().map(Member::name).collect(Collectors.joining(",")));
-      boolean asksAdminServer = given.get(0).asksAdminServer();
-      Roster.unlisted(known, config, Member.TIMEOUT_MS)
-          .forEach(
-              (id, member) -> next.put(id, new Member(member.address(), null, asksAdminServer)));
-    }
-    boolean hasChanged = !next.equals(found);
-    found = next;
-    return hasChanged;
+    boolean asksAdminServer = given.stream().anyMatch(Member::asksAdminServer);
+    Stream<Member> found =
+        survey.unlisted().stream()
+            .filter(
+                each -> given.stream().noneMatch(member -> member.address().equals(each.address())))
+            .map(each -> new Member(each.address(), null, asksAdminServer));
+    return Stream.concat(given.stream(), found).toList();
+  }
+
+  /** Returns a connection string with a target's servers, and the client ports that were found. */
+  public String servers(Target sessions) {
+    Stream<String> found =
+        survey.unlisted().stream()
+            .filter(each -> !each.status().state().isFromEtcdPort())
+            .map(each -> each.address().toString());
+    return Stream.concat(Stream.of(sessions.servers()), found).collect(Collectors.joining(","));
+  }
+
+  /** Asks all members, and updates their list. Only for the sampler's thread. Blocks. */
+  EnsembleReport report() {
+    return survey.ask(listed.get().stream().map(Member::address).toList()).withAllListed();
+  }
+
+  private @Nullable HttpEndpoint adminServer(HostPort address, @Nullable HttpEndpoint found) {
+    return all().stream()
+        .filter(member -> member.address().equals(address))
+        .findFirst()
+        .map(member -> member.adminServer(found))
+        .orElse(null);
   }
 
   /** Returns the last zxid of the member that answers first; 0 if none serves. Blocks. */
   public long lastZxid() {
     return Queries.first(
             all(),
-            member -> word(member, "srvr").map(MemberStatus::zxidIn).filter(zxid -> zxid != 0))
+            member -> Optional.of(query.askLoad(member.address()).zxid()).filter(zxid -> zxid != 0))
         .orElse(0L);
   }
 
@@ -113,31 +118,41 @@ public final class Members {
     return answers.stream().map(CompletableFuture::join).toList();
   }
 
-  /** Sends a four-letter word; empty if it is disabled or fails. Blocks. */
-  Optional<String> word(Member member, String word) {
+  /** Returns the means to ask a member about its clients, within the memory of a call. */
+  MemberClients clientsOf(Member member, CallMemory memory) {
+    return new MemberClients(query, member.address(), name -> command(member, name, memory));
+  }
+
+  /**
+   * Lists paths by session within a part of a call's memory. Without enough memory, the member
+   * counts as silent. Blocks.
+   */
+  Optional<Map<Long, List<String>>> paths(
+      Member member,
+      CallMemory memory,
+      Function<MemberClients, Optional<Map<Long, List<String>>>> list) {
+    CallMemory listing = memory.part();
     try {
-      return Optional.of(target.ask(member.address(), word, Member.TIMEOUT_MS))
-          .filter(
-              answer ->
-                  !answer.isEmpty()
-                      && !answer.startsWith(word + " is not")
-                      && !answer.startsWith("This ZooKeeper instance"));
-    } catch (IOException e) {
+      return list.apply(clientsOf(member, listing));
+    } catch (Problem noMemory) {
+      listing.close();
       return Optional.empty();
     }
   }
 
-  /** Runs a command of the member's AdminServer; empty if it is missing or fails. Blocks. */
-  Optional<Fields> command(Member member, String name, CallMemory memory) {
+  private Optional<Item> command(Member member, String name, CallMemory memory) {
+    HttpEndpoint commands =
+        member.adminServer(
+            member.asksAdminServer() ? query.adminServer(query.ask(member.address())) : null);
     try {
-      Optional<JsonEndpoint> named =
-          member.asksAdminServer()
-              ? target.adminServer(member.address(), Member.TIMEOUT_MS).map(JsonEndpoint::new)
-              : Optional.empty();
-      JsonEndpoint commands = named.orElse(member.commands());
       return commands == null
           ? Optional.empty()
-          : Optional.of(commands.get("/" + name, Member.TIMEOUT_MS, memory).json())
+          : Optional.of(
+                  new Item(
+                      new JsonEndpoint(commands)
+                          .get("/" + name, Member.TIMEOUT_MS, memory)
+                          .json()
+                          .members()))
               .filter(answer -> answer.has("command") && !answer.has("error"));
     } catch (IOException e) {
       return Optional.empty();

@@ -2,12 +2,10 @@ package conclave.console.ensemble;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.EnsembleProbe;
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.Event;
-import conclave.console.web.CallMemory;
+import conclave.admin.member.MemberStatus;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
@@ -25,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +37,6 @@ public final class Sampler implements AutoCloseable {
 
   /** While no visitor looks, only every n-th interval has a sample. */
   private static final int UNWATCHED_INTERVALS = 5;
-
-  /** A probe opens a session, which is a write. So it is repeated rarely, or after a change. */
-  private static final int SAMPLES_PER_PROBE = 30;
 
   private record Sample(
       long timeMs,
@@ -61,9 +55,6 @@ public final class Sampler implements AutoCloseable {
 
   // These belong to the thread.
   private final Timeline timeline = new Timeline();
-  private @Nullable EnsembleProbe probe;
-  private List<String> probedRoles = List.of();
-  private long samples;
 
   /** The last answer of each member, which stays while the member is down. */
   private final Map<String, Answer> eventsByMember = new HashMap<>();
@@ -115,7 +106,7 @@ public final class Sampler implements AutoCloseable {
     }
     try {
       long nowMs = System.currentTimeMillis();
-      EnsembleReport report = report();
+      EnsembleReport report = members.report();
       timeline.add(nowMs, report);
       Sample sample =
           new Sample(nowMs, report, timeline.points(), timeline.elections(), events(report));
@@ -129,29 +120,11 @@ public final class Sampler implements AutoCloseable {
     }
   }
 
-  private EnsembleReport report() {
-    List<MemberStatus> servers = members.ask(this::status);
-    List<String> roles = servers.stream().map(server -> server.role() + server.epoch()).toList();
-    // A server that requires a login warns of each probe, so only a change repeats it.
-    if (probe == null
-        || !probe.commits()
-        || !roles.equals(probedRoles)
-        || !probe.needsLogin() && ++samples % SAMPLES_PER_PROBE == 0) {
-      probe = EnsembleReport.probe(servers, members.target().options(), Member.TIMEOUT_MS);
-      probedRoles = roles;
-      if (members.complete(probe)) {
-        servers = members.ask(this::status);
-      }
-    }
-    return EnsembleReport.of(servers, probe);
-  }
-
   /** Returns the members' elections, slow disks and pauses, which name no client and no path. */
   private List<Event> events(EnsembleReport report) {
     Set<String> up =
         report.servers().stream()
-            .filter(
-                each -> each.version().contains("conclave") || each.identity().position() != null)
+            .filter(MemberStatus::isConclave)
             .map(MemberStatus::address)
             .collect(Collectors.toSet());
     List<Member> all = members.all();
@@ -159,33 +132,10 @@ public final class Sampler implements AutoCloseable {
             all.stream().filter(each -> up.contains(each.name())).toList(), members.target())
         .askAll("events")
         .stream()
-        .filter(answer -> answer.problem() == null)
+        .filter(Answer::isGiven)
         .forEach(answer -> eventsByMember.put(answer.server(), answer));
     eventsByMember.keySet().retainAll(all.stream().map(Member::name).toList());
     return Event.in(List.copyOf(eventsByMember.values())).stream().limit(MAX_EVENTS).toList();
-  }
-
-  /** By default, a server has the AdminServer's monitor, but not the word mntr. */
-  private MemberStatus status(Member member) {
-    MemberStatus status =
-        MemberStatus.ask(
-            member.address().host(),
-            member.address().port(),
-            members.target().options().tls(),
-            Member.TIMEOUT_MS);
-    if (status.problem() != null || status.monitored("packets_received") >= 0) {
-      return status;
-    }
-    Map<String, String> metrics = new HashMap<>(status.monitored());
-    members
-        .command(member, "monitor", CallMemory.unlimited())
-        .ifPresent(
-            answer ->
-                answer
-                    .members()
-                    .forEach(
-                        (name, value) -> metrics.put(String.valueOf(name), String.valueOf(value))));
-    return status.with(metrics, status.identity());
   }
 
   @Override

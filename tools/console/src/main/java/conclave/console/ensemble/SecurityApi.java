@@ -16,7 +16,8 @@ public record SecurityApi(Overseers overseers, Members members) {
   private Page read(Call call) {
     overseers.require(call);
     SecurityReport report =
-        SecurityReport.ask(members.target().at(members.servers()), Member.TIMEOUT_MS);
+        SecurityReport.ask(
+            members.target().at(members.servers(members.target())), Member.TIMEOUT_MS);
     return Replies.json(200, report.fields());
   }
 }

@@ -2,25 +2,20 @@ package conclave.console.ensemble;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.member.Failure;
+import conclave.admin.member.StateQuery;
 import conclave.console.access.ConnectionBudget;
 import conclave.console.web.CallMemory;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Learns how many connections the servers accept from the console. Thread-safe. */
 public final class ServerConnections implements ConnectionBudget.Servers {
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final int REFUSAL_MS = 500;
-  private static final Pattern SETTING = Pattern.compile("maxClientCnxns=(-?\\d{1,9})\\b");
 
   private final Members members;
   private @Nullable CompletableFuture<Optional<Integer>> latest;
@@ -51,21 +46,9 @@ public final class ServerConnections implements ConnectionBudget.Servers {
   }
 
   private CompletableFuture<Optional<Integer>> ask() {
-    return members.first(this::limitOf).exceptionally(failure -> Optional.empty());
-  }
-
-  private Optional<Integer> limitOf(Member member) {
     return members
-        .command(member, "configuration", CallMemory.unlimited())
-        .filter(answer -> answer.has("max_client_cnxns"))
-        .map(answer -> (int) answer.number("max_client_cnxns"))
-        .or(
-            () ->
-                members
-                    .word(member, "conf")
-                    .flatMap(text -> SETTING.matcher(text).results().findFirst())
-                    .map(setting -> Integer.valueOf(setting.group(1))))
-        .map(limit -> Math.max(0, limit));
+        .first(member -> members.clientsOf(member, CallMemory.unlimited()).connectionLimit())
+        .exceptionally(failure -> Optional.empty());
   }
 
   @Override
@@ -75,15 +58,10 @@ public final class ServerConnections implements ConnectionBudget.Servers {
 
   /** A server at its limit accepts a connection, and closes or resets it without an answer. */
   private boolean refuses(Member member) {
-    try {
-      return members.target().ask(member.address(), "srvr", REFUSAL_MS).isEmpty();
-    } catch (ConnectException
-        | NoRouteToHostException
-        | SocketTimeoutException
-        | UnknownHostException down) {
-      return false;
-    } catch (IOException reset) {
-      return true;
-    }
+    Failure failure =
+        new StateQuery(members.target(), REFUSAL_MS).askLoad(member.address()).failure();
+    return failure != null
+        && failure.withholdsState()
+        && failure.code() != Failure.Code.NOT_WHITELISTED;
   }
 }

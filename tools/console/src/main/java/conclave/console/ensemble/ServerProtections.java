@@ -1,9 +1,8 @@
 package conclave.console.ensemble;
 
-import conclave.admin.connection.FourLetterWord;
-import conclave.admin.connection.Protections;
-import java.util.Map;
+import conclave.protocol.status.MemberState.Protected;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -13,32 +12,24 @@ public final class ServerProtections {
   private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Members members;
-  private @Nullable CompletableFuture<Protections> latest;
+  private @Nullable CompletableFuture<Set<Protected>> latest;
   private long askedNanos;
 
   public ServerProtections(Members members) {
     this.members = members;
   }
 
-  public synchronized CompletableFuture<Protections> get() {
+  public synchronized CompletableFuture<Set<Protected>> get() {
     long nowNanos = System.nanoTime();
     if (latest == null || latest.isDone() && nowNanos - askedNanos > REUSE_NANOS) {
       askedNanos = nowNanos;
-      latest = members.first(this::ask).thenApply(known -> known.orElse(Protections.ALL));
+      latest =
+          members.first(this::ask).thenApply(known -> known.orElse(Set.of(Protected.values())));
     }
     return latest;
   }
 
-  private Optional<Protections> ask(Member member) {
-    String version =
-        FourLetterWord.lines(members.word(member, "srvr").orElse("")).get("Zookeeper version");
-    // ZooKeeper logs a warning about a word that it doesn't know.
-    if (version == null || !version.contains("conclave")) {
-      return Optional.ofNullable(version).map(other -> Protections.NONE);
-    }
-    Map<String, String> lines = FourLetterWord.lines(members.word(member, "ensm").orElse(""));
-    return lines.isEmpty() && !version.matches(".*conclave-0\\.[12]\\..*")
-        ? Optional.empty()
-        : Optional.of(Protections.of(lines));
+  private Optional<Set<Protected>> ask(Member member) {
+    return Optional.ofNullable(members.query().ask(member.address()).state().protections());
   }
 }

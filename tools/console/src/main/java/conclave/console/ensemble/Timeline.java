@@ -1,7 +1,9 @@
 package conclave.console.ensemble;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.status.Figure;
+import conclave.protocol.status.Role;
 import conclave.recipes.json.Json;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -80,16 +82,22 @@ final class Timeline {
         new Point(
             timeMs,
             MemberGrowth.ratio(
-                1000 * MemberGrowth.sum(members, "packets_received", "cnt_etcd_latency"),
+                1000 * MemberGrowth.sum(members, Figure.PACKETS_RECEIVED, Figure.CNT_ETCD_LATENCY),
                 elapsedMs),
             MemberGrowth.ratio(
                 MemberGrowth.sum(
-                    members, "sum_readlatency", "sum_updatelatency", "sum_etcd_latency"),
+                    members,
+                    Figure.SUM_READLATENCY,
+                    Figure.SUM_UPDATELATENCY,
+                    Figure.SUM_ETCD_LATENCY),
                 MemberGrowth.sum(
-                    members, "cnt_readlatency", "cnt_updatelatency", "cnt_etcd_latency")),
+                    members,
+                    Figure.CNT_READLATENCY,
+                    Figure.CNT_UPDATELATENCY,
+                    Figure.CNT_ETCD_LATENCY)),
             MemberGrowth.ratio(
-                MemberGrowth.sum(members, "sum_fsynctime"),
-                MemberGrowth.sum(members, "cnt_fsynctime")),
+                MemberGrowth.sum(members, Figure.SUM_FSYNCTIME),
+                MemberGrowth.sum(members, Figure.CNT_FSYNCTIME)),
             bytes < 0 ? null : bytes,
             members.stream()
                 .filter(each -> MemberPoint.dataBytes(each.now()) >= 0)
@@ -103,7 +111,7 @@ final class Timeline {
   }
 
   private void noteLeader(long timeMs, @Nullable MemberStatus leader) {
-    if (leader != null && !leader.isLeader()) {
+    if (leader != null && leader.role() != Role.LEADER) {
       // A standalone server has no elections.
       elections.clear();
       return;
@@ -112,7 +120,7 @@ final class Timeline {
         leader == null
             ? new Election(timeMs, null, 0)
             : new Election(
-                timeMs - Math.max(0, leader.monitored("leader_uptime")),
+                timeMs - Math.max(0, leader.figure(Figure.LEADER_UPTIME)),
                 leader.address(),
                 leader.epoch());
     Election last = elections.peekFirst();

@@ -3,8 +3,9 @@ package conclave.console.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.MemberIdentity;
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
+import conclave.protocol.HostPort;
+import conclave.protocol.status.Figure;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,18 +14,13 @@ class TimelineTest {
   private final Timeline timeline = new Timeline();
 
   private void add(long timeMs, String role, long epoch, long packets) {
-    MemberStatus status =
-        new MemberStatus(
-            "a:1",
-            null,
-            role,
-            epoch << 32,
-            0,
-            0,
-            "",
-            Map.of("packets_received", Long.toString(packets)),
-            MemberIdentity.UNKNOWN);
-    timeline.add(timeMs, EnsembleReport.of(List.of(status)));
+    timeline.add(timeMs, report(role, epoch, Map.of("packets_received", Long.toString(packets))));
+  }
+
+  private static EnsembleReport report(String role, long epoch, Map<String, String> metrics) {
+    String srvr = "Mode: %s\nZxid: 0x%x".formatted(role, epoch << 32);
+    return EnsembleReport.of(
+        List.of(MemberStatus.of(new HostPort("a", 1), srvr, "").with(Figure.among(metrics))));
   }
 
   @Test
@@ -52,12 +48,7 @@ class TimelineTest {
               "500",
               "recent_p99_etcd_latency",
               "7");
-      timeline.add(
-          1_000L * second,
-          EnsembleReport.of(
-              List.of(
-                  new MemberStatus(
-                      "a:1", null, "standalone", 0, 0, 0, "", metrics, MemberIdentity.UNKNOWN))));
+      timeline.add(1_000L * second, report("standalone", 0, metrics));
     }
     Timeline.Point last = timeline.points().get(1);
     assertThat(last.requestsPerS()).isEqualTo(310);

@@ -1,15 +1,16 @@
 package conclave.launch.container;
 
-import conclave.admin.connection.FourLetterWord;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.HealthProbe;
+import conclave.admin.member.StateQuery;
 import conclave.launch.LaunchException;
 import conclave.protocol.HostPort;
-import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,19 +32,13 @@ record OtherPods(Pod pod, int adminPort, @Nullable PodTools tools) {
 
   private Optional<PodState> ask(String host) {
     HttpEndpoint admin = Target.of(host).endpoint(URI.create("http://" + host + ":" + adminPort));
-    try (HttpEndpoint.Response live = admin.get("/live", TIMEOUT_MS)) {
-      if (!(live.json().get("details") instanceof Map<?, ?> details)) {
-        return Optional.empty();
-      }
-      return Optional.ofNullable(PodState.parse(details))
-          .map(
-              state ->
-                  state.hasLeader() && !details.containsKey("ensembleId")
-                      ? state.withData(idAtClientPort(host), 0, 0)
-                      : state);
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    Map<?, ?> details = new HealthProbe("live", TIMEOUT_MS).ask(admin).details().members();
+    return Optional.ofNullable(PodState.parse(details))
+        .map(
+            state ->
+                state.hasLeader() && !details.containsKey("ensembleId")
+                    ? state.withData(idAtClientPort(host), 0, 0)
+                    : state);
   }
 
   /** Version 0.3.0 reports its ensemble id only there. */
@@ -54,11 +49,9 @@ record OtherPods(Pod pod, int adminPort, @Nullable PodTools tools) {
     try {
       Target servers = tools.servers();
       HostPort port = new HostPort(host, servers.listed().get(0).port());
-      String id =
-          FourLetterWord.lines(servers.ask(port, "ensm", TIMEOUT_MS))
-              .getOrDefault("Ensemble id", "");
-      return id.equals("none") ? "" : id;
-    } catch (IOException | LaunchException e) {
+      return Objects.requireNonNullElse(
+          new StateQuery(servers, TIMEOUT_MS).ask(port).state().ensembleId(), "");
+    } catch (LaunchException e) {
       return "";
     }
   }

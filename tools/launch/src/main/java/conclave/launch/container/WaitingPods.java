@@ -1,14 +1,13 @@
 package conclave.launch.container;
 
-import conclave.admin.MemberStatus;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.HealthProbe;
+import conclave.admin.member.MemberStatus;
 import conclave.server.config.Environment;
-import java.io.IOException;
 import java.net.URI;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -26,8 +25,8 @@ public final class WaitingPods {
     String port = Objects.requireNonNullElse(environment.setting("admin.serverPort"), "8080");
     List<String> hosts =
         servers.stream()
-            .filter(server -> domain != null && server.problem() != null)
-            .map(server -> server.address().replaceFirst(":\\d+$", ""))
+            .filter(server -> domain != null && !server.isServing())
+            .map(server -> server.at().host())
             .filter(host -> host.endsWith("." + domain))
             .toList();
     return Queries.askAll(hosts, host -> reason(host, port, timeoutMs)).stream()
@@ -37,16 +36,10 @@ public final class WaitingPods {
 
   private static Optional<String> reason(String host, String port, int timeoutMs) {
     HttpEndpoint admin = Target.of(host).endpoint(URI.create("http://" + host + ":" + port));
-    try (HttpEndpoint.Response ready = admin.get("/ready", timeoutMs)) {
-      Map<?, ?> answer = ready.json();
-      return answer.get("details") instanceof Map<?, ?> details
-              && "starting".equals(details.get("role"))
-              && answer.get("reasons") instanceof List<?> reasons
-              && !reasons.isEmpty()
-          ? Optional.of(host.replaceFirst("\\..*", "") + " waits: " + reasons.get(0))
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    HealthProbe.Result ready = new HealthProbe("ready", timeoutMs).ask(admin);
+    return ready.reasons().stream()
+        .filter(reason -> ready.details().text("role").equals("starting"))
+        .findFirst()
+        .map(reason -> host.replaceFirst("\\..*", "") + " waits: " + reason);
   }
 }

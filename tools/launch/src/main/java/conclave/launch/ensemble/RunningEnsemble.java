@@ -2,8 +2,9 @@ package conclave.launch.ensemble;
 
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberChanges;
-import conclave.admin.MemberStatus;
+import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
@@ -180,17 +181,14 @@ public final class RunningEnsemble {
 
   /** Returns the status of the servers, in the order of {@link #processes}. */
   public EnsembleReport ask() {
+    StateQuery query = new StateQuery(target(), ANSWER_MS);
     return EnsembleReport.of(
-        processes.stream()
-            .parallel()
-            .map(
-                process ->
-                    MemberStatus.ask(
-                        process.member().host(),
-                        process.member().clientPort(),
-                        options.tls(),
-                        ANSWER_MS))
-            .toList());
+        Queries.askAll(
+            processes,
+            process ->
+                query.withMetrics(
+                    query.ask(new HostPort(process.member().host(), process.member().clientPort())),
+                    null)));
   }
 
   /** Makes a voter the leader; returns the reason if that fails. */

@@ -1,6 +1,6 @@
 package conclave.launch.recover;
 
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
 import conclave.consensus.Membership;
 import conclave.launch.LaunchException;
 import conclave.protocol.EnsembleMember;
@@ -122,7 +122,7 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
       if (answer.hasQuorum()) {
         throw Refusals.of(
             "%s has a quorum (its role is %s), so no majority is lost. If this server can't join, see `conclave status`."
-                .formatted(status.address(), status.role()));
+                .formatted(status.address(), status.state().role().word()));
       }
       Long id = answer.id();
       if (id != null && answered.add(id)) {

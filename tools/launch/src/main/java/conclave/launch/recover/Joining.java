@@ -1,8 +1,9 @@
 package conclave.launch.recover;
 
-import conclave.admin.DataPosition;
 import conclave.launch.LaunchException;
 import conclave.protocol.Zxid;
+import conclave.protocol.status.DataPosition;
+import conclave.protocol.status.Problem.Code;
 import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.util.List;
@@ -66,7 +67,7 @@ public record Joining(LocalMember local, MemberFinder finder, Dialog dialog, Joi
   private void checkIsNotOld(MemberFinder.Answer answer) throws LaunchException {
     if (lastZxid(answer) != 0
         && !isOfNewEnsemble(answer)
-        && answer.status().identity().supersededBy() == null) {
+        && answer.status().state().text(Code.SUPERSEDED) == null) {
       throw Refusals.of(
           answer.status().address()
               + " still runs with another ensemble's data. Stop that server first.");
@@ -74,11 +75,11 @@ public record Joining(LocalMember local, MemberFinder finder, Dialog dialog, Joi
   }
 
   private boolean isOfNewEnsemble(MemberFinder.Answer answer) {
-    return token.covers(answer.status().identity().ensembleId(), lastZxid(answer));
+    return token.covers(answer.status().state().ensembleId(), lastZxid(answer));
   }
 
   private static long lastZxid(MemberFinder.Answer answer) {
-    DataPosition position = answer.status().identity().position();
+    DataPosition position = answer.status().state().position();
     return position == null ? answer.status().zxid() : position.lastZxid();
   }
 }

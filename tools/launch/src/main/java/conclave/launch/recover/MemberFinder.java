@@ -1,14 +1,16 @@
 package conclave.launch.recover;
 
-import conclave.admin.DataPosition;
-import conclave.admin.MemberStatus;
 import conclave.admin.connection.Hosts;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
+import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.launch.LaunchException;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
+import conclave.protocol.status.Problem.Code;
 import conclave.server.auth.CommandTls;
 import conclave.server.auth.TlsException;
 import conclave.server.config.EtcdListener;
@@ -47,7 +49,7 @@ public final class MemberFinder {
      * is cut off may only be blocked, and doesn't report its last zxid.
      */
     boolean hasQuorum() {
-      return !status.refusesWrites() || status.identity().cutOff() != null;
+      return !status.refusesWrites() || status.state().has(Code.CUT_OFF);
     }
   }
 
@@ -89,24 +91,21 @@ public final class MemberFinder {
       expected.put(at, id == null ? expected.getOrDefault(at, Set.of()) : Set.of(id));
     }
     return Queries.askAll(expected.entrySet(), each -> ask(each.getKey(), each.getValue())).stream()
-        .filter(answer -> hasState(answer.status()))
+        .filter(answer -> answer.status().hasState())
         .toList();
   }
 
   private Answer ask(HostPort at, Set<Long> expected) {
-    MemberStatus status = MemberStatus.ask(at.host(), at.port(), null, timeoutMs);
-    if (tls != null && !hasState(status)) {
-      status = MemberStatus.ask(at.host(), at.port(), tls, timeoutMs);
+    MemberStatus status = new StateQuery(Target.of(at.toString()), timeoutMs).ask(at);
+    if (tls != null && !status.hasState()) {
+      status =
+          new StateQuery(Target.of(at.toString(), ClientOptions.defaults().withTls(tls)), timeoutMs)
+              .ask(at);
     }
-    DataPosition position = status.identity().position();
-    if (position != null) {
-      return new Answer(position.serverId(), status);
+    if (status.id() != null) {
+      return new Answer(status.id(), status);
     }
     return new Answer(expected.size() == 1 ? expected.iterator().next() : null, status);
-  }
-
-  private static boolean hasState(MemberStatus status) {
-    return status.problem() == null || status.refusesWrites();
   }
 
   /** Without a client address in its line, a member probably has this server's port. */

@@ -2,12 +2,13 @@ package conclave.launch.recover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.DataPosition;
-import conclave.admin.MemberStatus;
+import conclave.admin.member.MemberStatus;
 import conclave.consensus.Membership;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MemberRecord;
 import conclave.protocol.Paths;
+import conclave.protocol.status.DataPosition;
+import conclave.protocol.status.Problem.Code;
 import conclave.state.LastChange;
 import conclave.state.Lineage;
 import conclave.state.NewEnsemble;
@@ -55,9 +56,9 @@ record Survivor(
     return new Survivor(
         id,
         status.address(),
-        status.identity().position(),
-        status.identity().ensembleId(),
-        status.identity().supersededBy(),
+        status.state().position(),
+        status.state().ensembleId(),
+        status.state().text(Code.SUPERSEDED),
         null);
   }
 

@@ -1,6 +1,7 @@
 package conclave.launch.secure;
 
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.admin.subtree.DirectSession;
 import conclave.admin.subtree.TreeSession;
 import conclave.admin.subtree.TreeWalk;
@@ -10,6 +11,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
+import conclave.protocol.status.MemberState.Protected;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -84,7 +86,8 @@ public final class Withdrawal {
 
   /** Changes the ACLs of the whole tree, and passes on each changed path, parents first. */
   public Rest everywhere(Consumer<String> changed) {
-    boolean mayKeep = successor == null && target.protects("subtrees", WORD_TIMEOUT_MS);
+    boolean mayKeep =
+        successor == null && new StateQuery(target, WORD_TIMEOUT_MS).allProtect(Protected.SUBTREES);
     TreeSession tree = DirectSession.of(target, client, DirectSession.Meter.NONE);
     long unreachable = 0;
     long unread = 0;

@@ -3,10 +3,10 @@ package conclave.launch.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.admin.EnsembleProbe;
 import conclave.admin.EnsembleReport;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.harness.Await;
 import conclave.harness.FreePorts;
 import conclave.server.ConclaveServer;
@@ -139,7 +139,7 @@ class OnePeerPortTest {
     String members = members("c");
     Target one = Target.of(address("c"));
     assertThat(EnsembleReport.ask(one, 10_000).sentence()).contains("3 of 3 voters are up");
-    assertThat(EnsembleProbe.membersAtEtcdPort(one, 10_000).orElseThrow().members()).hasSize(3);
+    assertThat(new StateQuery(one, 10_000).membersAtEtcdPort().orElseThrow().members()).hasSize(3);
     assertThat(one.etcdPorts()).hasSize(3);
 
     servers.values().parallelStream().forEach(ConclaveServer::close);

@@ -1,32 +1,22 @@
 package conclave.cli.shell.servers;
 
+import conclave.admin.member.Item;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.terminal.Console;
 import conclave.recipes.json.Json;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /** A child of the root and its descendants, from {@code /commands/tenants} of an AdminServer. */
 record SubtreeSize(String path, long znodes, long bytes) {
   private static final String FORMAT = "%-38s %10s %14s";
 
   /** Empty for a server that doesn't report subtrees. */
-  static List<SubtreeSize> in(Map<?, ?> page) {
-    List<SubtreeSize> all = new ArrayList<>();
-    if (page.get("subtrees") instanceof List<?> subtrees) {
-      for (Object each : subtrees) {
-        if (each instanceof Map<?, ?> subtree) {
-          all.add(
-              new SubtreeSize(
-                  String.valueOf(subtree.get("path")),
-                  (long) AdminPage.number(subtree.get("znodes")),
-                  (long) AdminPage.number(subtree.get("bytes"))));
-        }
-      }
-    }
-    return all;
+  static List<SubtreeSize> in(Item page) {
+    return page.objects("subtrees").stream()
+        .map(
+            each -> new SubtreeSize(each.text("path"), each.number("znodes"), each.number("bytes")))
+        .toList();
   }
 
   static void print(Shell shell, List<SubtreeSize> all) throws Console.Stopped {

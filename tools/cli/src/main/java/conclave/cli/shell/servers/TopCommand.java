@@ -2,6 +2,11 @@ package conclave.cli.shell.servers;
 
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
+import conclave.admin.member.Failure;
+import conclave.admin.member.Item;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
+import conclave.admin.member.TenantLoad;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
@@ -10,12 +15,11 @@ import conclave.cli.shell.session.ShellCommand;
 import conclave.cli.shell.terminal.Console;
 import conclave.cli.shell.terminal.Style;
 import conclave.protocol.HostPort;
+import conclave.protocol.Zxid;
+import conclave.protocol.status.Figure;
 import conclave.recipes.json.Json;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -23,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,6 +40,8 @@ import picocli.CommandLine.Option;
 public final class TopCommand implements ShellCommand {
   private static final String FORMAT = "%-21s %-10s %6s %6s %7s %4s %5s %5s %8s";
   private static final String TENANT_FORMAT = "%-19s %7s %10s %10s %6s %7s %6s %8s";
+  private static final int TIMEOUT_MS = 2_000;
+  private static final String TRY_ADMIN_SERVER = "; try -a with its AdminServer's port";
   private static final int MOST_TENANTS = 20;
   private static final int DEFAULT_ADMIN_PORT = 8080;
 
@@ -64,8 +69,8 @@ public final class TopCommand implements ShellCommand {
 
   /** The response of a server. */
   private record Sample(
-      @Nullable ServerLoad load,
-      Map<String, TenantLoad> tenants,
+      @Nullable MemberStatus load,
+      List<TenantLoad> tenants,
       List<SubtreeSize> subtrees,
       String problem,
       long nanos) {}
@@ -124,7 +129,7 @@ public final class TopCommand implements ShellCommand {
   private Map<HostPort, Sample> ask(Target target, List<HostPort> servers) throws Console.Stopped {
     Map<HostPort, Sample> samples = new HashMap<>();
     for (HostPort server : servers) {
-      samples.put(server, ask(target, server));
+      samples.put(server, ask(new StateQuery(target, TIMEOUT_MS), server));
       if (Thread.interrupted()) {
         throw Console.Stopped.byInterrupt();
       }
@@ -133,43 +138,46 @@ public final class TopCommand implements ShellCommand {
   }
 
   /** Prefers the server's own statement, which also says whether the port has TLS. */
-  private HttpEndpoint adminServer(Target target, HostPort server) {
-    Optional<HttpEndpoint> named;
-    try {
-      named = target.adminServer(server, AdminPage.TIMEOUT_MS);
-    } catch (IOException clientPortIsClosed) {
-      named = Optional.empty();
-    }
+  private HttpEndpoint adminServer(StateQuery query, HostPort server) {
+    HttpEndpoint named = query.adminServer(query.ask(server));
     HostPort given = new HostPort(server.host(), adminPort > 0 ? adminPort : DEFAULT_ADMIN_PORT);
-    return named
-        .filter(each -> adminPort <= 0 || each.url().getPort() == adminPort)
-        .orElseGet(() -> target.endpoint(URI.create("http://" + given + "/commands")));
+    return named != null && (adminPort <= 0 || named.url().getPort() == adminPort)
+        ? named
+        : query.target().endpoint(URI.create("http://" + given + "/commands"));
   }
 
-  private Sample ask(Target target, HostPort server) {
-    String problem;
-    try {
-      if (!tenants && adminPort <= 0) {
-        return new Sample(
-            ServerLoad.byWord(target, server), Map.of(), List.of(), "", System.nanoTime());
-      }
-      HttpEndpoint commands = adminServer(target, server);
-      ServerLoad load = ServerLoad.byHttp(commands);
-      if (!tenants) {
-        return new Sample(load, Map.of(), List.of(), "", System.nanoTime());
-      }
-      Map<?, ?> page = AdminPage.get(commands, "tenants");
-      return new Sample(load, TenantLoad.in(page), SubtreeSize.in(page), "", System.nanoTime());
-    } catch (UnknownHostException e) {
-      problem = "no such host";
-    } catch (SocketTimeoutException e) {
-      problem = "no answer in time";
-    } catch (ConnectException e) {
-      problem = "connection refused";
-    } catch (IOException e) {
-      problem = String.valueOf(e.getMessage());
+  private Sample ask(StateQuery query, HostPort server) {
+    if (!tenants && adminPort <= 0) {
+      return sample(query.askLoad(server), Item.of(null));
     }
-    return new Sample(null, Map.of(), List.of(), problem, System.nanoTime());
+    try {
+      HttpEndpoint commands = adminServer(query, server);
+      return sample(
+          query.askLoad(server, commands),
+          tenants ? query.command(commands, "tenants") : Item.of(null));
+    } catch (IOException e) {
+      return sample(MemberStatus.failed(server, Failure.of(e, TIMEOUT_MS)), Item.of(null));
+    }
+  }
+
+  private static Sample sample(MemberStatus status, Item tenants) {
+    Failure failure = status.failure();
+    return new Sample(
+        failure == null ? status : null,
+        TenantLoad.in(tenants),
+        SubtreeSize.in(tenants),
+        failure == null ? "" : problem(failure),
+        System.nanoTime());
+  }
+
+  private static String problem(Failure failure) {
+    return switch (failure.code()) {
+      case TIMED_OUT -> "no answer in time";
+      case NOT_SERVING -> failure.text();
+      case NOT_WHITELISTED -> "srvr is not in its 4lw.commands.whitelist" + TRY_ADMIN_SERVER;
+      case CLOSED, OTHER -> "no answer to srvr (is maxClientCnxns reached?)" + TRY_ADMIN_SERVER;
+      default -> failure.detail();
+    };
   }
 
   private static void print(
@@ -206,7 +214,7 @@ public final class TopCommand implements ShellCommand {
   private static void printServer(Shell shell, HostPort server, Sample earlier, Sample later)
       throws Console.Stopped {
     String name = server.host() + ":" + server.port();
-    ServerLoad load = later.load;
+    MemberStatus load = later.load;
     if (load == null) {
       if (shell.json()) {
         shell.printJson(Json.object("server", name, "problem", later.problem));
@@ -218,32 +226,32 @@ public final class TopCommand implements ShellCommand {
       return;
     }
     double seconds = Math.max(1e-3, (later.nanos - earlier.nanos) / 1e9);
-    ServerLoad was = earlier.load == null ? load : earlier.load;
-    long in = Math.max(0, Math.round((load.received() - was.received()) / seconds));
-    long out = Math.max(0, Math.round((load.sent() - was.sent()) / seconds));
+    MemberStatus was = earlier.load == null ? load : earlier.load;
+    long in = rate(Figure.PACKETS_RECEIVED, was, load, seconds);
+    long out = rate(Figure.PACKETS_SENT, was, load, seconds);
     if (shell.json()) {
       shell.printJson(
           Json.object(
               "server",
               name,
               "role",
-              load.mode(),
+              load.role().word(),
               "receivedPerSecond",
               in,
               "sentPerSecond",
               out,
               "clients",
-              load.connections(),
+              figure(load, Figure.NUM_ALIVE_CONNECTIONS),
               "outstanding",
-              load.outstanding(),
+              figure(load, Figure.OUTSTANDING_REQUESTS),
               "averageLatencyMs",
-              load.averageMs(),
+              figure(load, Figure.AVG_LATENCY).doubleValue(),
               "maxLatencyMs",
-              load.maxMs(),
+              figure(load, Figure.MAX_LATENCY).doubleValue(),
               "znodes",
-              load.znodes(),
+              figure(load, Figure.ZNODE_COUNT),
               "zxid",
-              load.zxid()));
+              Zxid.hex(load.zxid())));
       return;
     }
     shell.print(
@@ -251,14 +259,23 @@ public final class TopCommand implements ShellCommand {
             Locale.ROOT,
             FORMAT,
             name,
-            load.mode(),
+            load.role().word(),
             in,
             out,
-            load.connections(),
-            load.outstanding(),
-            String.format(Locale.ROOT, "%.1f", load.averageMs()),
-            String.format(Locale.ROOT, "%.0f", load.maxMs()),
-            load.znodes()));
+            figure(load, Figure.NUM_ALIVE_CONNECTIONS),
+            figure(load, Figure.OUTSTANDING_REQUESTS),
+            String.format(Locale.ROOT, "%.1f", figure(load, Figure.AVG_LATENCY).doubleValue()),
+            String.format(Locale.ROOT, "%.0f", figure(load, Figure.MAX_LATENCY).doubleValue()),
+            figure(load, Figure.ZNODE_COUNT)));
+  }
+
+  private static long rate(
+      Figure counter, MemberStatus earlier, MemberStatus later, double seconds) {
+    return Math.max(0, Math.round((later.figure(counter) - earlier.figure(counter)) / seconds));
+  }
+
+  private static Number figure(MemberStatus server, Figure figure) {
+    return server.state().figures().getOrDefault(figure, 0);
   }
 
   /** Prints the sum of all servers for each of the tenants with the most load. */
@@ -271,10 +288,9 @@ public final class TopCommand implements ShellCommand {
           if (earlier != null && earlier.load != null) {
             double seconds = Math.max(1e-3, (later.nanos - earlier.nanos) / 1e9);
             later.tenants.forEach(
-                (name, load) -> {
-                  TenantLoad was = earlier.tenants.getOrDefault(name, TenantLoad.NONE);
-                  all.merge(name, load.perSecond(was, seconds), TenantLoad::plus);
-                });
+                load ->
+                    all.merge(
+                        load.name(), load.perSecond(earlier.tenants, seconds), TenantLoad::plus));
           }
         });
     if (!shell.json()) {

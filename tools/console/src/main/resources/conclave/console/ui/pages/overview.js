@@ -33,14 +33,9 @@ async function load(signal, previous) {
 
 export function Overview() {
   const loaded = useLoad([], load, { everyMs: 1000 });
-  const hasQuorum = loaded.data?.status.quorum;
-  // Unlike the rest of the page, these lists need an administrator, and so a session.
-  /** @type {Loaded<Api["Activity"] | undefined>} */
-  const activity = useLoad(
-    [hasQuorum],
-    async (signal) => (hasQuorum ? get("activity", {}, signal) : undefined),
-    { everyMs: 5000 },
-  );
+  // Unlike the rest of the page, these lists need an administrator if the data is protected.
+  /** @type {Loaded<Api["Activity"]>} */
+  const activity = useLoad([], (signal) => get("activity", {}, signal), { everyMs: 5000 });
   const limits = activity.data?.events.filter(({ kind }) => kind === "limit") ?? [];
   return whenLoaded(
     loaded,
@@ -119,6 +114,7 @@ function members({ status, timeMs }) {
           ? html`<span title=${error}>${badge(error.split(/[:,]/)[0], "critical")}</span>`
           : badge(role, server === status.leader ? "ok" : ""),
     ],
+    ["Id", ({ id }) => id ?? NONE, "number"],
     ["Version", ({ version }) => version ?? NONE],
     ["Last zxid", ({ zxid, last_zxid }) => code(zxid ?? last_zxid), "number"],
     ["Lag", ({ lag }) => number(lag), "number"],

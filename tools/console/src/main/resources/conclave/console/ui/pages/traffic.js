@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { get, hasCode } from "../lib/api.js";
+import { get } from "../lib/api.js";
 import { html } from "../lib/html.js";
 import { useLoad, useMayWrite } from "../lib/load.js";
 import { link } from "../lib/route.js";
@@ -48,7 +48,6 @@ export function Traffic({ view }) {
       <h1 class="grow">Traffic</h1>
       ${choices("segments", "Lists", LISTS, list, (id) => link("traffic", { list: id }))}
     </div>
-    ${hasCode(loaded.error, "unavailable") && notice("", "No quorum?", "The console needs one to check your rights. The command conclave top has these lists without it.")}
     ${whenLoaded(loaded, (activity) => [gaps(activity.gaps), causes(activity.causes, list), show(activity)], "Asking the members…")}
     ${limited && html`<${LimitDialog} client=${limited} close=${() => setLimited(null)} />`}`;
 }

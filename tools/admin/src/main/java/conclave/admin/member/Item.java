@@ -1,4 +1,4 @@
-package conclave.admin.activity;
+package conclave.admin.member;
 
 import java.util.List;
 import java.util.Map;
@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /** An object in a member's answer. A member that is missing or of another type is empty or 0. */
 public record Item(Map<?, ?> members) {
-  static Item of(@Nullable Object value) {
+  public static Item of(@Nullable Object value) {
     return new Item(value instanceof Map<?, ?> map ? map : Map.of());
   }
 
-  boolean has(String name) {
+  public boolean has(String name) {
     return members.get(name) != null;
   }
 
@@ -19,11 +19,11 @@ public record Item(Map<?, ?> members) {
     return Objects.toString(members.get(name), "");
   }
 
-  boolean isTrue(String name) {
+  public boolean isTrue(String name) {
     return Boolean.TRUE.equals(members.get(name));
   }
 
-  double decimal(String name) {
+  public double decimal(String name) {
     return members.get(name) instanceof Number number ? number.doubleValue() : 0;
   }
 

@@ -1,10 +1,7 @@
-package conclave.admin;
+package conclave.protocol.status;
 
-import conclave.admin.connection.FourLetterWord;
 import conclave.protocol.HistoryEnd;
 import conclave.protocol.Zxid;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How far the data of a member without a quorum reaches.
@@ -14,20 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param isIncomplete whether it has lost files, and has no vote
  */
 public record DataPosition(long serverId, long lastZxid, long epoch, boolean isIncomplete) {
-
-  /** Parses the answer to {@code ensm}; null if it has no position. */
-  static @Nullable DataPosition parse(String answer) {
-    Map<String, String> lines = FourLetterWord.lines(answer);
-    try {
-      return new DataPosition(
-          Long.parseLong(lines.getOrDefault("Server id", "")),
-          Long.decode(lines.getOrDefault("Last zxid", "")),
-          Long.parseLong(lines.getOrDefault("Current epoch", "")),
-          Boolean.parseBoolean(lines.get("Incomplete")));
-    } catch (NumberFormatException missing) {
-      return null;
-    }
-  }
 
   /** Returns what this position proves, for a comparison with others. */
   public HistoryEnd end() {

@@ -1,29 +1,35 @@
-package conclave.console.ensemble;
+package conclave.admin.member;
 
-import conclave.console.web.CallMemory;
-import conclave.console.web.Fields;
-import conclave.console.web.Limits;
-import conclave.console.web.Problem;
+import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Asks one member about its clients: through its AdminServer, or else with four-letter words. */
-record MemberClients(Members members, Member member, CallMemory memory) {
+/**
+ * Asks one member about its clients: through its AdminServer, or else with four-letter words. A
+ * result is empty if neither answers. Requests block.
+ *
+ * @param commands runs a command of the member's AdminServer; empty if that fails
+ */
+public record MemberClients(
+    StateQuery query, HostPort member, Function<String, Optional<Item>> commands) {
+  private static final Pattern LIMIT = Pattern.compile("maxClientCnxns=(-?\\d{1,9})\\b");
   private static final Pattern CONNECTION =
       Pattern.compile(
           "/(\\S+)\\[\\w+]\\(queued=(-?\\d+),recved=(\\d+),.*?sid=0x(\\w+),lop=([^,]*),est=(\\d+),to=(\\d+)");
   private static final Pattern SESSION = Pattern.compile("0x(\\p{XDigit}+):?");
 
-  record Connection(
+  /** The connection of a session. */
+  public record Connection(
       long session,
       String server,
       String address,
@@ -32,7 +38,7 @@ record MemberClients(Members members, Member member, CallMemory memory) {
       String lastOperation,
       long sinceMs,
       long timeoutMs) {
-    Object json() {
+    public Object json() {
       return Json.object(
           "server",
           server,
@@ -51,9 +57,9 @@ record MemberClients(Members members, Member member, CallMemory memory) {
     }
   }
 
-  Optional<List<Connection>> connections() {
-    return members
-        .command(member, "connections", memory)
+  public Optional<List<Connection>> connections() {
+    return commands
+        .apply("connections")
         .map(
             answer ->
                 Stream.of("connections", "secure_connections")
@@ -63,20 +69,19 @@ record MemberClients(Members members, Member member, CallMemory memory) {
                     .toList())
         .or(
             () ->
-                members
-                    .word(member, "cons")
+                word("cons")
                     .map(
                         text -> CONNECTION.matcher(text).results().map(this::connection).toList()));
   }
 
-  private Connection connection(Fields json) {
+  private Connection connection(Item json) {
     return new Connection(
         json.number("session_id"),
-        member.name(),
-        json.text("remote_socket_address", ""),
+        member.toString(),
+        json.text("remote_socket_address"),
         json.number("outstanding_requests"),
         json.number("packets_received"),
-        json.text("last_operation", ""),
+        json.text("last_operation"),
         json.number("established"),
         json.number("session_timeout"));
   }
@@ -84,7 +89,7 @@ record MemberClients(Members members, Member member, CallMemory memory) {
   private Connection connection(MatchResult line) {
     return new Connection(
         Long.parseUnsignedLong(line.group(4), 16),
-        member.name(),
+        member.toString(),
         line.group(1),
         Long.parseLong(line.group(2)),
         Long.parseLong(line.group(3)),
@@ -94,35 +99,25 @@ record MemberClients(Members members, Member member, CallMemory memory) {
   }
 
   /** Returns the ephemerals of the whole ensemble. */
-  Optional<Map<Long, List<String>>> ephemerals() {
+  public Optional<Map<Long, List<String>>> ephemerals() {
     return pathsBySession("dump", "session_id_to_ephemeral_paths", "dump");
   }
 
   /** Servers list only the watches on data. */
-  Optional<Map<Long, List<String>>> watches() {
+  public Optional<Map<Long, List<String>>> watches() {
     return pathsBySession("watches", "session_id_to_watched_paths", "wchc");
   }
 
   private Optional<Map<Long, List<String>>> pathsBySession(
       String command, String field, String word) {
-    CallMemory listing = memory.part();
-    try {
-      return members
-          .command(member, command, listing)
-          .map(answer -> pathsBySession(answer.object(field)))
-          .or(() -> members.word(member, word).map(MemberClients::pathsBySession));
-    } catch (Problem noMemory) {
-      // The member counts as silent, and its connections are still shown.
-      listing.close();
-      return Optional.empty();
-    }
+    return commands
+        .apply(command)
+        .map(answer -> pathsBySession(answer.object(field)))
+        .or(() -> word(word).map(MemberClients::pathsBySession));
   }
 
-  private static Map<Long, List<String>> pathsBySession(Fields json) {
-    return json.names().stream()
-        .collect(
-            Collectors.toMap(
-                Long::parseLong, id -> json.list(id).stream().map(Object::toString).toList()));
+  private static Map<Long, List<String>> pathsBySession(Item json) {
+    return json.names().stream().collect(Collectors.toMap(Long::parseLong, json::texts));
   }
 
   private static Map<Long, List<String>> pathsBySession(String text) {
@@ -140,32 +135,30 @@ record MemberClients(Members members, Member member, CallMemory memory) {
   }
 
   /** Returns the totals of each tenant on this member. ZooKeeper has none. */
-  List<?> tenants() {
-    return members
-        .command(member, "tenants", memory)
-        .orElse(Fields.NONE)
-        .objects("tenants")
-        .stream()
-        .limit(Limits.PAGE_ITEMS)
-        .map(
-            each ->
-                Json.object(
-                    "name",
-                    each.text("tenant"),
-                    "server",
-                    member.name(),
-                    "operations",
-                    each.number("operations"),
-                    "receivedBytes",
-                    each.number("received_bytes"),
-                    "sentBytes",
-                    each.number("sent_bytes"),
-                    "waitedMs",
-                    each.number("waited_ms"),
-                    "quotaMs",
-                    each.number("quota_ms"),
-                    "sessions",
-                    each.number("sessions")))
-        .toList();
+  public List<TenantLoad> tenants() {
+    return commands.apply("tenants").map(TenantLoad::in).orElse(List.of());
+  }
+
+  /** Returns {@code maxClientCnxns}; 0 for no limit. */
+  public Optional<Integer> connectionLimit() {
+    return commands
+        .apply("configuration")
+        .filter(answer -> answer.has("max_client_cnxns"))
+        .map(answer -> (int) answer.number("max_client_cnxns"))
+        .or(
+            () ->
+                word("conf")
+                    .flatMap(text -> LIMIT.matcher(text).results().findFirst())
+                    .map(setting -> Integer.valueOf(setting.group(1))))
+        .map(limit -> Math.max(0, limit));
+  }
+
+  private Optional<String> word(String word) {
+    return Optional.of(query.word(member, word))
+        .filter(
+            answer ->
+                !answer.isEmpty()
+                    && !answer.startsWith(word + " is not")
+                    && !answer.startsWith("This ZooKeeper instance"));
   }
 }

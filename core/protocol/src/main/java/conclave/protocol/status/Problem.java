@@ -1,0 +1,39 @@
+package conclave.protocol.status;
+
+/**
+ * Something in a server's report that an operator should know. Programs decide by its code.
+ *
+ * @param text for the operator
+ */
+public record Problem(Code code, String text) {
+  /** The kinds of problems, with their labels in {@code ensm}, and in its order. */
+  public enum Code {
+    /** For which servers it waits, and what ends the wait. */
+    WAITS("Waits"),
+    /** A recovery has ended its ensemble. The text is the id of the new one. */
+    SUPERSEDED("Superseded by"),
+    /** It was removed, or hasn't been added. The text is "false". */
+    OUTSIDE_CONFIGURATION("In configuration"),
+    /** It can't work with another server. */
+    CONFLICT("Conflict"),
+    /** What its supervisor advises without a quorum. */
+    NEXT_STEP("Next step"),
+    /** What an operator can do about the conflicts. */
+    CONFLICT_ADVICE("Advice"),
+    DISK_HANGS("Disk hangs"),
+    /** No quorum confirms its heartbeats, so it answers no clients. */
+    CUT_OFF("Cut off"),
+    /** A silent leader is replaced only after syncLimit. The text is "syncLimit". */
+    SLOW_ELECTIONS("Leader timeout"),
+    /** About its data, such as files that were moved aside. */
+    WARNING("Warning"),
+    /** A port is open although other ports need a login. */
+    OPEN_PORT("Open port");
+
+    final String label;
+
+    Code(String label) {
+      this.label = label;
+    }
+  }
+}

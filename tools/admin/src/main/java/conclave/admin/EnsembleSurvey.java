@@ -1,0 +1,194 @@
+package conclave.admin;
+
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
+import conclave.protocol.EnsembleMember;
+import conclave.protocol.HostPort;
+import conclave.protocol.MembershipText;
+import java.net.URI;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members of an ensemble from the listed servers, and collects their reports, once or
+ * repeatedly. {@code status}, {@code top}, {@code report} and the console all use it, so they have
+ * the same verdict. One thread asks; any thread may call {@link #unlisted}.
+ */
+public final class EnsembleSurvey {
+  /** A probe opens a session, which is a write. So it is repeated rarely, or after a change. */
+  private static final int ROUNDS_PER_PROBE = 30;
+
+  private static final int USUAL_ADMIN_PORT = 8080;
+
+  /** Lets the user's options replace a member's AdminServer. */
+  public interface AdminServers {
+    AdminServers AS_FOUND = (member, found) -> found;
+
+    /** Returns the member's commands; null for none. */
+    @Nullable HttpEndpoint of(HostPort member, @Nullable HttpEndpoint found);
+  }
+
+  private final StateQuery query;
+  private final AdminServers adminServers;
+
+  /** The ids of the last round, which a member keeps while it is down. */
+  private Map<HostPort, Long> ids = Map.of();
+
+  private volatile SortedMap<Long, Roster.Found> unlisted = new TreeMap<>();
+  private EnsembleProbe probe = EnsembleProbe.NOTHING;
+  private List<String> probedRoles = List.of();
+  private long rounds;
+
+  public EnsembleSurvey(StateQuery query, AdminServers adminServers) {
+    this.query = query;
+    this.adminServers = adminServers;
+  }
+
+  /** Returns the members that were found from the listed ones, as they answered then. */
+  public List<Roster.Found> unlisted() {
+    return List.copyOf(unlisted.values());
+  }
+
+  /** Asks the target's servers and the other members. Blocks. */
+  public EnsembleReport ask() {
+    return ask(query.target().listed());
+  }
+
+  /** Asks these servers and the other members. Blocks. */
+  public EnsembleReport ask(List<HostPort> listed) {
+    Target target =
+        query.target().at(listed.stream().map(HostPort::toString).collect(Collectors.joining(",")));
+    List<MemberStatus> servers = askKnown(listed);
+    if (needsProbe(servers)) {
+      probe = EnsembleProbe.ofAny(servers, query);
+      // The sessions of a search take zxids, which would count as lag of the first answers.
+      servers = searchMembers(target, servers) ? askKnown(listed) : servers;
+      probedRoles = roles(servers);
+    }
+    List<MemberStatus> known = withMetrics(servers);
+    List<MemberStatus> all =
+        Stream.concat(
+                known.stream(), absent(target, EnsembleReport.of(known, listed.size(), probe)))
+            .map(server -> server.id() == null ? server.withId(idAt(server.at(), target)) : server)
+            .toList();
+    Map<HostPort, Long> seen = new HashMap<>();
+    all.stream()
+        .filter(each -> each.id() != null)
+        .forEach(each -> seen.put(each.at(), Objects.requireNonNull(each.id())));
+    ids = seen;
+    return EnsembleReport.of(all, listed.size(), probe);
+  }
+
+  private List<MemberStatus> askKnown(List<HostPort> listed) {
+    Stream<HostPort> others =
+        unlisted().stream().map(Roster.Found::address).filter(at -> !listed.contains(at));
+    return query.askAll(Stream.concat(listed.stream(), others).toList());
+  }
+
+  /** A server that requires a login warns of each probe, so only a change repeats that one. */
+  private boolean needsProbe(List<MemberStatus> servers) {
+    return !probe.commits()
+        || !roles(servers).equals(probedRoles)
+        || !probe.needsLogin() && ++rounds % ROUNDS_PER_PROBE == 0;
+  }
+
+  private static List<String> roles(List<MemberStatus> servers) {
+    return servers.stream().map(server -> server.role().word() + server.epoch()).toList();
+  }
+
+  /** Drops the members that have left, and looks for new ones. Returns whether to ask again. */
+  private boolean searchMembers(Target target, List<MemberStatus> answers) {
+    MembershipText config = probe.config();
+    if (config == null) {
+      return false;
+    }
+    SortedMap<Long, Roster.Found> next = new TreeMap<>(unlisted);
+    boolean isOutdated =
+        next.keySet().retainAll(config.members().keySet())
+            || mayLackMembers(target, answers, config);
+    if (isOutdated) {
+      next.putAll(Roster.unlisted(target, config, query.timeoutMs()));
+      unlisted = next;
+    }
+    return isOutdated;
+  }
+
+  /** A list that is long enough may name a removed member in place of its successor. */
+  private static boolean mayLackMembers(
+      Target target, List<MemberStatus> answers, MembershipText config) {
+    List<HostPort> asked = addresses(answers);
+    return asked.size() < config.members().size()
+        || !answers.stream().allMatch(MemberStatus::isServing)
+            && config.members().values().stream()
+                .anyMatch(member -> Collections.disjoint(target.clientPortsOf(member), asked));
+  }
+
+  private static List<HostPort> addresses(List<MemberStatus> servers) {
+    return servers.stream().map(MemberStatus::at).distinct().toList();
+  }
+
+  /** Returns the unlisted members that are down. While all voters are up, there are none. */
+  private Stream<MemberStatus> absent(Target target, EnsembleReport report) {
+    MembershipText config = probe.config();
+    List<HostPort> asked = addresses(report.servers());
+    if (config == null
+        || asked.size() >= config.members().size()
+        || report.leader() == null
+        || report.votersUp() == report.voters()) {
+      return Stream.of();
+    }
+    List<HostPort> others =
+        config.members().values().stream()
+            .map(target::clientPortsOf)
+            .filter(probable -> probable.size() == 1 && !asked.containsAll(probable))
+            .flatMap(List::stream)
+            .toList();
+    return query.askAll(others).stream().filter(status -> !status.isServing());
+  }
+
+  private List<MemberStatus> withMetrics(List<MemberStatus> servers) {
+    return Queries.askAll(
+        servers,
+        server ->
+            server.hasMetrics()
+                ? server
+                : query.withMetrics(
+                    server, adminServers.of(server.at(), adminServerOf(server, servers))));
+  }
+
+  /** ZooKeeper and older versions name no port. The usual one fits only one server of a host. */
+  private @Nullable HttpEndpoint adminServerOf(MemberStatus server, List<MemberStatus> all) {
+    if (server.state().ports() != null) {
+      return query.adminServer(server);
+    }
+    String host = server.at().host();
+    return addresses(all).stream().filter(each -> each.host().equals(host)).count() > 1
+        ? null
+        : query
+            .target()
+            .endpoint(URI.create("http://" + new HostPort(host, USUAL_ADMIN_PORT) + "/commands"));
+  }
+
+  /** Returns the id of a server that hasn't reported it; null if that is uncertain. */
+  private @Nullable Long idAt(HostPort address, Target target) {
+    MembershipText config = probe.config();
+    List<Long> matching =
+        Stream.ofNullable(config)
+            .flatMap(known -> known.members().values().stream())
+            .filter(member -> target.clientPortsOf(member).contains(address))
+            .map(EnsembleMember::serverId)
+            .toList();
+    return matching.size() == 1 ? matching.get(0) : ids.get(address);
+  }
+}

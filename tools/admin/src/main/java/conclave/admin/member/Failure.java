@@ -1,0 +1,90 @@
+package conclave.admin.member;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateExpiredException;
+import javax.net.ssl.SSLException;
+
+/**
+ * Why a server has given no usable answer. Programs decide by its code.
+ *
+ * @param detail for the operator
+ */
+public record Failure(Code code, String detail) {
+  static final Failure NOT_SERVING =
+      new Failure(Code.NOT_SERVING, "it has no quorum, or is catching up");
+  static final Failure CUT_OFF = new Failure(Code.NOT_SERVING, "it is cut off from its quorum");
+
+  /** The kinds of failures, with the beginning of their texts. */
+  public enum Code {
+    UNREACHABLE("unreachable: "),
+    TIMED_OUT(""),
+    TLS("no TLS connection: "),
+    EXPIRED_CERTIFICATE("no TLS connection: "),
+    /** It has closed the connection without an answer. */
+    CLOSED(""),
+    NOT_WHITELISTED(""),
+    /** It reports that it serves no clients. */
+    NOT_SERVING("not serving: "),
+    /** It wants an administrator. */
+    FORBIDDEN("refused: "),
+    OTHER("");
+
+    private final String prefix;
+
+    Code(String prefix) {
+      this.prefix = prefix;
+    }
+  }
+
+  public static Failure of(IOException e, int timeoutMs) {
+    if (e instanceof UnknownHostException) {
+      return new Failure(Code.UNREACHABLE, "no such host");
+    }
+    if (e instanceof SocketTimeoutException) {
+      return new Failure(Code.TIMED_OUT, "no answer within " + timeoutMs + " ms");
+    }
+    if (e instanceof SSLException) {
+      boolean isClosed =
+          e.getCause() instanceof EOFException || e.getCause() instanceof SocketException;
+      return new Failure(
+          isExpiry(e) ? Code.EXPIRED_CERTIFICATE : Code.TLS,
+          e.getMessage()
+              + (isClosed
+                  ? "; the port may have no TLS, or maxClientCnxns or maxCnxns is reached"
+                  : ""));
+    }
+    return new Failure(
+        Code.UNREACHABLE,
+        e instanceof ConnectException ? "connection refused" : String.valueOf(e.getMessage()));
+  }
+
+  /** The JDK gives the peer's alert only as a text. */
+  private static boolean isExpiry(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CertificateExpiredException
+        || String.valueOf(failure.getMessage()).contains("certificate_expired")
+        || cause != null && isExpiry(cause);
+  }
+
+  public String text() {
+    return code.prefix + detail;
+  }
+
+  /** Whether the server is down, frozen or cut off from this host. */
+  public boolean isSilence() {
+    return code == Code.UNREACHABLE || code == Code.TIMED_OUT;
+  }
+
+  /** Whether the server has accepted the connection, but hasn't reported its state. */
+  public boolean withholdsState() {
+    return switch (code) {
+      case CLOSED, NOT_WHITELISTED, TLS, EXPIRED_CERTIFICATE -> true;
+      default -> false;
+    };
+  }
+}

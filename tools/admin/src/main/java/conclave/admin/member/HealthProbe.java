@@ -1,0 +1,88 @@
+package conclave.admin.member;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Target;
+import conclave.protocol.HostPort;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Asks a server whether it is live or ready, at its AdminServer or at its port for etcd. Blocks.
+ *
+ * @param state {@code live} or {@code ready}
+ */
+public record HealthProbe(String state, int timeoutMs) {
+  private static final int NOT_FOUND = 404;
+  private static final int MAX_CHECKS_BYTES = 64 << 10;
+
+  /**
+   * A server's answer.
+   *
+   * @param reasons why the probe fails; none if it succeeds
+   * @param details what the AdminServer adds; empty without its answer
+   * @param isPortClosed whether the connection was refused
+   */
+  public record Result(List<String> reasons, Item details, boolean isPortClosed) {
+    private static Result of(List<String> reasons) {
+      return new Result(reasons, new Item(Map.of()), false);
+    }
+  }
+
+  /** Asks at the root of an HTTP port. */
+  public Result ask(HttpEndpoint server) {
+    URI page = server.url().resolve("/" + state);
+    try (HttpEndpoint.Response answer = server.get("/" + state, timeoutMs)) {
+      Item body = Item.of(answer.json());
+      // The body counts, too, because many other programs use port 8080.
+      if (body.has("reasons") && body.texts("reasons").isEmpty() == (answer.status() == 200)) {
+        return new Result(body.texts("reasons"), body.object("details"), false);
+      }
+      List<String> checks = answer.status() == NOT_FOUND ? etcdChecks(server) : List.of();
+      String foreign =
+          "%s (HTTP %s) isn't the AdminServer of Conclave 0.3.0 or later"
+              .formatted(page, answer.status());
+      return checks.isEmpty()
+          ? new Result(List.of(foreign), body.object("details"), false)
+          : Result.of(
+              checks.stream()
+                  .filter(line -> line.startsWith("[-]"))
+                  .map(line -> line.replaceFirst(".*? failed: ", ""))
+                  .distinct()
+                  .toList());
+    } catch (IOException e) {
+      String reason = "no valid answer from " + page + " (" + e + ")";
+      return new Result(List.of(reason), new Item(Map.of()), e instanceof ConnectException);
+    }
+  }
+
+  /** Returns the lines of etcd's {@code /livez} or {@code /readyz}; none from another program. */
+  private List<String> etcdChecks(HttpEndpoint server) throws IOException {
+    try (HttpEndpoint.Response answer = server.get("/" + state + "z?verbose", timeoutMs)) {
+      List<String> lines =
+          new String(answer.body().readNBytes(MAX_CHECKS_BYTES), UTF_8).lines().toList();
+      return lines.stream().anyMatch(line -> line.matches("\\[[+-]]serializable_read .*"))
+          ? lines
+          : List.of();
+    }
+  }
+
+  /** Asks a client port, or etcd's port, where the server has its probes, and then asks those. */
+  public Result ask(Target target, HostPort server) {
+    StateQuery query = new StateQuery(target, timeoutMs);
+    MemberStatus status = query.ask(server);
+    Failure failure = status.failure();
+    if (failure != null && !status.hasState()) {
+      return Result.of(List.of("no answer from its client port (" + failure.detail() + ")"));
+    }
+    HttpEndpoint port = query.lists(status);
+    return port == null
+        ? Result.of(
+            List.of("it names no AdminServer that can be reached from here; give that address"))
+        : ask(query.target().endpoint(port.url().resolve("/")));
+  }
+}

@@ -1,0 +1,125 @@
+package conclave.admin.member;
+
+import conclave.protocol.HostPort;
+import conclave.protocol.Zxid;
+import conclave.protocol.status.Figure;
+import conclave.protocol.status.MemberState;
+import conclave.protocol.status.MemberStateText;
+import conclave.protocol.status.Problem;
+import conclave.protocol.status.Role;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a server has reported at an address, or why it hasn't.
+ *
+ * @param id the server's id, which may be known without its answer; else null
+ * @param failure null if it serves clients
+ * @param state empty if it hasn't answered
+ */
+public record MemberStatus(
+    HostPort at, @Nullable Long id, @Nullable Failure failure, MemberState state) {
+
+  public static MemberStatus failed(HostPort at, Failure failure) {
+    return new MemberStatus(at, null, failure, MemberStateText.decode(""));
+  }
+
+  /** Reads the answers to {@code srvr} and {@code ensm}; the latter is empty without one. */
+  public static MemberStatus of(HostPort at, String srvr, String ensm) {
+    Failure failure = OlderAnswers.failureIn(srvr);
+    if (failure != null && failure.code() != Failure.Code.NOT_SERVING) {
+      return failed(at, failure);
+    }
+    return of(at, OlderAnswers.complete(ensm, srvr));
+  }
+
+  static MemberStatus of(HostPort at, MemberState state) {
+    Failure failure =
+        state.has(Problem.Code.CUT_OFF)
+            ? Failure.CUT_OFF
+            : state.role() == Role.NONE ? Failure.NOT_SERVING : null;
+    return new MemberStatus(at, state.serverId(), failure, state);
+  }
+
+  public MemberStatus withId(@Nullable Long known) {
+    return new MemberStatus(at, known, failure, state);
+  }
+
+  /** Returns a copy that also has those of these figures that this status lacks. */
+  public MemberStatus with(Map<Figure, Number> figures) {
+    return new MemberStatus(at, id, failure, state.with(figures));
+  }
+
+  /** Returns {@code host:port}. */
+  public String address() {
+    return at.toString();
+  }
+
+  public boolean isServing() {
+    return failure == null;
+  }
+
+  /** Whether the server has reported its state, with or without a quorum. */
+  public boolean hasState() {
+    return failure == null || failure.code() == Failure.Code.NOT_SERVING;
+  }
+
+  /** Whether the server has reported that it accepts no writes. */
+  public boolean refusesWrites() {
+    return hasState() && (role() == Role.NONE || role() == Role.READ_ONLY);
+  }
+
+  public boolean withholdsState() {
+    return failure != null && failure.withholdsState();
+  }
+
+  public Role role() {
+    return failure == null ? state.role() : Role.NONE;
+  }
+
+  public long zxid() {
+    return failure == null ? state.zxid() : 0;
+  }
+
+  public long epoch() {
+    return Zxid.epoch(zxid());
+  }
+
+  /** Returns {@code 3.9.5} of {@code 3.9.5-0123abcd…, built on …}. */
+  public String version() {
+    return state.version().replaceFirst(",.*", "").replaceFirst("-+[0-9a-f]{40}$", "");
+  }
+
+  /** Whether the server is known to be Conclave's. */
+  public boolean isConclave() {
+    return OlderAnswers.isConclave(state.version()) || state.position() != null;
+  }
+
+  /** Returns the number of client connections, except that of the query. */
+  public long clients() {
+    return Math.max(0, figure(Figure.NUM_ALIVE_CONNECTIONS) - 1);
+  }
+
+  /** Returns -1 for a figure that the server hasn't reported. */
+  public long figure(Figure figure) {
+    return state.figure(figure);
+  }
+
+  /** Whether its metrics are known. The alarm alone may have come from etcd's port. */
+  public boolean hasMetrics() {
+    return state.figures().keySet().stream()
+        .anyMatch(each -> each.needsMntr() && each != Figure.ETCD_SPACE_ALARM);
+  }
+
+  /**
+   * Returns the number of transactions between this server and its leader. A server that serves
+   * clients has all transactions of earlier epochs, even if its last zxid is from one of them.
+   */
+  public long lagBehind(MemberStatus leader) {
+    if (epoch() > leader.epoch()) {
+      return 0;
+    }
+    long own = epoch() == leader.epoch() ? Zxid.counter(zxid()) : 0;
+    return Math.max(0, Zxid.counter(leader.zxid()) - own);
+  }
+}

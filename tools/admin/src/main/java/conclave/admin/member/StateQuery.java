@@ -1,0 +1,222 @@
+package conclave.admin.member;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import conclave.admin.connection.EtcdPorts;
+import conclave.admin.connection.Hosts;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
+import conclave.protocol.HostPort;
+import conclave.protocol.MembershipText;
+import conclave.protocol.status.Figure;
+import conclave.protocol.status.MemberState;
+import conclave.protocol.status.MemberState.Protected;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks servers for their reports, at client ports or at etcd's ports. It needs no session and no
+ * quorum. Requests block. Thread-safe.
+ *
+ * @param timeoutMs for each answer
+ */
+public record StateQuery(Target target, int timeoutMs) {
+  public StateQuery {
+    target = target.withoutUrls();
+  }
+
+  /** Returns a server's report. It may lack the metrics; see {@link #withMetrics}. */
+  public MemberStatus ask(HostPort server) {
+    try {
+      String srvr = target.ask(server, "srvr", timeoutMs);
+      MemberStatus brief = MemberStatus.of(server, srvr, "");
+      // ZooKeeper logs a warning about a word that it doesn't know.
+      boolean mayBeConclave = brief.isServing() ? brief.isConclave() : brief.hasState();
+      return mayBeConclave ? MemberStatus.of(server, srvr, word(server, "ensm")) : brief;
+    } catch (IOException e) {
+      return MemberStatus.failed(server, Failure.of(e, timeoutMs));
+    }
+  }
+
+  /** Asks servers side by side. */
+  public List<MemberStatus> askAll(Collection<HostPort> servers) {
+    return Queries.askAll(servers, this::ask);
+  }
+
+  /** Returns only the role, the zxid and the load, by one connection. */
+  public MemberStatus askLoad(HostPort server) {
+    try {
+      return MemberStatus.of(server, target.ask(server, "srvr", timeoutMs), "");
+    } catch (IOException e) {
+      return MemberStatus.failed(server, Failure.of(e, timeoutMs));
+    }
+  }
+
+  /** Like {@link #askLoad(HostPort)}, at the server's AdminServer. */
+  public MemberStatus askLoad(HostPort server, HttpEndpoint commands) throws IOException {
+    return MemberStatus.of(server, OlderAnswers.ofServerStats(command(commands, "server_stats")));
+  }
+
+  /**
+   * Adds the metrics that a report lacks, from the first source that has them: {@code mntr}, the
+   * AdminServer, or else only the alarm at etcd's port.
+   *
+   * @param commands null without an AdminServer
+   */
+  public MemberStatus withMetrics(MemberStatus server, @Nullable HttpEndpoint commands) {
+    MemberStatus known = server;
+    if (known.isServing() && !known.hasMetrics()) {
+      known = known.with(Figure.among(metrics(server.at())));
+    }
+    if (known.isServing() && !known.hasMetrics() && commands != null) {
+      known = known.with(monitored(server, commands));
+    }
+    return known.isServing() && !known.hasMetrics() ? known.with(alarm(server)) : known;
+  }
+
+  /** Returns all metrics of {@code mntr} by name; none if that word is disabled. */
+  public Map<String, String> metrics(HostPort server) {
+    return OlderAnswers.metrics(word(server, "mntr"));
+  }
+
+  /** Behind a tunnel or a port mapping, the AdminServer may be that of another server. */
+  private Map<Figure, Number> monitored(MemberStatus server, HttpEndpoint commands) {
+    try {
+      Item page = command(commands, "monitor");
+      boolean isSame =
+          page.text("version").equals(server.state().version())
+              && page.text("server_state").equals(server.role().word());
+      return isSame ? Figure.among(page.members()) : Map.of();
+    } catch (IOException e) {
+      return Map.of();
+    }
+  }
+
+  private Map<Figure, Number> alarm(MemberStatus server) {
+    MemberState.Ports ports = server.state().ports();
+    if (ports == null) {
+      return Map.of();
+    }
+    return Queries.first(EtcdPorts.candidates(server.at(), ports), url -> alarm(url, ports))
+        .orElse(Map.of());
+  }
+
+  private Optional<Map<Figure, Number>> alarm(URI url, MemberState.Ports ports) {
+    try (HttpEndpoint.Response response =
+        target
+            .endpoint(url)
+            .post("/v3/maintenance/alarm", Map.of(), "{}".getBytes(UTF_8), timeoutMs)) {
+      Item answer = Item.of(response.json());
+      String cluster = answer.object("header").text("cluster_id");
+      return cluster.equals(Long.toUnsignedString(ports.etcdClusterId()))
+          ? Optional.of(Map.of(Figure.ETCD_SPACE_ALARM, answer.objects("alarms").size()))
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns the lines in which a server judges its ports; none if it is older than 0.4.0.
+   *
+   * @throws IOException also if etcd's port wants an administrator
+   */
+  public String security(MemberStatus server) throws IOException {
+    HttpEndpoint lists = server.state().isFromEtcdPort() ? lists(server) : null;
+    if (lists == null) {
+      return target.ask(server.at(), "secu", timeoutMs);
+    }
+    try (HttpEndpoint.Response response = lists.get("/security", timeoutMs)) {
+      if (response.isRefusal()) {
+        throw new AdministratorNeededException();
+      }
+      return Item.of(response.json()).text("text");
+    }
+  }
+
+  /** A server shows something only to administrators. */
+  public static final class AdministratorNeededException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    AdministratorNeededException() {
+      super("it needs an administrator");
+    }
+  }
+
+  /** Returns the answer of an AdminServer to a command. */
+  public Item command(HttpEndpoint commands, String name) throws IOException {
+    try (HttpEndpoint.Response response = commands.get("/" + name, timeoutMs)) {
+      Item answer = Item.of(response.json());
+      if (response.status() != 200 || !answer.has("command") || answer.has("error")) {
+        throw new IOException("its AdminServer does not answer " + name);
+      }
+      return answer;
+    }
+  }
+
+  /**
+   * Returns the commands of the AdminServer that a server names. Requests carry the digest
+   * passwords if these commands need them.
+   *
+   * @return null if it names none that can be reached from here
+   */
+  public @Nullable HttpEndpoint adminServer(MemberStatus server) {
+    MemberState.Ports ports = server.state().ports();
+    URI bound =
+        ports == null || ports.adminUrl() == null ? null : HttpEndpoint.parse(ports.adminUrl());
+    if (bound == null) {
+      return null;
+    }
+    String reached = server.at().host();
+    boolean isHere = Hosts.isWildcard(bound.getHost()) || Hosts.isSame(bound.getHost(), reached);
+    if (!isHere && Hosts.isLoopback(bound.getHost()) && !Hosts.isLoopback(reached)) {
+      return null;
+    }
+    HttpEndpoint port = target.endpoint(isHere ? HttpEndpoint.atHost(bound, reached) : bound);
+    return server.state().protects(Protected.COMMANDS) ? target.withLogin(port) : port;
+  }
+
+  /**
+   * Returns where a server has its lists of activity: at the port that has answered if that is
+   * etcd's, or at its AdminServer. Requests carry the digest passwords.
+   *
+   * @return null if it has no such port that can be reached from here
+   */
+  public @Nullable HttpEndpoint lists(MemberStatus server) {
+    HttpEndpoint port =
+        server.state().isFromEtcdPort()
+            ? target.endpoint(target.url(server.at()).resolve(MemberState.COMMANDS_PATH))
+            : adminServer(server);
+    return port == null ? null : target.withLogin(port);
+  }
+
+  /** Returns the members if the first listed server that answers does so on its port for etcd. */
+  public Optional<MembershipText> membersAtEtcdPort() {
+    return Queries.first(target.listed(), at -> Optional.of(ask(at)).filter(MemberStatus::hasState))
+        .map(server -> server.state().members());
+  }
+
+  /** Whether a listed server answers, and all that do have this setting {@code protect.*}. */
+  public boolean allProtect(Protected what) {
+    List<MemberStatus> reached =
+        askAll(target.listed()).stream()
+            .filter(each -> each.failure() == null || !each.failure().isSilence())
+            .toList();
+    return !reached.isEmpty() && reached.stream().allMatch(each -> each.state().protects(what));
+  }
+
+  /** Returns an empty text on a failure: a server may refuse a second connection, and be up. */
+  String word(HostPort server, String word) {
+    try {
+      return target.ask(server, word, timeoutMs);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+}
