@@ -397,7 +397,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     }
     if (!open && length == HTTP) {
       obstacle = Obstacle.HTTP_PORT;
-      throw new IllegalStateException("the port speaks HTTP");
+      throw new IllegalStateException(
+          "it speaks HTTP, as etcd's port does; sessions need clientPort, or --listen-zookeeper-url");
     }
     if (!open) {
       throw new IllegalStateException(

@@ -13,8 +13,9 @@ public record MembersAtEtcdPort(Target target, MembershipText config) {
 
   /** Returns empty unless the first listed server that answers does so on its port for etcd. */
   public static Optional<MembersAtEtcdPort> find(Target target) {
-    StateQuery query = new StateQuery(target, Roster.ANSWER_WITHIN_MS);
-    return query.membersAtEtcdPort().map(config -> new MembersAtEtcdPort(query.target(), config));
+    return new StateQuery(target, Roster.ANSWER_WITHIN_MS)
+        .membersAtEtcdPort()
+        .map(config -> new MembersAtEtcdPort(target, config));
   }
 
   public Roster roster() {

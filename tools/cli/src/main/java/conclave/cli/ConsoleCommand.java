@@ -135,7 +135,7 @@ final class ConsoleCommand implements Callable<Integer> {
   Console open() throws CommandFailure {
     try {
       ServerConfig config = settings();
-      Target target = connection.target(hosts).withoutUrls();
+      Target target = connection.target(hosts);
       Backend backend = Consoles.backend(target.servers(), target.options(), config);
       List<Member> members = members(target);
       List<URI> ports = etcd == null ? target.etcd() : List.of(ConsoleSettings.url(etcd));

@@ -4,6 +4,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HelpLayout;
 import conclave.server.config.SettingsPage;
+import conclave.server.http.MetricsPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +65,9 @@ final class GeneratePagesCommand implements Callable<Integer> {
     for (String name : SettingsPage.NAMES) {
       write(name, SettingsPage.withCurrentTables(Files.readString(directory.resolve(name))));
     }
+    write(
+        MetricsPage.NAME,
+        MetricsPage.withCurrentTables(Files.readString(directory.resolve(MetricsPage.NAME))));
   }
 
   private void writeForPackages() throws IOException {

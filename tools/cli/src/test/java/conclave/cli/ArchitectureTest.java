@@ -198,6 +198,34 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** So all tools have the same facts and the same fallback for older servers. */
+  @Test
+  void onlyAdminAsksAServerForItsState() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(TOOLS)
+        .and()
+        .resideOutsideOfPackages("conclave.admin.member", "conclave.admin.connection")
+        .should()
+        .accessTargetWhere(describe("a word or a page is read", ArchitectureTest::readsState))
+        .check(classes);
+  }
+
+  /** Two classes read pages whose content isn't a server's state, or is parsed in admin. */
+  private static boolean readsState(JavaAccess<?> access) {
+    String name = access.getTarget().getName();
+    return switch (access.getTargetOwner().getSimpleName()) {
+      case "FourLetterWord", "MemberStateText" -> true;
+      case "Target" -> name.equals("ask");
+      case "HttpEndpoint" ->
+          name.equals("get")
+              && !access.getOriginOwner().getSimpleName().matches("ActivityClient|JsonEndpoint");
+      case "JsonEndpoint" ->
+          name.equals("get") && !access.getOriginOwner().getSimpleName().equals("Members");
+      default -> false;
+    };
+  }
+
   private static boolean opensConnection(JavaAccess<?> access) {
     String name = access.getTarget().getName();
     return switch (access.getTargetOwner().getName()) {

@@ -129,7 +129,7 @@ class KindsOfEnsemblesTest {
                       "-a",
                       "127.0.0.1:1")),
           entry("backup create", () -> expect(Need.MEMBERS, 0, "", backupArguments())),
-          entry("backup follow", () -> runs(Need.MEMBERS, "Stored", backupArguments())),
+          entry("backup follow", () -> runs(Need.MEMBERS, "Following after", backupArguments())),
           entry("restore", this::restore),
           entry(
               "recover",
@@ -207,7 +207,7 @@ class KindsOfEnsemblesTest {
     try (ChildProcess process = new ChildProcess(dir.resolve("log"))) {
       process.start(builder);
       try {
-        Await.until(expected, 10_000, () -> process.log().contains(expected));
+        Await.until(expected, 10_000, () -> process.log().contains(expected) || !process.alive());
       } finally {
         assertThat(process.log()).contains(expected);
       }
@@ -276,7 +276,12 @@ class KindsOfEnsemblesTest {
       etcdctl.run("put", "a", "b");
       etcdctl.run("snapshot", "save", snapshot.toString());
     }
-    expect(Need.KEYS, 1, "keys", snapshot);
+    // A profile alone doesn't select the servers of an import.
+    Object[] arguments =
+        ensemble.kind == Kind.INIT
+            ? new Object[] {snapshot, "-S", ensemble.address(1)}
+            : new Object[] {snapshot};
+    expect(Need.KEYS, 1, "keys", arguments);
   }
 
   private void undo() throws Exception {

@@ -43,6 +43,36 @@ class ActivityTest {
   }
 
   @Test
+  void oneClosedZnodeHidesOnlyItsNamesAndThePagesThatTopLacks() throws IOException {
+    try (Fixture fixture = new Fixture();
+        RawClient owner = RawClient.connect(fixture.server.port())) {
+      owner.auth("digest", "billing:secret");
+      owner.ok(create("/billing", List.of(new Acl(Acl.ALL, new Id("auth", "")))));
+      owner.ok(create("/billing/hidden-name", Acl.OPEN));
+
+      assertThat(fixture.api.get("activity").ok().text())
+          .contains("/billing/…")
+          .doesNotContain("hidden-name");
+      assertThat(fixture.api.as("billing:secret").get("activity").ok().text())
+          .contains("/billing/hidden-name");
+      fixture.api.get("clients").refused("forbidden");
+      fixture.api.get("authors?session=0x1").refused("forbidden");
+    }
+  }
+
+  @Test
+  void aVisitorDoesNotGetTheListsByTheConsolesAddress() throws IOException {
+    try (Fixture fixture = new Fixture("protect.subtrees=true", "protect.keys=true");
+        RawClient owner = RawClient.connect(fixture.server.port())) {
+      owner.auth("digest", Fixture.SUPER);
+      owner.ok(new Request.SetAcl("/", List.of(new Acl(Acl.ALL, new Id("ip", "127.0.0.1"))), -1));
+
+      fixture.api.get("activity").refused("forbidden");
+      fixture.api.as("made:up").get("activity").refused("forbidden");
+    }
+  }
+
+  @Test
   void administratorOfAProtectedServerNeedsNoConsoleWithCredentials() {
     try (Fixture fixture = new Fixture("protect.subtrees=true")) {
       fixture.api.as(Fixture.SUPER).create("/app", "");

@@ -1,6 +1,5 @@
 package conclave.server.admin;
 
-
 /**
  * Counters, with their names in {@code mntr}. Those without a help text belong to parts that this
  * server doesn't have. They stay at zero, because monitoring tools may expect them.

@@ -1,6 +1,5 @@
 package conclave.server.admin;
 
-
 /** Measurements by namespace, with their names in {@code mntr} without the namespace. */
 public enum NamespaceMetric implements ServerMetric {
   READ_PER_NAMESPACE(Type.SUMMARY, "bytes of one read"),

@@ -6,16 +6,26 @@ import conclave.http.Metric;
 public interface ServerMetric extends Metric {
   /** The sections of the metrics reference. */
   enum Topic {
-    SERVER,
-    KEYS,
-    SESSIONS,
-    REQUESTS,
-    NAMESPACES,
-    TENANTS,
-    LOG,
-    ENSEMBLE,
+    SERVER("Server and tree"),
+    KEYS("Clients of etcd"),
+    SESSIONS("Clients and sessions"),
+    REQUESTS("Requests"),
+    NAMESPACES("Namespaces"),
+    TENANTS("Clients by address"),
+    LOG("Log and snapshots"),
+    ENSEMBLE("Ensemble"),
     /** The metric exists only for the sake of ZooKeeper's dashboards. */
-    ALWAYS_ZERO
+    ALWAYS_ZERO("Always zero");
+
+    private final String heading;
+
+    Topic(String heading) {
+      this.heading = heading;
+    }
+
+    public String heading() {
+      return heading;
+    }
   }
 
   Topic topic();

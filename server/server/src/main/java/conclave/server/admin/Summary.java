@@ -1,6 +1,5 @@
 package conclave.server.admin;
 
-
 /**
  * Measurements with their names in {@code mntr}: times in milliseconds, sizes, lengths of queues.
  * As with {@link Counter}, those without a help text stay at zero.
@@ -109,12 +108,12 @@ public enum Summary implements ServerMetric {
     return help;
   }
 
-  boolean hasPercentiles() {
+  public boolean hasPercentiles() {
     return ordinal() >= CLOSE_SESSION_PREP_TIME.ordinal() && !isGauge();
   }
 
   /** Whether it is listed among the gauges. */
-  boolean isGauge() {
+  public boolean isGauge() {
     return ordinal() >= LATENCY.ordinal();
   }
 }

@@ -1,6 +1,5 @@
 package conclave.server.admin;
 
-
 /** Values in {@code mntr} that are not measurements. {@link Monitor} reads them. */
 public enum TextMetric implements ServerMetric {
   VERSION(Topic.SERVER, "the server's version"),

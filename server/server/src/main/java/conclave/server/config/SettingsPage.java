@@ -36,7 +36,8 @@ public final class SettingsPage {
     return withRows(result, "Accepted without effect", withoutEffect.toString());
   }
 
-  private static String withRows(String page, String heading, String rows) {
+  /** Replaces the rows of the first table below a heading. */
+  public static String withRows(String page, String heading, String rows) {
     String head = "(?m)(^#+ " + Pattern.quote(heading) + "\n(?:.*\n)*?\\|---.*\n)";
     return page.replaceFirst(head + "(?:\\|.*\n)*+", "$1" + Matcher.quoteReplacement(rows));
   }

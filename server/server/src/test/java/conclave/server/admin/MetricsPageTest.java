@@ -3,6 +3,8 @@ package conclave.server.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.http.Metric;
+import conclave.server.admin.ServerMetric.Topic;
+import conclave.server.http.MetricsPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +23,13 @@ class MetricsPageTest {
 
   @Test
   void pageListsEachMetricWithItsTypeAndHelpText() throws Exception {
-    Stream<String> declared =
-        serverMetrics().filter(metric -> !isZero(metric)).map(MetricsPageTest::row);
+    String page = Files.readString(PAGE);
 
-    assertThat(rows(Files.readString(PAGE).split(ALWAYS_ZERO)[0]))
-        .containsExactlyInAnyOrderElementsOf(declared.toList());
+    assertThat(page)
+        .as("run: bin/conclave generate-pages --tables docs/reference")
+        .isEqualTo(MetricsPage.withCurrentTables(page));
+    Stream.of(Topic.values())
+        .forEach(topic -> assertThat(page).contains("## " + topic.heading() + "\n"));
   }
 
   @Test
@@ -37,7 +41,7 @@ class MetricsPageTest {
 
     assertThat(listed)
         .containsExactlyInAnyOrderElementsOf(
-            serverMetrics().filter(MetricsPageTest::isZero).map(Metric::key).toList());
+            MetricsPage.metrics(Topic.ALWAYS_ZERO).map(Metric::key).toList());
   }
 
   @Test
@@ -49,18 +53,6 @@ class MetricsPageTest {
         .containsExactlyInAnyOrderElementsOf(declared.map(MetricsPageTest::row).toList());
   }
 
-  /** Leaves out the summaries that are shown only as gauges. */
-  private static Stream<Metric> serverMetrics() throws ClassNotFoundException {
-    return constants(
-            TextMetric.class.getName(),
-            Gauge.class.getName(),
-            Counter.class.getName(),
-            Summary.class.getName(),
-            NamespaceMetric.class.getName(),
-            "conclave.server.http.TenantMetric")
-        .filter(metric -> !(metric instanceof Summary summary && summary.isGauge()));
-  }
-
   /** Finds enums by name, because some are private to their packages. */
   private static Stream<Metric> constants(String... enums) throws ClassNotFoundException {
     List<Metric> all = new ArrayList<>();
@@ -70,13 +62,8 @@ class MetricsPageTest {
     return all.stream();
   }
 
-  private static boolean isZero(Metric metric) {
-    return metric.help().equals(Counter.ALWAYS_ZERO);
-  }
-
   private static String row(Metric metric) {
-    String mark = metric instanceof Summary summary && summary.hasPercentiles() ? " P" : "";
-    return "| %s | %s%s | %s |".formatted(metric.key(), metric.type().key(), mark, metric.help());
+    return "| %s | %s | %s |".formatted(metric.key(), metric.type().key(), metric.help());
   }
 
   /** The table rows that begin with a metric's name, without backticks and the targets of links. */

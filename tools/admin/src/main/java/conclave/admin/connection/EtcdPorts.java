@@ -74,12 +74,11 @@ public final class EtcdPorts {
     return ports(contact.get());
   }
 
-  /** An address without a scheme may be a client port, which would log a request as bad input. */
+  /** An address may be a client port, which would log a request as bad input. */
   private HttpEndpoint unconfirmed(String entry) {
-    HttpEndpoint port = target.endpoint(urlOf(entry));
-    return entry.contains("://")
-        ? port
-        : port.checkedBy(() -> requireHttp(target.ask(address(entry), WORD_OR_REQUEST, timeoutMs)));
+    return target
+        .endpoint(urlOf(entry))
+        .checkedBy(() -> requireHttp(target.ask(address(entry), WORD_OR_REQUEST, timeoutMs)));
   }
 
   private void requireHttp(String answer) throws IOException {
@@ -124,15 +123,9 @@ public final class EtcdPorts {
   }
 
   private URI urlOf(String entry) {
-    return url(
-        entry.contains("://")
-            ? entry
-            : (target.options().tls() == null ? "http://" : "https://") + address(entry));
-  }
-
-  static URI url(String entry) {
-    URI url = HttpEndpoint.parse(entry);
-    if (url == null || url.getPath().length() > 1) {
+    String scheme = target.options().tls() == null ? "http://" : "https://";
+    URI url = Target.etcdUrl(entry.contains("://") ? entry : scheme + address(entry));
+    if (url == null) {
       throw new IllegalArgumentException(
           "\"" + entry + "\" is not an address of etcd's port, such as zk1:2379");
     }
@@ -149,17 +142,15 @@ public final class EtcdPorts {
   }
 
   private Optional<Contact> contactEntry(String entry) {
-    if (!entry.contains("://")) {
-      HostPort address = address(entry);
-      try {
-        String answer = target.ask(address, WORD_OR_REQUEST, timeoutMs);
-        if (MemberStateText.isReport(answer)) {
-          return contactReported(address, MemberStateText.decode(answer).ports());
-        }
-        requireHttp(answer);
-      } catch (IOException unusable) {
-        return Optional.empty();
+    HostPort address = address(entry);
+    try {
+      String answer = target.ask(address, WORD_OR_REQUEST, timeoutMs);
+      if (MemberStateText.isReport(answer)) {
+        return contactReported(address, MemberStateText.decode(answer).ports());
       }
+      requireHttp(answer);
+    } catch (IOException unusable) {
+      return Optional.empty();
     }
     return contact(target.endpoint(urlOf(entry)), timeoutMs);
   }

@@ -14,20 +14,32 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An ensemble as a tool reaches it. All connections of the tools are opened here.
  *
- * @param servers a connection string, or URLs of ports for etcd's clients
+ * @param servers a connection string. A URL in it becomes its host and port, and names a port for
+ *     etcd; {@code https} turns on TLS
  * @param options TLS, SASL, credentials and timeouts
  * @param etcd ports for etcd's clients that the user has named
  */
 public record Target(String servers, ClientOptions options, List<URI> etcd) {
+  public Target {
+    List<String> entries = List.of(servers.split(",", -1));
+    List<URI> urls = entries.stream().map(Target::etcdUrl).filter(Objects::nonNull).toList();
+    servers = entries.stream().map(Target::withoutScheme).collect(Collectors.joining(","));
+    etcd = etcd.isEmpty() ? urls : etcd;
+    if (options.tls() == null && urls.stream().anyMatch(url -> url.getScheme().equals("https"))) {
+      options = options.withTls(defaultTls());
+    }
+  }
+
   public static Target of(String servers) {
     return of(servers, ClientOptions.defaults());
   }
@@ -46,8 +58,9 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
     return new Target(servers, change.apply(options), etcd);
   }
 
+  /** Returns the target with other ports for etcd, unless the list is empty. */
   public Target withEtcd(List<URI> ports) {
-    return new Target(servers, options, List.copyOf(ports));
+    return ports.isEmpty() ? this : new Target(servers, options, List.copyOf(ports));
   }
 
   /**
@@ -56,31 +69,22 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    * @throws IllegalArgumentException if the connection string is malformed
    */
   public CompletableFuture<ConclaveClient> connect() {
-    Target ports = withoutUrls();
-    return ConclaveClient.connect(ports.servers, ports.options);
-  }
-
-  /** Returns the target with {@code host:port} in place of each URL. {@code https} turns on TLS. */
-  public Target withoutUrls() {
-    if (!servers.contains("://")) {
-      return this;
-    }
-    List<String> entries = Stream.of(servers.split(",")).map(String::strip).toList();
-    boolean lacksTls =
-        options.tls() == null && entries.stream().anyMatch(each -> each.startsWith("https://"));
-    return new Target(
-        entries.stream().map(Target::withoutScheme).collect(Collectors.joining(",")),
-        lacksTls ? options.withTls(defaultTls()) : options,
-        etcd);
+    return ConclaveClient.connect(servers, options);
   }
 
   private static String withoutScheme(String entry) {
-    if (!entry.contains("://")) {
+    URI url = etcdUrl(entry);
+    if (url == null) {
       return entry;
     }
-    URI url = EtcdPorts.url(entry);
     int usual = url.getScheme().equals("https") ? 443 : 80;
     return url.getHost() + ":" + (url.getPort() < 0 ? usual : url.getPort());
+  }
+
+  /** Returns null unless the text is a URL of HTTP or HTTPS without a path. */
+  static @Nullable URI etcdUrl(String text) {
+    URI url = HttpEndpoint.parse(text.strip());
+    return url == null || url.getPath().length() > 1 ? null : url;
   }
 
   private static TlsOptions defaultTls() {
@@ -123,7 +127,7 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    * @throws IllegalArgumentException if the connection string is malformed
    */
   public List<HostPort> listed() {
-    return ConnectString.parse(withoutUrls().servers).servers().stream()
+    return ConnectString.parse(servers).servers().stream()
         .map(at -> new HostPort(at.getHostString(), at.getPort()))
         .toList();
   }

@@ -83,6 +83,6 @@ public record HealthProbe(String state, int timeoutMs) {
     return port == null
         ? Result.of(
             List.of("it names no AdminServer that can be reached from here; give that address"))
-        : ask(query.target().endpoint(port.url().resolve("/")));
+        : ask(target.endpoint(port.url().resolve("/")));
   }
 }

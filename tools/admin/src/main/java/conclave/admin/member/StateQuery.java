@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutMs for each answer
  */
 public record StateQuery(Target target, int timeoutMs) {
-  public StateQuery {
-    target = target.withoutUrls();
-  }
 
   /** Returns a server's report. It may lack the metrics; see {@link #withMetrics}. */
   public MemberStatus ask(HostPort server) {

@@ -36,12 +36,11 @@ public record SecurityReport(List<SecurityFinding> findings) {
     }
     boolean admitsAnonymous = findings.stream().anyMatch(SecurityFinding::givesSessions);
     if (ensemble.servers().stream().anyMatch(server -> server.state().isFromEtcdPort())) {
-      findings.addAll(aclsBehindEtcdPorts(target.withoutUrls(), findings, admitsAnonymous));
+      findings.addAll(aclsBehindEtcdPorts(target, findings, admitsAnonymous));
     } else {
       // The top of the tree is outside a chroot.
       findings.addAll(
-          TopAcls.check(
-              target.at(target.withoutUrls().servers().replaceFirst("/.*", "")), admitsAnonymous));
+          TopAcls.check(target.at(target.servers().replaceFirst("/.*", "")), admitsAnonymous));
     }
     return new SecurityReport(List.copyOf(findings));
   }

@@ -68,7 +68,7 @@ final class MemberOptions {
     if (adminPort < 0 || adminPort > 65_535) {
       throw new CommandFailure(ExitCode.USAGE, "--admin-port must be a port from 1 to 65535.");
     }
-    return target.withoutUrls();
+    return target;
   }
 
   private ActivityClient clientOf(Target target, List<HostPort> servers) throws CommandFailure {

@@ -1,8 +1,8 @@
 package conclave.cli.activity;
 
 import conclave.admin.activity.Answer;
-import conclave.admin.files.PrivateFiles;
 import conclave.admin.connection.Queries;
+import conclave.admin.files.PrivateFiles;
 import conclave.admin.member.MemberStatus;
 import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;

@@ -70,8 +70,7 @@ public final class Explain {
     String message = capital(e.getMessage());
     String advice = "";
     if (e.hasMet(Obstacle.HTTP_PORT)) {
-      advice =
-          " This command needs a port for ZooKeeper's clients: clientPort, or --listen-zookeeper-url of \"conclave etcd\". At etcd's port, use \"conclave key\" for keys, and etcdctl to change members.";
+      advice = " At etcd's port, use \"conclave key\" for keys, and etcdctl to change members.";
     } else if (e.hasMet(Obstacle.CONNECTION_REFUSED)) {
       advice =
           " Start a server with \"conclave server\", or choose another with "

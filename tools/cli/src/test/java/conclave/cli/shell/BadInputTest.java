@@ -84,7 +84,7 @@ class BadInputTest {
   void invalidHostsAreReported() throws IOException {
     assertThat(failing(ExitCode.NO_CONNECTION, "nosuchhost.invalid", "ls", "/"))
         .contains("nosuchhost.invalid:2181 (no such host)", "host:port");
-    assertThat(failing(ExitCode.USAGE, "-server", "http://host:2181", "ls", "/"))
+    assertThat(failing(ExitCode.USAGE, "-server", "zk://host:2181", "ls", "/"))
         .contains("is a URL", "host:port");
     assertThat(failing(ExitCode.USAGE, "-server", "host:99999", "ls", "/"))
         .contains("is not a connection string", "host:port,host:port/chroot");

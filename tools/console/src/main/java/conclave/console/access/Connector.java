@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import conclave.admin.connection.Target;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
+import conclave.client.ConclaveException;
+import conclave.client.ConnectionLostException;
 import conclave.client.SaslOptions;
 import conclave.console.access.Credentials.Account;
 import conclave.console.access.Credentials.Scheme;
@@ -89,8 +91,11 @@ final class Connector {
   private static Problem explain(Throwable failure) {
     Problem problem = Problem.of(failure);
     String detail = String.valueOf(problem.getMessage());
+    boolean isHttp =
+        ConclaveException.causeOf(failure) instanceof ConnectionLostException lost
+            && lost.hasMet(ConnectionLostException.Obstacle.HTTP_PORT);
     // A server at its limit closes or resets the connection without a reason.
-    return problem.kind() == Kind.UNAVAILABLE
+    return problem.kind() == Kind.UNAVAILABLE && !isHttp
         ? Kind.UNAVAILABLE.because(
             detail
                 + " If the servers have a quorum, raise their maxClientCnxns: each session"
