@@ -3,7 +3,6 @@ package conclave.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.connection.FourLetterWord;
-import conclave.admin.connection.Target;
 import conclave.admin.member.MemberStatus;
 import conclave.admin.member.StateQuery;
 import conclave.harness.ChildProcess;
@@ -166,7 +165,8 @@ final class GreyMember extends ChildProcess {
   }
 
   MemberStatus status() {
-    return new StateQuery(Target.of(host), 5_000).ask(new HostPort(host, CLIENT_PORT));
+    return new StateQuery(conclave.admin.connection.Target.of(host), 5_000)
+        .ask(new HostPort(host, CLIENT_PORT));
   }
 
   int probe(String path) throws IOException {
