@@ -41,7 +41,7 @@ class ActivityTest {
     assertThat(activity.causes())
         .extracting(Cause::text)
         .endsWith("::1: getData of /app/x, 3,000 a second, 0 B each.");
-    assertThat(activity.gaps()).containsExactly("c: unreachable.");
+    assertThat(activity.gaps()).containsExactly("c: unreachable: no such host.");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package conclave.launch.secure;
 
+import conclave.server.auth.CertificateMarks;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
@@ -64,7 +65,7 @@ record Authority(PrivateKey key, X509Certificate certificate) {
       KeyPair pair = newPair();
       X500Name subject = subject(name);
       X509v3CertificateBuilder builder =
-          builder(subject, subject, pair.getPublic(), now, now.plus(LIFETIME))
+          builder(subject, subject, 0, pair.getPublic(), now, now.plus(LIFETIME))
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
               .addExtension(
                   Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -106,8 +107,10 @@ record Authority(PrivateKey key, X509Certificate certificate) {
    * Issues a certificate with a new key. It expires with the authority at the latest.
    *
    * @param hosts the names and addresses under which it may serve; none for a client
+   * @param generation see {@link CertificateMarks#serialNumber}
    */
-  Signed issue(String name, List<String> hosts, Instant now, Duration lifetime) throws IOException {
+  Signed issue(String name, int generation, List<String> hosts, Instant now, Duration lifetime)
+      throws IOException {
     try {
       KeyPair pair = newPair();
       Instant end =
@@ -118,7 +121,7 @@ record Authority(PrivateKey key, X509Certificate certificate) {
               ? new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth}
               : new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
       X509v3CertificateBuilder builder =
-          builder(issuer, subject(name), pair.getPublic(), now, end)
+          builder(issuer, subject(name), generation, pair.getPublic(), now, end)
               .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
               .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
               .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes))
@@ -157,11 +160,11 @@ record Authority(PrivateKey key, X509Certificate certificate) {
   }
 
   private static X509v3CertificateBuilder builder(
-      X500Name issuer, X500Name subject, PublicKey key, Instant now, Instant end)
+      X500Name issuer, X500Name subject, int generation, PublicKey key, Instant now, Instant end)
       throws GeneralSecurityException, IOException {
     return new JcaX509v3CertificateBuilder(
             issuer,
-            new BigInteger(127, RANDOM).setBit(127),
+            CertificateMarks.serialNumber(generation, new BigInteger(127, RANDOM).setBit(127)),
             Date.from(now.minus(BACKDATING)),
             Date.from(end),
             subject,

@@ -10,6 +10,7 @@ import java.util.List;
  * @param hosts the names that it serves under; none for a client
  * @param paths the subtrees of a client
  * @param prefixes the keys of a client
+ * @param generation how often a lost key was replaced; certificates of earlier ones are withdrawn
  */
 public record Issued(
     String name,
@@ -19,7 +20,8 @@ public record Issued(
     Instant expiry,
     List<String> paths,
     List<String> prefixes,
-    boolean isRevoked) {
+    boolean isRevoked,
+    int generation) {
 
   /** What a certificate is for. Members and backups have the members' authority. */
   public enum Kind {
@@ -29,14 +31,20 @@ public record Issued(
   }
 
   Issued expiringAt(Instant end) {
-    return new Issued(name, kind, serverId, hosts, end, paths, prefixes, isRevoked);
+    return new Issued(name, kind, serverId, hosts, end, paths, prefixes, isRevoked, generation);
   }
 
   Issued with(List<String> allPaths, List<String> allPrefixes) {
-    return new Issued(name, kind, serverId, hosts, expiry, allPaths, allPrefixes, isRevoked);
+    return new Issued(
+        name, kind, serverId, hosts, expiry, allPaths, allPrefixes, isRevoked, generation);
   }
 
   Issued revoked() {
-    return new Issued(name, kind, serverId, hosts, expiry, paths, prefixes, true);
+    return new Issued(name, kind, serverId, hosts, expiry, paths, prefixes, true, generation);
+  }
+
+  /** Returns the valid successor of a lost key. */
+  Issued ofGeneration(int next) {
+    return new Issued(name, kind, serverId, hosts, expiry, paths, prefixes, false, next);
   }
 }

@@ -220,7 +220,7 @@ public final class OperatorFolder {
     return all.stream().distinct().toList();
   }
 
-  /** Fails unless {@link #revoke} accepts this certificate. */
+  /** Fails unless the certificate is an application's. */
   public static void requireApplication(Issued issued) throws LaunchException {
     if (issued.kind() != Kind.CLIENT || issued.name().equals(Register.ADMINISTRATOR)) {
       throw usage(
@@ -229,10 +229,14 @@ public final class OperatorFolder {
     }
   }
 
-  /** Keeps the name from being used again, since its certificates remain valid. */
-  public void revoke(Issued client) throws LaunchException, IOException {
-    requireApplication(client);
-    register.save(client.revoked());
+  /** Records that all certificates of the name are withdrawn. */
+  public void revoke(Issued issued) throws IOException {
+    register.save(issued.revoked());
+  }
+
+  /** Issues the successor of a lost key, also for a name that was withdrawn. */
+  public Issued replace(Issued issued, int generation, Duration lifetime) throws IOException {
+    return issue(issued.ofGeneration(generation), lifetime);
   }
 
   /** Replaces a key and its certificate. The old ones stay valid until they expire. */
@@ -242,7 +246,7 @@ public final class OperatorFolder {
   }
 
   private static Issued unsigned(String name, Kind kind, long serverId, List<String> hosts) {
-    return new Issued(name, kind, serverId, hosts, Instant.EPOCH, List.of(), List.of(), false);
+    return new Issued(name, kind, serverId, hosts, Instant.EPOCH, List.of(), List.of(), false, 0);
   }
 
   /** Writes the keys and the trusted certificates into a folder, which may have been moved away. */
@@ -251,12 +255,16 @@ public final class OperatorFolder {
     Path folder = folderOf(wanted.name());
     Authority authority = register.authority(wanted.kind());
     PrivateFiles.replace(
-        keyFile(wanted), authority.issue(wanted.name(), wanted.hosts(), now, lifetime).both());
+        keyFile(wanted),
+        authority.issue(wanted.name(), wanted.generation(), wanted.hosts(), now, lifetime).both());
     if (wanted.kind() == Kind.BACKUP) {
       // A backup reads the list of members as a client. No application has a capital letter.
       PrivateFiles.replace(
           folder.resolve(CLIENT_KEY),
-          register.authority(Kind.CLIENT).issue("Backup", List.of(), now, lifetime).both());
+          register
+              .authority(Kind.CLIENT)
+              .issue("Backup " + wanted.name(), wanted.generation(), List.of(), now, lifetime)
+              .both());
     }
     createIfAbsent(folder.resolve(MEMBERS_TRUST), register.authority(Kind.MEMBER).trusted());
     if (wanted.kind() == Kind.MEMBER) {

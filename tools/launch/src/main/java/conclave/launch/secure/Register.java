@@ -110,13 +110,22 @@ record Register(Path directory) {
         file(issued.name()),
         Json.line(
                 Json.object(
-                    "kind", issued.kind().name().toLowerCase(Locale.ROOT),
-                    "serverId", issued.serverId(),
-                    "hosts", issued.hosts(),
-                    "expiry", issued.expiry().toString(),
-                    "paths", issued.paths(),
-                    "prefixes", issued.prefixes(),
-                    "revoked", issued.isRevoked()))
+                    "kind",
+                    issued.kind().name().toLowerCase(Locale.ROOT),
+                    "serverId",
+                    issued.serverId(),
+                    "hosts",
+                    issued.hosts(),
+                    "expiry",
+                    issued.expiry().toString(),
+                    "paths",
+                    issued.paths(),
+                    "prefixes",
+                    issued.prefixes(),
+                    "revoked",
+                    issued.isRevoked(),
+                    "generation",
+                    issued.generation()))
             + "\n");
   }
 
@@ -146,7 +155,8 @@ record Register(Path directory) {
         Instant.parse(text(json, "expiry")),
         texts(json, "paths"),
         texts(json, "prefixes"),
-        !Boolean.FALSE.equals(json.get("revoked")));
+        !Boolean.FALSE.equals(json.get("revoked")),
+        json.containsKey("generation") ? number(json, "generation") : 0);
   }
 
   private static <T> T read(Path file, Function<Map<?, ?>, T> reader) throws IOException {
