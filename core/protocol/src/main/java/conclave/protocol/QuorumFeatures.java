@@ -77,6 +77,9 @@ public final class QuorumFeatures {
   /** A leader reports by WAIT that it is synchronising another learner. */
   public static final int WAITING = 1 << 16;
 
+  /** The server checks withdrawn certificates, and the passwords of bound sessions. */
+  public static final int WITHDRAWALS = 1 << 17;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -93,7 +96,8 @@ public final class QuorumFeatures {
           | HEARTBEATS
           | MEMBER_RECORD
           | PROMOTION
-          | WAITING;
+          | WAITING
+          | WITHDRAWALS;
 
   private static final int MAGIC = 0x434e434c;
 

@@ -73,6 +73,7 @@ public final class ConclaveServer implements AutoCloseable {
   private final ClientPort clients;
   private final @Nullable ClientTls tls;
   private final @Nullable AuditLog audit;
+  private final StoredIdentities stored;
   private final Identities identities;
   private final DescriptorBudget descriptors;
   private final HttpPorts http;
@@ -179,7 +180,18 @@ public final class ConclaveServer implements AutoCloseable {
         new ServerStatus(config, changing, parts, replica, peers, loops, admission, supervisor);
     status.certificates(this::certificateExpiry);
     FourLetterWords words = new FourLetterWords(config.enabledWords());
-    this.identities = new Identities(config.security(), parts.metrics());
+    this.stored = new StoredIdentities(status::config, tree, replica, loops::closeWithdrawnLogins);
+    status.identities(stored);
+    if (tls != null) {
+      tls.checkBy(stored.gate(false));
+    }
+    if (peers != null) {
+      peers.checkBy(stored.gate(false));
+    }
+    http.checkBy(stored.gate(true));
+    this.identities =
+        new Identities(
+            config.security(), parts.metrics(), stored::withdrawals, stored::sessionBinding);
     FourLetterWordHandler answers = (letters, rest) -> words.answer(letters, rest, status);
     this.clients =
         new ClientPort(
@@ -207,6 +219,7 @@ public final class ConclaveServer implements AutoCloseable {
       openClientPorts(config, changing);
       schedulePeriodicTasks(config.purge(), snapshots);
       activity.start();
+      stored.ensureSecret();
       if (audit != null) {
         audit.started();
       }
@@ -214,6 +227,11 @@ public final class ConclaveServer implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** Lets a further TLS port of this process refuse the withdrawn certificates. */
+  public void checkWithdrawals(ClientTls port) {
+    port.checkBy(stored.gate(false));
   }
 
   private Optional<Instant> certificateExpiry() {

@@ -32,6 +32,9 @@ final class EtcdSecurity {
   /** The super user is etcd's root. */
   private static @Nullable String userOf(
       ServerConfig.Security settings, Identities identities, X509Certificate certificate) {
+    if (identities.isWithdrawn(certificate)) {
+      return "";
+    }
     List<Id> ids = identities.withCertificate(List.of(), certificate);
     if (AclRules.isSuper(ids)) {
       return PortSecurity.ROOT;

@@ -6,6 +6,7 @@ import conclave.http.Routes;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
+import conclave.server.auth.WithdrawalGate;
 import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
 import conclave.server.http.ActivityPages;
@@ -43,6 +44,7 @@ final class HttpPorts implements AutoCloseable {
   private final DescriptorBudget descriptors;
   private final HttpLimits limits;
   private volatile @Nullable ClientTls adminTls;
+  private WithdrawalGate.@Nullable Port gate;
   private int adminPort = -1;
   private int metricsPort = -1;
   private int etcdMetricsPort = -1;
@@ -52,6 +54,11 @@ final class HttpPorts implements AutoCloseable {
     this.limits =
         HttpLimits.DEFAULT.withMaxConnections(
             Math.min(HttpLimits.DEFAULT.maxConnections(), descriptors.operatorConnections()));
+  }
+
+  /** To be called before the AdminServer is opened. */
+  void checkBy(WithdrawalGate.@Nullable Port port) {
+    gate = port;
   }
 
   private ServerBootstrap sockets(IoLoops loops) {
@@ -178,6 +185,7 @@ final class HttpPorts implements AutoCloseable {
     ServerConfig.Tls stores =
         isForClients ? config.clientTls() : config.ensemble().security().tls();
     ClientTls tls = new ClientTls(stores.forPeople(clientAuth));
+    tls.checkBy(gate);
     closers.push(tls::close);
     adminTls = tls;
     return settings.forceHttps()

@@ -7,6 +7,7 @@ import conclave.protocol.MemberRecord;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
+import conclave.protocol.status.MemberState.Enforcement;
 import conclave.replica.LogPosition;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
@@ -83,6 +84,7 @@ final class ServerStatus implements ServerView {
   private final long startedNanos;
   private volatile @Nullable EtcdPort etcd;
   private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
+  private volatile @Nullable StoredIdentities identities;
   private volatile @Nullable String adminUrl;
   private volatile @Nullable ServerExposure exposure;
   private volatile int clientPort = -1;
@@ -121,6 +123,16 @@ final class ServerStatus implements ServerView {
 
   ServerHealth health() {
     return new ServerHealth(replica, tree, this);
+  }
+
+  void identities(StoredIdentities stored) {
+    identities = stored;
+  }
+
+  @Override
+  public Enforcement enforcement() {
+    StoredIdentities stored = identities;
+    return stored == null ? Enforcement.NONE : stored.enforcement();
   }
 
   void certificates(Supplier<Optional<Instant>> expiry) {
@@ -265,6 +277,8 @@ final class ServerStatus implements ServerView {
   @Override
   public List<String> warnings() {
     List<String> warnings = new ArrayList<>(assessment().warnings());
+    StoredIdentities stored = identities;
+    warnings.addAll(stored == null ? List.of() : stored.warnings());
     List<Path> kept = files.kept(config.directories().dataDir(), config.directories().dataLogDir());
     if (!kept.isEmpty()) {
       warnings.add(

@@ -142,7 +142,9 @@ final class ConsoleCommand implements Callable<Integer> {
       Target keys = ports.isEmpty() ? null : target.withoutCredentials().withEtcd(ports);
       Archive archive = source.isGiven() ? source.open() : null;
       return Consoles.open(
-          config, bound -> new ConsoleOptions(bound, backend, () -> members, keys, archive));
+          config,
+          tls -> {},
+          bound -> new ConsoleOptions(bound, backend, () -> members, keys, archive));
     } catch (BindException e) {
       throw new CommandFailure(
           conclave.server.ExitCode.PORT,

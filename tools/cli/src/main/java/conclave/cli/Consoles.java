@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +31,26 @@ final class Consoles {
 
   private Consoles() {}
 
-  /** Starts a console. Without {@code console.port}, it takes the default port or any free one. */
-  static Console open(ServerConfig config, Function<ConsoleOptions.Port, ConsoleOptions> options)
+  /**
+   * Starts a console. Without {@code console.port}, it takes the default port or any free one.
+   *
+   * @param checks adds further checks of visitors' certificates
+   */
+  static Console open(
+      ServerConfig config,
+      Consumer<ClientTls> checks,
+      Function<ConsoleOptions.Port, ConsoleOptions> options)
       throws IOException {
     ConsoleSettings settings = config.ports().console();
-    HttpPort.Tls tls =
+    ClientTls stores =
         settings.tls()
             ? new ClientTls(
-                    config
-                        .clientTls()
-                        .forPeople(settings.needClientAuth() ? ClientAuth.NEED : ClientAuth.NONE))
-                ::newHandler
+                config
+                    .clientTls()
+                    .forPeople(settings.needClientAuth() ? ClientAuth.NEED : ClientAuth.NONE))
             : null;
+    Optional.ofNullable(stores).ifPresent(checks);
+    HttpPort.Tls tls = stores == null ? null : stores::newHandler;
     Function<Listener, ConsoleOptions> at =
         port ->
             options.apply(

@@ -48,6 +48,7 @@ final class EnsembleConsole {
     }
     return Consoles.open(
             first,
+            tls -> {},
             port ->
                 new ConsoleOptions(
                     port,

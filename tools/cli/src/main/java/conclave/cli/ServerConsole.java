@@ -91,6 +91,7 @@ final class ServerConsole {
     Console console =
         Consoles.open(
             config,
+            server::checkWithdrawals,
             port ->
                 new ConsoleOptions(
                     port,

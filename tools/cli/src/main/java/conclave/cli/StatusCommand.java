@@ -14,9 +14,11 @@ import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
 import conclave.cli.common.VisibleText;
 import conclave.launch.container.WaitingPods;
+import conclave.launch.secure.FolderComparison;
 import conclave.recipes.json.Json;
 import conclave.server.config.Environment;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +87,7 @@ final class StatusCommand implements Callable<Integer> {
   @Option(
       names = "--security",
       description =
-          "List each port of each member, what a client without credentials can do there, and the cures.")
+          "List each port of each member, what a client without credentials can do there, and the cures. With admin.profile, also find the withdrawals that the ensemble lacks.")
   boolean security;
 
   @Mixin TargetOptions connection = new TargetOptions();
@@ -123,8 +125,12 @@ final class StatusCommand implements Callable<Integer> {
         report.hasQuorum() ? ExitCode.DONE : ExitCode.REFUSED);
   }
 
-  private static Answer askSecurity(Target target, int timeoutMs) {
-    SecurityReport report = SecurityReport.ask(target, timeoutMs);
+  private Answer askSecurity(Target target, int timeoutMs) {
+    Path profile = connection.profileFile();
+    SecurityReport report =
+        profile == null
+            ? SecurityReport.ask(target, timeoutMs)
+            : SecurityReport.ask(target, timeoutMs, new FolderComparison(profile)::findings);
     int exitCode =
         switch (report.level()) {
           case EXPOSED -> ExitCode.REFUSED;

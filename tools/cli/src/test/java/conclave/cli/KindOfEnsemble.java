@@ -20,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.function.Executable;
 import picocli.CommandLine;
 
 /** Servers in this JVM, which are started in one of the ways that the manual describes. */
@@ -56,10 +57,7 @@ final class KindOfEnsemble implements AutoCloseable {
         case INIT -> startFromInit();
         case ETCD, ETCD_WITH_TLS -> startAsEtcd();
       }
-      Await.until(
-          "all serve",
-          120_000,
-          () -> servers.stream().allMatch(each -> each.role().serving() == Serving.ALL));
+      awaitService();
     } catch (Exception | AssertionError e) {
       close();
       throw e;
@@ -81,6 +79,28 @@ final class KindOfEnsemble implements AutoCloseable {
 
   Path dataDir() {
     return servers.get(0).config().directories().dataDir();
+  }
+
+  /** Restarts all members from {@code conclave init}, after a change of their files. */
+  void restart(Executable change) throws Throwable {
+    servers.parallelStream().forEach(ConclaveServer::close);
+    servers.clear();
+    change.execute();
+    startFolders();
+    awaitService();
+  }
+
+  private void startFolders() throws Exception {
+    for (int id = 1; id <= 3; id++) {
+      start(ZooCfg.load(home.resolve(host(id) + "/zoo.cfg"), Map.of()));
+    }
+  }
+
+  void awaitService() throws Exception {
+    Await.until(
+        "all serve",
+        120_000,
+        () -> servers.stream().allMatch(each -> each.role().serving() == Serving.ALL));
   }
 
   private void start(ServerConfig config) throws Exception {
@@ -105,9 +125,7 @@ final class KindOfEnsemble implements AutoCloseable {
     Stream.of("etcd", "admin", "quorum", "election")
         .forEach(name -> init.add("--" + name + "-port=" + FreePorts.next()));
     assertThat(Main.execute(init.toArray(String[]::new))).isZero();
-    for (int id = 1; id <= 3; id++) {
-      start(ZooCfg.load(home.resolve(host(id) + "/zoo.cfg"), Map.of()));
-    }
+    startFolders();
     options.add("--profile=" + home.resolve("admin.profile"));
   }
 

@@ -76,7 +76,9 @@ class ActivityTest {
   void administratorOfAProtectedServerNeedsNoConsoleWithCredentials() {
     try (Fixture fixture = new Fixture("protect.subtrees=true")) {
       fixture.api.as(Fixture.SUPER).create("/app", "");
-      fixture.api.get("activity").refused("forbidden");
+      assertThat(fixture.api.get("activity").ok().text())
+          .contains("Znodes are left out")
+          .doesNotContain("/app");
       fixture.api.get("authors?session=0x1").refused("forbidden");
       assertThat(fixture.api.as(Fixture.SUPER).get("activity").column("hotPaths", "path"))
           .contains("/app");

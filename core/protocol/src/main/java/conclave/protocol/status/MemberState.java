@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     port, a session reads them
  * @param ports null for ZooKeeper and for versions before 0.4.0
  * @param protections null if they are unknown
+ * @param enforcement whether it refuses withdrawn certificates
  * @param configFile how commands name its configuration
  */
 public record MemberState(
@@ -35,6 +36,7 @@ public record MemberState(
     @Nullable Ports ports,
     Map<Figure, Number> figures,
     @Nullable Set<Protected> protections,
+    Enforcement enforcement,
     List<Problem> problems,
     String configFile) {
   public static final String USUAL_CONFIG_FILE = "zoo.cfg";
@@ -57,7 +59,17 @@ public record MemberState(
     SUBTREES,
     SNAPSHOTS,
     COMMANDS,
-    KEYS
+    KEYS,
+    SESSIONS
+  }
+
+  /** Which members refuse what the ensemble has withdrawn, as far as the reporting one knows. */
+  public enum Enforcement {
+    /** Not this one: it is older than 0.5.0, lacks {@code protect.root}, or has its own list. */
+    NONE,
+    THIS_MEMBER,
+    /** This one, and all others have a version that can. */
+    ALL_MEMBERS
   }
 
   /** Whether the report has come from etcd's port, which has no sessions. */
@@ -104,6 +116,7 @@ public record MemberState(
         ports,
         Map.copyOf(all),
         protections,
+        enforcement,
         problems,
         configFile);
   }

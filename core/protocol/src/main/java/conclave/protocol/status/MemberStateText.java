@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
+import conclave.protocol.status.MemberState.Enforcement;
 import conclave.protocol.status.MemberState.Ports;
 import conclave.protocol.status.MemberState.Protected;
 import java.util.ArrayList;
@@ -50,6 +51,9 @@ public final class MemberStateText {
     if (!state.configFile().equals(MemberState.USUAL_CONFIG_FILE)) {
       out.put("Configuration file", state.configFile());
     }
+    if (state.enforcement() != Enforcement.NONE) {
+      out.put("Enforces withdrawals", name(state.enforcement()));
+    }
     out.put("Id", state.serverId());
     out.put("Role", state.role().word());
     if (state.role() != Role.NONE) {
@@ -82,6 +86,10 @@ public final class MemberStateText {
         in.ports(),
         in.figures(),
         in.read(MemberStateText::protections, "Protects"),
+        Stream.of(Enforcement.values())
+            .filter(each -> name(each).equals(in.value("Enforces withdrawals")))
+            .findAny()
+            .orElse(Enforcement.NONE),
         Stream.of(Problem.Code.values())
             .flatMap(code -> in.values(code.label).map(each -> new Problem(code, each)))
             .toList(),
@@ -128,7 +136,7 @@ public final class MemberStateText {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static String name(Protected what) {
+  private static String name(Enum<?> what) {
     return what.name().toLowerCase(Locale.ROOT);
   }
 

@@ -31,6 +31,7 @@ class MemberStateTextTest {
               Figure.ATTACHED_BACKUPS,
               1L),
           Set.of(Protected.ROOT, Protected.KEYS),
+          MemberState.Enforcement.ALL_MEMBERS,
           Stream.of(Problem.Code.values()).map(code -> new Problem(code, "a: " + code)).toList(),
           "DATA-DIR/zoo.cfg");
 
@@ -67,6 +68,7 @@ class MemberStateTextTest {
             null,
             Map.of(),
             null,
+            MemberState.Enforcement.NONE,
             List.of(new Problem(Problem.Code.WARNING, "/a\nRole: leader")),
             "zoo.cfg");
 

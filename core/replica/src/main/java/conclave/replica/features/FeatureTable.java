@@ -42,6 +42,11 @@ public record FeatureTable(long version, SortedMap<Long, Integer> features) {
     return members.stream().allMatch(sid -> (features.getOrDefault(sid, 0) & feature) != 0);
   }
 
+  /** As {@link #allHave}, without the members that have never run. */
+  public boolean allStartedHave(Collection<Long> members, int feature) {
+    return allHave(members.stream().filter(sid -> !isUnstarted(sid)).toList(), feature);
+  }
+
   public byte[] toBytes() {
     JuteWriter out = new JuteWriter();
     write(out);

@@ -1,6 +1,7 @@
 package conclave.replica.role;
 
 import conclave.protocol.Zxid;
+import conclave.protocol.security.SessionBinding;
 import conclave.state.StateMachine;
 
 /** Chooses where the ids of a process's sessions begin. */
@@ -22,7 +23,8 @@ final class SessionIds {
     long offset = (31 * Zxid.epoch(zxid) + Zxid.counter(zxid)) & 0xffff;
     long byCalendar = (long) serverId << 56 | wallMs << 24 >>> 8 | offset;
     long id = byCalendar;
-    for (long known : state.sessions().keySet()) {
+    for (long stored : state.sessions().keySet()) {
+      long known = SessionBinding.unmarked(stored, byCalendar);
       if (known >>> 56 == (serverId & 0xff) && known >= id) {
         id = known + MAX_SESSIONS_OF_A_PROCESS + (byCalendar & MAX_SESSIONS_OF_A_PROCESS - 1);
       }

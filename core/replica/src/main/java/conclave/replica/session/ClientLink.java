@@ -2,6 +2,7 @@ package conclave.replica.session;
 
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import conclave.protocol.security.SessionBinding;
 import conclave.replica.Submission;
 import conclave.state.WatchEvent;
 
@@ -62,6 +63,11 @@ public interface ClientLink {
    * Answers a request of the type AUTH or SASL, with {@link ClientSession#replyToAuthentication}.
    */
   void authenticate(int xid, Request request);
+
+  /** Returns the present rule for the ids and passwords of sessions. */
+  default SessionBinding sessionBinding() {
+    return SessionBinding.NONE;
+  }
 
   // --- logs and figures
 

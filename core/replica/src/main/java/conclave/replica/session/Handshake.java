@@ -7,6 +7,7 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Request;
 import conclave.protocol.SessionPassword;
+import conclave.protocol.security.SessionBinding;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.state.SessionExpiry;
@@ -19,6 +20,7 @@ final class Handshake {
   private final ClientLink link;
 
   private @Nullable ConnectRequest postponed;
+  private SessionBinding binding = SessionBinding.NONE;
   private int timeoutMs;
   private boolean readOnly;
   private boolean reportsReadOnly;
@@ -95,11 +97,11 @@ final class Handshake {
     readOnly = serving == Serving.READ_ONLY;
     reportsReadOnly = request.readOnly() != null;
 
+    binding = link.sessionBinding();
     if (request.sessionId() == 0) {
-
-      session.connecting(loop.newSessionId());
+      session.connecting(binding.newId(loop.newSessionId(), session.ids()));
       session.requests().submit(0, new Request.CreateSession(timeoutMs), 0, loop.nowNanos());
-    } else if (SessionPassword.matches(request.sessionId(), request.passwd())) {
+    } else if (binding.permits(request.sessionId(), request.passwd(), session.ids())) {
       loop.count(SessionFigure.RENEWALS, 1);
       session.connecting(request.sessionId());
       session
@@ -137,7 +139,7 @@ final class Handshake {
             0,
             granted ? timeoutMs : 0,
             granted ? id : 0,
-            granted ? SessionPassword.of(id) : new byte[SessionPassword.LENGTH],
+            granted ? binding.password(id, session.ids()) : new byte[SessionPassword.LENGTH],
             reportsReadOnly ? readOnly : null)
         .write(writer);
     session.endReply(writer);

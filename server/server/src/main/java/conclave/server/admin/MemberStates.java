@@ -12,6 +12,7 @@ import conclave.replica.LogPosition;
 import conclave.replica.identity.Conflict;
 import conclave.replica.members.Wait;
 import conclave.server.config.Protection;
+import conclave.server.config.Settings;
 import conclave.state.Lineage;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -63,6 +64,7 @@ final class MemberStates {
             view.adminUrl(), etcd == null ? null : etcd.url(), etcd == null ? 0 : etcd.clusterId()),
         figures(hasMntr),
         protections(),
+        view.enforcement(),
         List.copyOf(problems),
         wording.configFile());
   }
@@ -135,6 +137,7 @@ final class MemberStates {
               case SNAPSHOTS -> settings.coversSnapshots();
               case COMMANDS -> settings.commands();
               case KEYS -> settings.keys();
+              case SESSIONS -> settings.root() && view.config().get(Settings.PROTECT_SESSIONS);
             });
     return all;
   }

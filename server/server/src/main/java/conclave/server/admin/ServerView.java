@@ -1,6 +1,7 @@
 package conclave.server.admin;
 
 import conclave.protocol.KeeperFlag;
+import conclave.protocol.status.MemberState.Enforcement;
 import conclave.replica.LogPosition;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.TenantUsage;
@@ -97,6 +98,11 @@ public interface ServerView {
   /** What an operator should look at although the server works, a sentence or more each. */
   default List<String> warnings() {
     return List.of();
+  }
+
+  /** Whether the server refuses what its ensemble has withdrawn. */
+  default Enforcement enforcement() {
+    return Enforcement.NONE;
   }
 
   /** What the server's supervisor reports. */

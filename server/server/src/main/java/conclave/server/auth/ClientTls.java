@@ -28,6 +28,7 @@ public final class ClientTls implements AutoCloseable {
   private final HandshakeThreads threads = new HandshakeThreads();
 
   private final HostResolver resolver;
+  private volatile WithdrawalGate.@Nullable Port gate;
 
   /**
    * Loads the stores.
@@ -55,6 +56,11 @@ public final class ClientTls implements AutoCloseable {
     context.reloadIfChanged();
   }
 
+  /** Lets the gate check the certificates of later connections; null for no check. */
+  public void checkBy(WithdrawalGate.@Nullable Port port) {
+    gate = port;
+  }
+
   /** The handler for a connection to a TLS port; must be first in the pipeline. */
   public SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
     String host =
@@ -62,7 +68,7 @@ public final class ClientTls implements AutoCloseable {
     return context
         .get()
         .newHandler(
-            allocator, host, remote.getPort(), ImmediateExecutor.INSTANCE, threads.waiting());
+            allocator, host, remote.getPort(), ImmediateExecutor.INSTANCE, threads.waiting(), gate);
   }
 
   /**

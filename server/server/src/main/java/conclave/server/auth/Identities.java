@@ -2,6 +2,8 @@ package conclave.server.auth;
 
 import conclave.protocol.ClientInfo;
 import conclave.protocol.Id;
+import conclave.protocol.security.SessionBinding;
+import conclave.protocol.security.Withdrawals;
 import conclave.server.admin.Counter;
 import conclave.server.admin.Recorder;
 import conclave.server.admin.ServerMetrics;
@@ -16,6 +18,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +40,24 @@ public final class Identities {
   private final Security security;
   private final AuthSchemes schemes;
   private final Recorder recorder;
+  private final Supplier<Withdrawals> withdrawals;
+  private final Supplier<SessionBinding> binding;
 
   /**
    * @param metrics receives the number of {@code ensembleAuthName} checks
    */
   public Identities(Security security, ServerMetrics metrics) {
+    this(security, metrics, () -> Withdrawals.NONE, () -> SessionBinding.NONE);
+  }
+
+  /** For a server, whose ensemble may have withdrawn identities, and may bind sessions. */
+  public Identities(
+      Security security,
+      ServerMetrics metrics,
+      Supplier<Withdrawals> withdrawals,
+      Supplier<SessionBinding> binding) {
+    this.withdrawals = withdrawals;
+    this.binding = binding;
     this.security = security;
     this.schemes = new AuthSchemes(security.authSchemes(), security.letAnySaslUserDo());
     this.recorder = metrics.newRecorder();
@@ -56,10 +73,25 @@ public final class Identities {
     return List.of(new Id(IP, address.getHostAddress()));
   }
 
+  public SessionBinding sessionBinding() {
+    return binding.get();
+  }
+
+  /** Whether a certificate is withdrawn. A client may present it by renegotiating TLS 1.2. */
+  public boolean isWithdrawn(X509Certificate certificate) {
+    return CertificateMarks.isWithdrawn(certificate, withdrawals.get());
+  }
+
+  /** Whether one of the ids is that of a withdrawn password. */
+  public boolean haveWithdrawnPassword(List<Id> ids) {
+    Set<String> digests = withdrawals.get().passwords();
+    return ids.stream().anyMatch(id -> id.scheme().equals(DIGEST) && digests.contains(id.id()));
+  }
+
   /** Adds the ids of a client certificate. */
   public List<Id> withCertificate(List<Id> ids, X509Certificate certificate) {
     String name = nameOf(certificate);
-    if (name == null) {
+    if (name == null || isWithdrawn(certificate)) {
       return ids;
     }
     List<Id> known = name.equals(security.x509SuperUser()) ? with(ids, new Id(SUPER, name)) : ids;
@@ -143,8 +175,11 @@ public final class Identities {
     return id.scheme().equals(DIGEST) && colon >= 0 ? id.id().substring(0, colon) : id.id();
   }
 
-  private List<Id> withDigest(List<Id> ids, byte[] proof) {
+  private @Nullable List<Id> withDigest(List<Id> ids, byte[] proof) {
     String digest = digest(security.digestAlgorithm(), new String(proof, StandardCharsets.UTF_8));
+    if (withdrawals.get().passwords().contains(digest)) {
+      return null;
+    }
     List<Id> known = digest.equals(security.superDigest()) ? with(ids, new Id(SUPER, "")) : ids;
     return with(known, new Id(DIGEST, digest));
   }

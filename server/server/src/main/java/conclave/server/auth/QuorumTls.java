@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * TLS between servers. A server uses the same certificate for incoming and outgoing connections.
@@ -28,6 +29,7 @@ public final class QuorumTls implements AutoCloseable {
   private final ReloadedContext accepting;
   private final ReloadedContext connecting;
   private final HandshakeThreads threads = new HandshakeThreads();
+  private volatile WithdrawalGate.@Nullable Port gate;
 
   /**
    * Loads the stores.
@@ -49,6 +51,11 @@ public final class QuorumTls implements AutoCloseable {
             connecting.reloadIfChanged();
           });
     }
+  }
+
+  /** Lets the gate check the certificates of later connections; null for no check. */
+  public void checkBy(WithdrawalGate.@Nullable Port port) {
+    gate = port;
   }
 
   /** The handler for an incoming connection; must be first in the pipeline. */
@@ -76,7 +83,7 @@ public final class QuorumTls implements AutoCloseable {
   private SslHandler newHandler(
       ReloadedContext side, ByteBufAllocator allocator, String host, int port) {
     SslHandler handler =
-        side.get().newHandler(allocator, host, port, threads.computing(), threads.waiting());
+        side.get().newHandler(allocator, host, port, threads.computing(), threads.waiting(), gate);
     handler.setHandshakeTimeoutMillis(HANDSHAKE_LIMIT_MS);
     return handler;
   }

@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
+import java.security.cert.CertificateException;
 import java.security.cert.CollectionCertStoreParameters;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.X509CertSelector;
@@ -54,25 +55,41 @@ final class TlsSide {
    * @param host the other end's IP address, or its configured name
    * @param tasks runs the handshake's computations
    * @param waiting runs the checks of revocations, which block
+   * @param gate null if the server checks no withdrawals
    */
   SslHandler newHandler(
-      ByteBufAllocator allocator, String host, int port, Executor tasks, Executor waiting) {
+      ByteBufAllocator allocator,
+      String host,
+      int port,
+      Executor tasks,
+      Executor waiting,
+      WithdrawalGate.@Nullable Port gate) {
     SSLEngine engine = context.newEngine(allocator, host, port);
-    if (revocations == null && hosts == null) {
+    boolean needsNetwork = revocations != null || hosts != null;
+    if (!needsNetwork && gate == null) {
       return new SslHandler(engine, tasks);
     }
-    return new CheckedSslHandler(
-        engine,
-        tasks,
-        (chain, sessionCreatedMs) -> {
-          Peer peer = new Peer(chain.get(0), host);
-          if (hasPassedAfter(peer, sessionCreatedMs)) {
-            return completedFuture(null);
-          }
-          return checkHost(peer.certificate(), host)
-              .thenCompose(matches -> checkRevocations(chain, waiting))
-              .thenRun(() -> passed(peer));
-        });
+    SslHandler handler =
+        new CheckedSslHandler(
+            engine,
+            tasks,
+            (chain, sessionCreatedMs) -> {
+              Peer peer = new Peer(chain.get(0), host);
+              String refusal = gate == null ? null : gate.refusal(peer.certificate());
+              if (refusal != null) {
+                return CompletableFuture.failedFuture(new CertificateException(refusal));
+              }
+              if (!needsNetwork || hasPassedAfter(peer, sessionCreatedMs)) {
+                return completedFuture(null);
+              }
+              return checkHost(peer.certificate(), host)
+                  .thenCompose(matches -> checkRevocations(chain, waiting))
+                  .thenRun(() -> passed(peer));
+            });
+    if (gate != null) {
+      gate.gate().watch(handler);
+    }
+    return handler;
   }
 
   private synchronized boolean hasPassedAfter(Peer peer, long timeMs) {

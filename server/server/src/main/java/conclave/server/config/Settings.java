@@ -408,6 +408,10 @@ public final class Settings {
   static final Setting<Boolean> PROTECT_KEYS =
       ALL.ownInFile("protect.keys", flag(false))
           .help("etcd's port needs a user, also before `auth enable`.");
+  public static final Setting<Boolean> PROTECT_SESSIONS =
+      ALL.ownInFile("protect.sessions", flag(false))
+          .help(
+              "A session that is opened with a certificate can be resumed only under that name, once all members support this. It needs `protect.root`.");
   static final Setting<Boolean> AUDIT_ENABLE =
       ALL.property("audit.enable", flag(false))
           .help("The server writes the [audit log](../operate/monitoring.md#audit-log).");

@@ -5,14 +5,17 @@ import conclave.keyspace.KeyspaceService;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.Request;
+import conclave.protocol.Stat;
 import conclave.state.Caller;
 import conclave.state.ClientQuota;
 import conclave.state.SnapshotImage;
 import conclave.state.StateMachine;
 import conclave.state.WatchTable;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.StampedLock;
@@ -44,6 +47,20 @@ public final class SharedTree {
   private boolean imageOpen;
   private final List<Consumer<Keyspace>> keyListeners = new CopyOnWriteArrayList<>();
 
+  /** A znode whose data a listener needs, and the change that it has last seen. */
+  private static final class Followed {
+    final String path;
+    final Consumer<byte[]> listener;
+    long version = -1;
+
+    Followed(String path, Consumer<byte[]> listener) {
+      this.path = path;
+      this.listener = listener;
+    }
+  }
+
+  private Followed[] followed = {};
+
   public SharedTree(StateMachine state) {
     this.state = state;
     this.keyspace = state.keys().keyspace();
@@ -53,6 +70,31 @@ public final class SharedTree {
   public void attach(WatchTable table) {
     watches.add(table);
     state.attach(table);
+  }
+
+  /**
+   * Passes a znode's data to a listener, now and with each change, before any client can read that
+   * change. The data is empty while the znode is missing. Call this before the replica starts. The
+   * listener runs under the exclusive lock, so it must be short and must take no lock.
+   */
+  public void follow(String path, Consumer<byte[]> listener) {
+    followed = Arrays.copyOf(followed, followed.length + 1);
+    followed[followed.length - 1] = new Followed(path, listener);
+    exclusively(() -> {});
+  }
+
+  /** While the state is released, the listeners keep what they have. */
+  private void notifyFollowers() {
+    for (Followed each : followed) {
+      Stat stat = state.isReleased() ? null : state.stat(each.path);
+      // Another history, as after a restore, may have the same zxid.
+      long version = stat == null ? 0 : stat.mzxid() ^ stat.mtimeMs() << 20;
+      if (version != each.version && !state.isReleased()) {
+        each.version = version;
+        each.listener.accept(
+            Objects.requireNonNullElse(stat == null ? null : state.data(each.path), new byte[0]));
+      }
+    }
   }
 
   /** Replaces the state and moves the watches to the new one. Replica only. */
@@ -100,6 +142,7 @@ public final class SharedTree {
     long stamp = lock.writeLock();
     try {
       change.run();
+      notifyFollowers();
     } finally {
       lock.unlockWrite(stamp);
     }

@@ -12,6 +12,7 @@ import conclave.server.admin.Recorder;
 import conclave.server.admin.RefusalLog;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
+import conclave.server.auth.WithdrawalGate;
 import conclave.server.config.EtcdMember;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.loop.MembershipFiles;
@@ -244,6 +245,11 @@ public final class QuorumNetwork implements Peers {
             all.stream().map(PortBinding::waitsForName).toArray(CompletableFuture<?>[]::new));
     context.loop().execute(() -> all.forEach(PortBinding::begin));
     return begun.runAfterEither(waiting, () -> {});
+  }
+
+  /** Lets a gate check the other servers' certificates. To be called before the start. */
+  public void checkBy(WithdrawalGate.@Nullable Port gate) {
+    context.security().checkBy(gate);
   }
 
   /** When the certificate for other members expires; null without TLS. For any thread. */

@@ -5,6 +5,7 @@ import conclave.server.auth.QuorumTls;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsDetector;
 import conclave.server.auth.TlsException;
+import conclave.server.auth.WithdrawalGate;
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import conclave.server.names.HostResolver;
 import io.netty.channel.Channel;
@@ -33,6 +34,7 @@ final class Security implements AutoCloseable {
   private final HostResolver resolver;
   private volatile Set<String> hosts;
   private volatile @Nullable QuorumTls tls;
+  private volatile WithdrawalGate.@Nullable Port gate;
   private @Nullable QuorumSasl sasl;
   private @Nullable ExecutorService waiting;
 
@@ -57,6 +59,7 @@ final class Security implements AutoCloseable {
   void open() throws TlsException, SaslSetupException {
     if (settings.sslQuorum() || settings.tls().portUnification()) {
       tls = new QuorumTls(settings.tls(), () -> hosts, resolver);
+      tls.checkBy(gate);
     }
     if (settings.saslEnabled()) {
       sasl = QuorumSasl.open(settings, () -> hosts, resolver);
@@ -71,6 +74,11 @@ final class Security implements AutoCloseable {
                 new DefaultThreadFactory("conclave-kerberos", true));
       }
     }
+  }
+
+  /** To be called before {@link #open}. */
+  void checkBy(WithdrawalGate.@Nullable Port port) {
+    gate = port;
   }
 
   @Nullable Instant certificateExpiry() {

@@ -9,6 +9,7 @@ import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
+import conclave.protocol.security.SessionBinding;
 import conclave.replica.Submission;
 import conclave.replica.admission.Work;
 import conclave.replica.session.ClientLink;
@@ -317,6 +318,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       loop.recorder().count(Counter.TLS_HANDSHAKE_EXCEEDED);
       port.refusals().refused(refusal, remote);
       loop.eventLoop().execute(this::close);
+    }
+  }
+
+  @Override
+  public SessionBinding sessionBinding() {
+    return server.identities().sessionBinding();
+  }
+
+  /** The session ends when its timeout has passed, unless the client returns without that login. */
+  void closeIfPasswordIsWithdrawn() {
+    if (server.identities().haveWithdrawnPassword(session.ids())) {
+      reportClosing("a password that was withdrawn");
+      close();
     }
   }
 

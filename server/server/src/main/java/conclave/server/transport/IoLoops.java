@@ -159,6 +159,17 @@ public final class IoLoops implements Clients, AutoCloseable {
         .toList();
   }
 
+  /** Closes the connections that have logged in with a withdrawn password. Doesn't wait. */
+  public void closeWithdrawnLogins() {
+    for (IoLoop loop : loops.values()) {
+      loop.eventLoop()
+          .execute(
+              () ->
+                  List.copyOf(loop.connections())
+                      .forEach(ClientConnection::closeIfPasswordIsWithdrawn));
+    }
+  }
+
   public void resetConnectionStats() {
     for (IoLoop loop : loops.values()) {
       loop.eventLoop().execute(() -> loop.connections().forEach(ClientConnection::resetStats));

@@ -1,6 +1,7 @@
 package conclave.admin.connection;
 
 import conclave.client.TlsOptions;
+import conclave.protocol.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -8,6 +9,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -51,6 +53,18 @@ public final class FourLetterWord {
     }
   }
 
+  /** Returns the certificate that a TLS port presents. */
+  static X509Certificate certificateOf(HostPort server, TlsOptions tls, int timeoutMs)
+      throws IOException {
+    try (Socket plain = new Socket()) {
+      plain.connect(new InetSocketAddress(server.host(), server.port()), timeoutMs);
+      plain.setSoTimeout(timeoutMs);
+      SSLSocket socket = encrypted(plain, server.host(), server.port(), tls);
+      exchange(socket, "srvr");
+      return (X509Certificate) socket.getSession().getPeerCertificates()[0];
+    }
+  }
+
   private static String exchange(Socket socket, String word) throws IOException {
     try {
       socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
@@ -91,7 +105,7 @@ public final class FourLetterWord {
     }
   }
 
-  private static Socket encrypted(Socket plain, String host, int port, TlsOptions tls)
+  private static SSLSocket encrypted(Socket plain, String host, int port, TlsOptions tls)
       throws IOException {
     SSLSocket socket =
         (SSLSocket) tls.context().getSocketFactory().createSocket(plain, host, port, true);

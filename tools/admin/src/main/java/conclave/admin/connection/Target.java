@@ -13,8 +13,10 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -150,6 +152,18 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
   /** Sends a four-letter word; the answer is empty if the server closes the connection. Blocks. */
   public String ask(HostPort server, String word, int timeoutMs) throws IOException {
     return FourLetterWord.ask(server.host(), server.port(), options.tls(), word, timeoutMs);
+  }
+
+  /** Returns the certificate that a server presents; empty without TLS or an answer. Blocks. */
+  public Optional<X509Certificate> certificateOf(HostPort server, int timeoutMs) {
+    TlsOptions tls = options.tls();
+    try {
+      return tls == null
+          ? Optional.empty()
+          : Optional.of(FourLetterWord.certificateOf(server, tls, timeoutMs));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
   }
 
   /** Whether a port accepts connections. Blocks. */

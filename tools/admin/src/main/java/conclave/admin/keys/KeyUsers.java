@@ -21,6 +21,20 @@ public record KeyUsers(KeyClient root) {
     root.call(Call.repeatable("auth/user/grant", Map.of("user", user, "role", role)));
   }
 
+  /** Takes back a range that {@link #grant} has given. */
+  public void takeBack(String user, KeyRange range) {
+    try {
+      call(
+          "role/revoke",
+          Requests.range(range, "role", roleOf(user)),
+          Refusal.PERMISSION_NOT_GRANTED);
+    } catch (KeyException e) {
+      if (!e.is(Refusal.ROLE_NOT_FOUND)) {
+        throw e;
+      }
+    }
+  }
+
   /** A role with the user's plain name may exist already, and belong to other users. */
   public static String roleOf(String user) {
     return "CN=" + user;

@@ -36,7 +36,8 @@ public record SecurityFinding(
     }
   }
 
-  static SecurityFinding general(Level level, String server, String text, String cure) {
+  /** Returns a finding that concerns no port. */
+  public static SecurityFinding general(Level level, String server, String text, String cure) {
     return new SecurityFinding(level, server, "", "", text, cure, false);
   }
 

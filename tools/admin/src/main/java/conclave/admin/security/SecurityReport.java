@@ -7,7 +7,10 @@ import conclave.admin.member.Failure;
 import conclave.admin.member.MemberStatus;
 import conclave.admin.member.StateQuery;
 import conclave.admin.security.SecurityFinding.Level;
+import conclave.client.ConclaveClient;
 import conclave.protocol.MembershipText;
+import conclave.protocol.security.Withdrawals;
+import conclave.protocol.status.MemberState;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,13 +19,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The ports of all members, and what is open to clients without credentials. */
 public record SecurityReport(List<SecurityFinding> findings) {
   /** Asks each member, and reads the ACLs at the top. Blocks. */
   public static SecurityReport ask(Target target, int timeoutMs) {
+    return ask(target, timeoutMs, (client, ensemble) -> List.of());
+  }
+
+  /**
+   * @param more makes further findings in the session that has read the ACLs
+   */
+  public static SecurityReport ask(
+      Target target,
+      int timeoutMs,
+      BiFunction<ConclaveClient, EnsembleReport, List<SecurityFinding>> more) {
     EnsembleReport ensemble = EnsembleReport.ask(target, timeoutMs);
     List<SecurityFinding> findings = new ArrayList<>();
     Queries.askAll(ensemble.servers(), server -> ask(new StateQuery(target, timeoutMs), server))
@@ -40,9 +55,46 @@ public record SecurityReport(List<SecurityFinding> findings) {
     } else {
       // The top of the tree is outside a chroot.
       findings.addAll(
-          TopAcls.check(target.at(target.servers().replaceFirst("/.*", "")), admitsAnonymous));
+          TopAcls.check(
+              target.at(target.servers().replaceFirst("/.*", "")),
+              admitsAnonymous,
+              client ->
+                  Stream.of(withdrawals(client, ensemble), more.apply(client, ensemble))
+                      .flatMap(List::stream)
+                      .toList()));
+      findings.addAll(unboundSessions(target, ensemble));
     }
     return new SecurityReport(List.copyOf(findings));
+  }
+
+  private static List<SecurityFinding> withdrawals(ConclaveClient client, EnsembleReport ensemble) {
+    return StoredWithdrawals.gap(ensemble)
+        .filter(gap -> client.blocking().exists(Withdrawals.PATH).isPresent())
+        .map(
+            gap ->
+                SecurityFinding.general(
+                    Level.WARNING,
+                    "",
+                    "withdrawn certificates still connect: " + gap,
+                    "upgrade all members"))
+        .stream()
+        .toList();
+  }
+
+  /** Advises the setting where it can take effect. */
+  private static List<SecurityFinding> unboundSessions(Target target, EnsembleReport ensemble) {
+    return ensemble.servers().stream()
+        .filter(
+            each -> target.options().tls() != null && StoredWithdrawals.isEnforcedByAll(ensemble))
+        .filter(each -> each.hasState() && !each.state().protects(MemberState.Protected.SESSIONS))
+        .map(
+            each ->
+                SecurityFinding.general(
+                    Level.WARNING,
+                    each.address(),
+                    "a client that learns a session's id can resume it, with any certificate",
+                    "set protect.sessions=true"))
+        .toList();
   }
 
   /** A member that is started as etcd usually has no port for znodes, and then no ACL matters. */
@@ -63,7 +115,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
     return servers.isEmpty()
         ? unknown(
             "", "the ACLs need a port for ZooKeeper's clients", "run the command at that port")
-        : TopAcls.check(target.at(servers), admitsAnonymous);
+        : TopAcls.check(target.at(servers), admitsAnonymous, client -> List.of());
   }
 
   private static List<SecurityFinding> ask(StateQuery query, MemberStatus server) {

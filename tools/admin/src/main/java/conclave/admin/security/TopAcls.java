@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /**
  * Finds the znodes at the top whose ACLs are open to every client.
@@ -27,9 +28,17 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
   /** Parents such as {@code /apps} must be readable for the applications below them. */
   private static final int MOST_DEPTH = 4;
 
-  static List<SecurityFinding> check(Target target, boolean admitsAnonymous) {
+  /**
+   * @param more makes further findings in the same session
+   */
+  static List<SecurityFinding> check(
+      Target target,
+      boolean admitsAnonymous,
+      Function<ConclaveClient, List<SecurityFinding>> more) {
     try (ConclaveClient client = target.connect().join()) {
-      return new TopAcls(client, admitsAnonymous).findings();
+      List<SecurityFinding> all = new TopAcls(client, admitsAnonymous).findings();
+      all.addAll(more.apply(client));
+      return all;
     } catch (ConclaveException | CompletionException e) {
       return List.of(
           SecurityFinding.general(

@@ -81,6 +81,12 @@ public final class TargetOptions {
     return profile != null && typedProfile(profile).servers() != null;
   }
 
+  /** Returns the file of {@code --profile}, or else that of the variable; null without one. */
+  public @Nullable Path profileFile() {
+    String byDefault = variable("CONCLAVE_PROFILE");
+    return profile != null || byDefault == null ? profile : Path.of(byDefault);
+  }
+
   private Profile typedProfile(Path file) throws CommandFailure {
     if (typedProfile == null) {
       typedProfile = Profile.read(file);

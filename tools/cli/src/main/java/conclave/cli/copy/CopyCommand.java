@@ -10,6 +10,7 @@ import conclave.cli.common.Confirmation;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.OrderlyWrite;
 import conclave.cli.common.PathText;
+import conclave.cli.common.PlanCheck;
 import conclave.cli.common.PlanOutput;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
@@ -109,6 +110,7 @@ public final class CopyCommand implements Callable<Integer> {
         Copy copy = new Copy(place(from, reader, path), place(into, writer, destinationPath));
         PlanOutput out = new PlanOutput(json, dryRun)) {
       progress.clear();
+      PlanCheck.keepsWithdrawals(copy.comparison().plan(), into);
       CopyReport report = new CopyReport(copy, out);
       report.plan(path, from.servers(), destinationPath, into.servers());
       boolean writes = !dryRun && copy.steps() > 0;

@@ -13,6 +13,7 @@ import conclave.cli.common.ExitCode;
 import conclave.cli.common.HistoryFailure;
 import conclave.cli.common.OrderlyWrite;
 import conclave.cli.common.PathText;
+import conclave.cli.common.PlanCheck;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
@@ -134,6 +135,7 @@ public final class UndoCommand implements Callable<Integer> {
       TreeSession tree = DirectSession.of(target, client, progress::showCount);
       try (Plan plan = UndoPlan.prepare(source.open(), past, tree, force)) {
         progress.clear();
+        PlanCheck.keepsWithdrawals(plan, target);
         dialog.begin(top, target.servers());
         dialog.show(plan);
         dialog.beginSkipped();

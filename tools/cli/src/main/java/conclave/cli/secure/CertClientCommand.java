@@ -73,6 +73,13 @@ final class CertClientCommand extends FolderCommand {
                     .formatted(open, path));
           }
           client = folder.recordAccess(client, List.of(path), List.of());
+          List<String> others = new SubtreeAccess(session.blocking(), name).othersAt(path);
+          if (!others.isEmpty()) {
+            warn(
+                "%1$s shares %2$s with %3$s. To take that back: conclave cert revoke%4$s %1$s --path %5$s"
+                    .formatted(
+                        name, path, String.join(", ", others), directoryOption(), shown(path)));
+          }
         }
       }
     }

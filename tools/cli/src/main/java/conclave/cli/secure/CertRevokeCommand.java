@@ -1,24 +1,23 @@
 package conclave.cli.secure;
 
 import conclave.admin.connection.Target;
-import conclave.admin.keys.KeyClient;
-import conclave.admin.keys.KeyException;
-import conclave.admin.keys.KeyUsers;
+import conclave.admin.security.StoredWithdrawals;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.KeyFailure;
 import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.FolderWithdrawals;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
-import conclave.launch.secure.Withdrawal;
-import conclave.protocol.Paths;
+import conclave.protocol.security.Withdrawals;
+import conclave.protocol.security.Withdrawals.Entry;
+import conclave.server.auth.CertificateMarks;
 import java.io.IOException;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,114 +26,313 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "revoke",
-    header = "Withdraw an application's access",
+    header = "Withdraw a certificate, or replace a lost key",
     description =
-        "Removes it from the ACLs, and deletes its user of etcd. That takes effect at once, also for open sessions. The data stays. The certificate can still connect until it expires.",
-    footer = {"  conclave cert revoke kafka", "  conclave cert revoke kafka --give-to kafka-2"})
+        "Every port refuses the certificates of that name, and closes their connections; their sessions expire. An application is also removed from the ACLs, and its user of etcd is deleted. The data stays. A withdrawal that would leave no quorum is refused.",
+    footer = {
+      "  conclave cert revoke kafka",
+      "  conclave cert revoke kafka --give-to kafka-2",
+      "  conclave cert revoke admin --replace",
+      "  conclave cert revoke web --path /solr",
+      "  conclave cert revoke --apply"
+    })
 final class CertRevokeCommand extends FolderCommand {
-  @Parameters(paramLabel = "NAME", description = "The application.")
-  String name = "";
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "As in \"cert list\".")
+  @Nullable String name;
 
   @Option(
       names = "--give-to",
       paramLabel = "NAME",
-      description = "Put this application in its place in all ACLs.")
+      description = "Give its subtrees and prefixes to this application.")
   @Nullable String successor;
 
-  @Option(names = "--dry-run", description = "Only print what it would lose.")
+  @Option(
+      names = "--replace",
+      description =
+          "Issue a new key under the same name, which keeps all access. For admin, also replace the password. All members need Conclave 0.5.0.")
+  boolean replace;
+
+  @Option(
+      names = "--path",
+      paramLabel = "PATH",
+      description = "Take back only this subtree. May be repeated.")
+  List<String> paths = new ArrayList<>();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Take back only this prefix. May be repeated.")
+  List<String> prefixes = new ArrayList<>();
+
+  @Option(
+      names = "--apply",
+      description = "Repeat all withdrawals of this directory, as after a restore.")
+  boolean apply;
+
+  @Option(
+      names = "--exactly",
+      description = "With --apply, also end the withdrawals that this directory lacks.")
+  boolean exactly;
+
+  @Option(
+      names = "--offline",
+      description = "Change only this directory, because the ensemble can't be used.")
+  boolean offline;
+
+  @Option(names = "--dry-run", description = "Only print what would be lost.")
   boolean dryRun;
 
+  @Mixin LifetimeOption lifetime = new LifetimeOption();
   @Mixin TargetOptions connection = new TargetOptions();
-
-  /** The reported subtrees. */
-  private final Set<String> lost = new LinkedHashSet<>();
 
   @Override
   int run() throws CommandFailure, LaunchException, IOException {
+    boolean takesBack = !paths.isEmpty() || !prefixes.isEmpty();
+    if (Stream.of(successor != null, replace, takesBack, apply).filter(given -> given).count()
+        > 1) {
+      throw usage("Give only one of --give-to, --replace, --apply, and --path or --prefix.");
+    }
+    if (apply == (name != null) || exactly && !apply || offline && (apply || takesBack)) {
+      throw usage(
+          "Give a NAME, or --apply. --exactly needs --apply, and --offline a whole withdrawal.");
+    }
     OperatorFolder folder = OperatorFolder.open(directory);
-    Issued client = folder.require(name);
-    OperatorFolder.requireApplication(client);
+    if (name == null) {
+      return applyAll(folder);
+    }
+    Issued issued = folder.require(name);
+    if (takesBack) {
+      return takeBack(folder, issued);
+    }
+    requireOwnName(folder, issued);
+    return replace ? replaceKey(folder, issued) : withdraw(folder, issued);
+  }
+
+  private Target target(OperatorFolder folder) throws CommandFailure {
+    return connection.targetWithProfile(folder.profile());
+  }
+
+  private int withdraw(OperatorFolder folder, Issued issued)
+      throws CommandFailure, LaunchException, IOException {
+    if (OperatorFolder.isAdministrator(issued)) {
+      throw usage("The ensemble needs an administrator. Add --replace.");
+    }
     Issued next = successor == null ? null : folder.require(successor);
     if (next != null) {
+      OperatorFolder.requireApplication(issued);
       OperatorFolder.requireApplication(next);
-      if (next.isRevoked() || next.equals(client)) {
-        throw new CommandFailure(
-            ExitCode.USAGE, "--give-to needs another application, whose access isn't withdrawn.");
+      if (next.isRevoked() || next.equals(issued)) {
+        throw usage("--give-to needs another application, whose access isn't withdrawn.");
       }
     }
-    Target target = connection.targetWithProfile(folder.profile());
-    Withdrawal.Rest rest;
-    KeyException keysFailure = null;
-    boolean wasUser = false;
-    try (ConclaveClient session = TargetOptions.connect(target)) {
-      Withdrawal withdrawal = new Withdrawal(target, session, name, successor, dryRun);
-      // The known access ends first, because the search of a large tree takes minutes.
-      client.paths().stream().filter(withdrawal::at).forEach(this::report);
-      try {
-        wasUser = deleteUser(target);
-      } catch (KeyException e) {
-        keysFailure = e;
-      }
-      rest = withdrawal.everywhere(this::report);
+    FolderWithdrawals recorded = new FolderWithdrawals(folder);
+    Entry earlier = recorded.list().certificates().get(FolderWithdrawals.namesOf(issued).get(0));
+    String heir = next != null ? next.name() : earlier == null ? "" : earlier.successor();
+    if (offline) {
+      record(folder, issued, new Entry(issued.generation() + 1, false, heir));
+      return explainOffline(recorded);
     }
-    if (next != null && !dryRun) {
-      folder.recordAccess(next, List.copyOf(lost), List.of());
+    // An older copy of the directory may not know the latest key of the name.
+    Entry entry =
+        new Entry(
+            Math.max(issued.generation() + 1, nextGeneration(folder, issued, false)), false, heir);
+    ListChange change =
+        new ListChange(target(folder), folder, recorded.entries(issued, entry), false);
+    change.requireQuorum(
+        "Add another member first, or start those that are down. For a lost key, use --replace.");
+    record(folder, issued, entry);
+    boolean isEnforced = change.write(dryRun);
+    if (issued.kind() != Issued.Kind.CLIENT) {
+      adviseOnBackups(recorded, issued);
+      return isEnforced ? ExitCode.DONE : ExitCode.REFUSED;
     }
-    requireComplete(client, rest, keysFailure);
-    if (!dryRun) {
-      folder.revoke(client);
-    }
-    if (lost.isEmpty() && !wasUser) {
-      print(name + " has no access.");
-    }
-    if (rest.unreachable() > 0) {
-      print(
-          "%d znodes that %s can't reach still name it. To pass them on, repeat this with --give-to."
-              .formatted(rest.unreachable(), name));
+    try (ConclaveClient session = TargetOptions.connect(target(folder))) {
+      new AccessRemoval(target(folder), issued, next, dryRun).run(folder, session);
     }
     return ExitCode.DONE;
   }
 
-  private void report(String path) {
-    for (String above = path; !above.equals(Paths.ROOT); above = Paths.parent(above)) {
-      if (lost.contains(above)) {
-        return;
-      }
+  /** The directory comes first, so that status --security notices an interrupted command. */
+  private void record(OperatorFolder folder, Issued issued, Entry entry) throws IOException {
+    if (!dryRun) {
+      FolderWithdrawals recorded = new FolderWithdrawals(folder);
+      folder.revoke(issued);
+      recorded.add(recorded.entries(issued, entry));
     }
-    lost.add(path);
-    print(loses() + "the subtree " + path + (successor == null ? "." : " to " + successor + "."));
   }
 
-  private String loses() {
-    return name + (dryRun ? " would lose " : " has lost ");
-  }
-
-  private boolean deleteUser(Target target) {
-    KeyUsers users = new KeyUsers(KeyClient.of(target));
-    Optional<List<String>> roles = users.roles(name);
-    if (roles.isPresent()) {
-      if (!dryRun) {
-        users.delete(name);
-      }
-      print(loses() + "its user of etcd, with the roles " + roles.get() + ".");
-    }
-    return roles.isPresent();
-  }
-
-  private void requireComplete(Issued client, Withdrawal.Rest rest, @Nullable KeyException keys)
+  /**
+   * Returns the first generation that the ensemble doesn't know to be issued.
+   *
+   * @param isForNewKey whether the result must also be one that it doesn't refuse
+   */
+  private int nextGeneration(OperatorFolder folder, Issued issued, boolean isForNewKey)
       throws CommandFailure {
-    if (keys != null) {
-      boolean hasNoPort = keys.kind() == KeyException.Kind.INVALID;
-      if (!hasNoPort || !client.prefixes().isEmpty()) {
-        throw KeyFailure.of(keys, name + " may still use keys. Repeat this command.");
-      }
-      warn("The users of etcd weren't checked: " + keys.text());
+    try (ConclaveClient session = TargetOptions.connect(target(folder))) {
+      Entry stored =
+          new StoredWithdrawals(session)
+              .read()
+              .certificates()
+              .get(FolderWithdrawals.namesOf(issued).get(0));
+      return stored == null
+          ? 0
+          : stored.firstValid() + (stored.isReplaced() || isForNewKey ? 1 : 0);
     }
-    if (rest.unread() > 0) {
+  }
+
+  private int replaceKey(OperatorFolder folder, Issued issued) throws CommandFailure, IOException {
+    FolderWithdrawals recorded = new FolderWithdrawals(folder);
+    int generation =
+        Math.max(
+                issued.generation(),
+                recorded.list().firstValid(FolderWithdrawals.namesOf(issued).get(0)))
+            + 1;
+    Target target = target(folder);
+    if (!offline) {
+      generation = Math.max(generation, nextGeneration(folder, issued, true));
+      new ListChange(target, folder, Withdrawals.NONE, false).requireEnforcement();
+    }
+    if (generation > CertificateMarks.MAX_GENERATION) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "%d znodes can't be read, and may still name %s. Repeat this as the super user."
-              .formatted(rest.unread(), name));
+          "The ensemble refuses all keys of "
+              + issued.name()
+              + ". Run \"conclave cert revoke --apply --exactly\" first.");
     }
+    if (dryRun) {
+      print(
+          "Would replace "
+              + folder.keyFile(issued)
+              + ", and withdraw all earlier keys of "
+              + issued.name()
+              + ".");
+      return ExitCode.DONE;
+    }
+    if (OperatorFolder.isAdministrator(issued)) {
+      print(
+          "The new password in %s works on each member after a restart with this line:"
+              .formatted(folder.passwordFile()));
+      print("  DigestAuthenticationProvider.superDigest=" + recorded.replacePassword());
+    }
+    folder.replace(issued, generation, lifetime.get());
+    recorded.add(Withdrawals.NONE);
+    print(
+        "Replaced %s. Copy it to its host."
+            .formatted(
+                issued.kind() == Issued.Kind.BACKUP
+                    ? "the keys in " + folder.folderOf(issued.name())
+                    : folder.keyFile(issued)));
+    if (issued.isRevoked() && issued.kind() == Issued.Kind.CLIENT) {
+      print("It has no access until you repeat \"conclave cert client\" with --path or --prefix.");
+    }
+    if (offline) {
+      return explainOffline(recorded);
+    }
+    if (OperatorFolder.isAdministrator(issued)) {
+      target = TargetOptions.ofProfile(folder.profile(), target.servers());
+    }
+    Withdrawals entries = recorded.entries(issued, new Entry(generation, true, ""));
+    ListChange change =
+        new ListChange(
+            target,
+            folder,
+            entries.with(
+                new Withdrawals(Withdrawals.NONE.certificates(), recorded.list().passwords())),
+            false);
+    change.requireQuorum(
+        "The old key still works. When the member has loaded the new one, run \"conclave cert revoke --apply\".");
+    boolean isEnforced = change.write(false);
+    adviseOnBackups(recorded, issued);
+    return isEnforced ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  private int applyAll(OperatorFolder folder) throws CommandFailure, IOException {
+    Withdrawals list = new FolderWithdrawals(folder).list();
+    Target target = target(folder);
+    ListChange change = new ListChange(target, folder, list, exactly);
+    change.requireQuorum("Give the members their latest keys, or start those that are down.");
+    boolean isEnforced = change.write(dryRun);
+    try (ConclaveClient session = TargetOptions.connect(target)) {
+      for (Issued issued : folder.issued()) {
+        if (issued.isRevoked() && issued.kind() == Issued.Kind.CLIENT) {
+          new AccessRemoval(target, issued, heirOf(issued, folder, list), dryRun)
+              .run(folder, session);
+        }
+      }
+    }
+    return isEnforced ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  /** Follows the successors to one that is valid; returns null without any. */
+  private static @Nullable Issued heirOf(Issued former, OperatorFolder folder, Withdrawals list)
+      throws IOException {
+    List<Issued> all = folder.issued();
+    Issued heir = former;
+    for (int steps = 0; heir != null && heir.isRevoked() && steps < all.size(); steps++) {
+      Entry entry = list.certificates().get(heir.name());
+      heir =
+          all.stream()
+              .filter(each -> entry != null && each.name().equals(entry.successor()))
+              .findAny()
+              .orElse(null);
+    }
+    return heir == null || heir.isRevoked() ? null : heir;
+  }
+
+  private int takeBack(OperatorFolder folder, Issued issued)
+      throws CommandFailure, LaunchException, IOException {
+    OperatorFolder.requireApplication(issued);
+    if (!issued.paths().containsAll(paths) || !issued.prefixes().containsAll(prefixes)) {
+      throw usage(
+          "%s has only the subtrees %s and the prefixes %s."
+              .formatted(issued.name(), issued.paths(), issued.prefixes()));
+    }
+    try (ConclaveClient session = TargetOptions.connect(target(folder))) {
+      new AccessRemoval(target(folder), issued, null, dryRun).takeBack(session, paths, prefixes);
+    }
+    if (!dryRun) {
+      folder.forgetAccess(issued, paths, prefixes);
+    }
+    return ExitCode.DONE;
+  }
+
+  /** Certificates have only the first 64 characters of a long host name. */
+  private static void requireOwnName(OperatorFolder folder, Issued issued)
+      throws CommandFailure, IOException {
+    for (Issued other : folder.issued()) {
+      if (!other.isRevoked()
+          && !other.name().equals(issued.name())
+          && !Collections.disjoint(
+              FolderWithdrawals.namesOf(other), FolderWithdrawals.namesOf(issued))) {
+        throw new CommandFailure(
+            ExitCode.REFUSED,
+            "The certificates of %s and %s have the same name. Only a new authority withdraws one of them."
+                .formatted(issued.name(), other.name()));
+      }
+    }
+  }
+
+  private static void adviseOnBackups(FolderWithdrawals recorded, Issued issued)
+      throws IOException {
+    List<String> others =
+        issued.kind() == Issued.Kind.BACKUP ? recorded.sharingBackups(issued) : List.of();
+    if (!others.isEmpty()) {
+      warn(
+          "If 0.4.0 has issued its client.pem, that can still list the members, because %s have the same name. Renew these, and run \"conclave cert revoke --apply\"."
+              .formatted(others));
+    }
+  }
+
+  private int explainOffline(FolderWithdrawals recorded) {
+    print(
+        dryRun
+            ? "Would change only this directory."
+            : "The ensemble doesn't know this yet. Run \"conclave cert revoke --apply\". If that can't connect, first copy %s into each member's dataDir as conclave.withdrawn, and restart the members."
+                .formatted(recorded.file()));
+    return ExitCode.DONE;
+  }
+
+  private static CommandFailure usage(String text) {
+    return new CommandFailure(ExitCode.USAGE, text);
   }
 }

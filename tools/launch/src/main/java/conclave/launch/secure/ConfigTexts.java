@@ -65,6 +65,7 @@ final class ConfigTexts {
         protect.snapshots=true
         protect.commands=true
         protect.keys=true
+        protect.sessions=true
         audit.enable=true
         """
         .formatted(

@@ -220,12 +220,24 @@ public final class OperatorFolder {
     return all.stream().distinct().toList();
   }
 
+  /** Records access that has been taken back. */
+  public void forgetAccess(Issued client, List<String> paths, List<String> prefixes)
+      throws IOException {
+    register.save(
+        client.with(
+            client.paths().stream().filter(each -> !paths.contains(each)).toList(),
+            client.prefixes().stream().filter(each -> !prefixes.contains(each)).toList()));
+  }
+
+  public static boolean isAdministrator(Issued issued) {
+    return issued.name().equals(Register.ADMINISTRATOR);
+  }
+
   /** Fails unless the certificate is an application's. */
   public static void requireApplication(Issued issued) throws LaunchException {
     if (issued.kind() != Kind.CLIENT || issued.name().equals(Register.ADMINISTRATOR)) {
       throw usage(
-          "Only an application's access can be withdrawn. For \"%s\", see docs/operate/security/certificates.md."
-              .formatted(issued.name()));
+          "\"%s\" is no application, so it has no subtrees and prefixes.".formatted(issued.name()));
     }
   }
 
@@ -285,7 +297,7 @@ public final class OperatorFolder {
   private static void requireValid(Issued issued) throws LaunchException {
     if (issued.isRevoked()) {
       throw usage(
-          "The access of \"%s\" was withdrawn, and its old certificate would regain it. Use another name."
+          "The access of \"%s\" was withdrawn, and its certificates are refused. Use another name, or \"conclave cert revoke %1$s --replace\"."
               .formatted(issued.name()));
     }
   }

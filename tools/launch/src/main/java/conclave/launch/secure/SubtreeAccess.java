@@ -86,6 +86,18 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
     administrator.setAcl(path, acl, stat.get().aversion());
   }
 
+  /** Returns the other applications that the ACL of a subtree's top names. */
+  public List<String> othersAt(String path) {
+    return administrator.getAcl(path).stream()
+        .filter(
+            entry ->
+                entry.id().scheme().equals("x509")
+                    && !isOwn(entry)
+                    && !entry.id().equals(OWNER.id()))
+        .map(entry -> entry.id().id().replaceFirst("^CN=", ""))
+        .toList();
+  }
+
   /** Returns an ACL without the application. It names the administrator, so it is never empty. */
   List<Acl> withoutOwnEntry(List<Acl> acl) {
     List<Acl> others = new ArrayList<>(List.of(OWNER));

@@ -11,6 +11,7 @@ import conclave.admin.subtree.TreePaths;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.OrderlyWrite;
+import conclave.cli.common.PlanCheck;
 import conclave.cli.common.PlanOutput;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.shell.session.Shell;
@@ -56,6 +57,7 @@ public final class ImportCommand implements ShellCommand {
           session -> {
             try (Import job = new Import(session, content.znodes(), top, policy)) {
               refuseConflicts(job);
+              PlanCheck.keepsWithdrawals(job.plan(), shell.target());
               if (dryRun) {
                 printPlan(shell, job.plan(), top);
               } else {

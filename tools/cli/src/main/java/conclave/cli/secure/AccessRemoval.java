@@ -1,0 +1,147 @@
+package conclave.cli.secure;
+
+import static conclave.cli.secure.FolderCommand.print;
+import static conclave.cli.secure.FolderCommand.warn;
+
+import conclave.admin.connection.Target;
+import conclave.admin.keys.KeyClient;
+import conclave.admin.keys.KeyException;
+import conclave.admin.keys.KeyText;
+import conclave.admin.keys.KeyUsers;
+import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
+import conclave.cli.common.KeyFailure;
+import conclave.client.ConclaveClient;
+import conclave.launch.secure.Issued;
+import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.Withdrawal;
+import conclave.protocol.Paths;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Takes an application out of the ACLs and of etcd's users, and reports that. Can be repeated. */
+final class AccessRemoval {
+  private final Target target;
+  private final Issued client;
+  private final String name;
+  private final @Nullable Issued next;
+  private final @Nullable String successor;
+  private final boolean dryRun;
+
+  /** The reported subtrees. */
+  private final Set<String> lost = new LinkedHashSet<>();
+
+  /**
+   * @param next the application that gets its subtrees and prefixes; null for none
+   */
+  AccessRemoval(Target target, Issued client, @Nullable Issued next, boolean dryRun) {
+    this.target = target;
+    this.client = client;
+    this.name = client.name();
+    this.next = next;
+    this.successor = next == null ? null : next.name();
+    this.dryRun = dryRun;
+  }
+
+  /** Removes all access. */
+  void run(OperatorFolder folder, ConclaveClient session) throws CommandFailure, IOException {
+    KeyException keysFailure = null;
+    boolean wasUser = false;
+    Withdrawal withdrawal = new Withdrawal(target, session, name, successor, dryRun);
+    // The known access ends first, because the search of a large tree takes minutes.
+    client.paths().stream().filter(withdrawal::at).forEach(this::report);
+    try {
+      wasUser = deleteUser();
+      passOnKeys();
+    } catch (KeyException e) {
+      keysFailure = e;
+    }
+    Withdrawal.Rest rest = withdrawal.everywhere(this::report);
+    if (next != null && !dryRun) {
+      folder.recordAccess(
+          next, List.copyOf(lost), keysFailure == null ? client.prefixes() : List.of());
+    }
+    requireComplete(rest, keysFailure);
+    if (lost.isEmpty() && !wasUser) {
+      print(name + " has no access.");
+    }
+    if (rest.unreachable() > 0) {
+      print(
+          "%d znodes that %s can't reach still name it. To pass them on, repeat this with --give-to."
+              .formatted(rest.unreachable(), name));
+    }
+  }
+
+  /** Takes back only these subtrees and prefixes. */
+  void takeBack(ConclaveClient session, List<String> paths, List<String> prefixes) {
+    paths.stream()
+        .filter(new Withdrawal(target, session, name, null, dryRun)::at)
+        .forEach(this::report);
+    for (String prefix : prefixes) {
+      if (!dryRun) {
+        new KeyUsers(KeyClient.of(target)).takeBack(name, KeyText.prefix(prefix));
+      }
+      print(loses() + "the keys that begin with " + prefix + ".");
+    }
+  }
+
+  private void passOnKeys() {
+    if (successor == null) {
+      return;
+    }
+    KeyUsers users = new KeyUsers(KeyClient.of(target));
+    for (String prefix : client.prefixes()) {
+      if (!dryRun) {
+        users.grant(successor, KeyText.prefix(prefix));
+      }
+      print(loses() + "the keys that begin with " + prefix + " to " + successor + ".");
+    }
+  }
+
+  private void report(String path) {
+    for (String above = path; !above.equals(Paths.ROOT); above = Paths.parent(above)) {
+      if (lost.contains(above)) {
+        return;
+      }
+    }
+    lost.add(path);
+    print(loses() + "the subtree " + path + (successor == null ? "." : " to " + successor + "."));
+  }
+
+  private String loses() {
+    return name + (dryRun ? " would lose " : " has lost ");
+  }
+
+  private boolean deleteUser() {
+    KeyUsers users = new KeyUsers(KeyClient.of(target));
+    Optional<List<String>> roles = users.roles(name);
+    if (roles.isPresent()) {
+      if (!dryRun) {
+        users.delete(name);
+      }
+      print(loses() + "its user of etcd, with the roles " + roles.get() + ".");
+    }
+    return roles.isPresent();
+  }
+
+  private void requireComplete(Withdrawal.Rest rest, @Nullable KeyException keys)
+      throws CommandFailure {
+    if (keys != null) {
+      boolean hasNoPort = keys.kind() == KeyException.Kind.INVALID;
+      if (!hasNoPort || !client.prefixes().isEmpty()) {
+        throw KeyFailure.of(keys, name + " may still use keys. Repeat this command.");
+      }
+      warn("The users of etcd weren't checked: " + keys.text());
+    }
+    if (rest.unread() > 0) {
+      throw new CommandFailure(
+          ExitCode.REFUSED,
+          "%d znodes can't be read, and may still name %s. Repeat this as the super user."
+              .formatted(rest.unread(), name));
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package conclave.launch.secure;
+
+import conclave.admin.files.PrivateFiles;
+import conclave.launch.secure.Issued.Kind;
+import conclave.protocol.security.Withdrawals;
+import conclave.protocol.security.Withdrawals.Entry;
+import conclave.recipes.json.Json;
+import conclave.server.auth.CertificateMarks;
+import conclave.server.auth.Identities;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the operator has withdrawn. It follows from the issued certificates, so it covers the
+ * withdrawals of 0.4.0. The file adds successors and passwords, and has the whole list for members.
+ */
+public record FolderWithdrawals(OperatorFolder folder) {
+  /** The name that all backups of 0.4.0 have as clients. */
+  private static final String SHARED_BY_BACKUPS = "Backup";
+
+  private Path register() {
+    return folder.folderOf("authority");
+  }
+
+  /** Returns the file that a member reads as {@code conclave.withdrawn}. */
+  public Path file() {
+    return register().resolve("withdrawn.txt");
+  }
+
+  public Withdrawals list() throws IOException {
+    Withdrawals derived = Withdrawals.NONE;
+    for (Issued issued : folder.issued()) {
+      int firstValid = issued.generation() + (issued.isRevoked() ? 1 : 0);
+      if (firstValid > 0) {
+        derived = derived.with(entries(issued, new Entry(firstValid, !issued.isRevoked(), "")));
+      }
+    }
+    return Files.exists(file())
+        ? derived.with(Withdrawals.parse(Files.readString(file())))
+        : derived;
+  }
+
+  /** Returns the entries for all certificates in a folder; a backup has two. */
+  public Withdrawals entries(Issued issued, Entry entry) throws IOException {
+    Withdrawals all = Withdrawals.NONE;
+    for (String name : namesOf(issued)) {
+      all = all.with(Withdrawals.ofCertificate(name, entry));
+    }
+    return issued.kind() == Kind.BACKUP && sharingBackups(issued).isEmpty()
+        ? all.with(Withdrawals.ofCertificate(SHARED_BY_BACKUPS, new Entry(1, false, "")))
+        : all;
+  }
+
+  /** Returns the common names of the certificates in a folder. */
+  public static List<String> namesOf(Issued issued) {
+    String own = CertificateMarks.commonName(issued.name());
+    return issued.kind() == Kind.BACKUP
+        ? List.of(own, CertificateMarks.commonName(SHARED_BY_BACKUPS + " " + issued.name()))
+        : List.of(own);
+  }
+
+  /** Returns the other valid backups whose certificates 0.4.0 has issued. */
+  public List<String> sharingBackups(Issued backup) throws IOException {
+    List<String> names = new ArrayList<>();
+    for (Issued other : folder.issued()) {
+      if (other.kind() == Kind.BACKUP
+          && !other.isRevoked()
+          && !other.name().equals(backup.name())
+          && !json(register().resolve("issued/" + other.name() + ".json"))
+              .containsKey("generation")) {
+        names.add(other.name());
+      }
+    }
+    return names;
+  }
+
+  public void add(Withdrawals more) throws IOException {
+    PrivateFiles.replace(file(), list().with(more).text());
+  }
+
+  /** Withdraws the super user's password, and returns the digest of a new one. */
+  public String replacePassword() throws IOException {
+    Path settings = register().resolve("ensemble.json");
+    Map<String, @Nullable Object> json = json(settings);
+    add(Withdrawals.ofPassword(String.valueOf(json.get("superDigest"))));
+    byte[] random = new byte[16];
+    new SecureRandom().nextBytes(random);
+    String password = HexFormat.of().formatHex(random);
+    String digest = Identities.digest("SHA1", "super:" + password);
+    PrivateFiles.replace(folder.passwordFile(), password + "\n");
+    json.put("superDigest", digest);
+    PrivateFiles.replace(settings, Json.line(json) + "\n");
+    return digest;
+  }
+
+  private static Map<String, @Nullable Object> json(Path file) throws IOException {
+    return Json.parseObject(Files.readString(file));
+  }
+}
