@@ -85,7 +85,9 @@ public final class FailoverPause {
             config.ensemble(),
             new ZnodeAccess(config).options().withFirstConnectWithinMs(WITHIN_MS));
     try {
-      return connecting.thenCompose(request::send).get(WITHIN_MS, TimeUnit.MILLISECONDS);
+      // The client gives up first, and knows why.
+      ConclaveClient client = connecting.get(2 * WITHIN_MS, TimeUnit.MILLISECONDS);
+      return request.send(client).get(WITHIN_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new ControlException(
           "The ensemble at " + config.ensemble() + " did not respond within " + WITHIN_MS + " ms.",

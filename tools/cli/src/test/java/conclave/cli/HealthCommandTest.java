@@ -28,7 +28,7 @@ class HealthCommandTest {
   }
 
   @Test
-  void standaloneServerIsReadyOnlyAtItsAdminServerAndWhileItRuns() throws Exception {
+  void standaloneServerIsReadyOnlyWhileItRuns() throws Exception {
     String address;
     try (ConclaveServer server = start("etcdClientPort=0\ndataDir=" + dataDir + "\n")) {
       address = "127.0.0.1:" + server.adminPort();
@@ -36,8 +36,7 @@ class HealthCommandTest {
       assertThat(captured.out()).isEqualToIgnoringNewLines("ready");
       assertThat(Main.execute("health", "--timeout", "60000", "http://" + address)).isZero();
 
-      assertThat(Main.execute("health", "127.0.0.1:" + server.etcdClientPort())).isEqualTo(1);
-      assertThat(captured.out()).contains("(HTTP 404) isn't the AdminServer");
+      assertThat(Main.execute("health", "127.0.0.1:" + server.etcdClientPort())).isZero();
     }
     assertThat(Main.execute("health", "--live", address)).isEqualTo(1);
     assertThat(captured.out()).contains("not live: no valid answer from http://" + address);

@@ -164,7 +164,9 @@ class IncidentsTest {
     members.stop(follower);
     members.awaitNoQuorum();
     assertThat(run("top", "events")).contains("leads epoch 2");
-    assertThat(run("top", "causes").lines().toList().get(1)).contains("It has no quorum now");
+    assertThat(run("top", "causes"))
+        .startsWith("Verdict: critical")
+        .containsPattern("Worth a look:\\R.*It has no quorum now");
     assertThat(run("du")).contains("/zookeeper", "has no quorum");
     assertThat(run("report", home.resolve("report.zip").toString())).contains("report.zip");
   }

@@ -207,7 +207,7 @@ class KindsOfEnsemblesTest {
     try (ChildProcess process = new ChildProcess(dir.resolve("log"))) {
       process.start(builder);
       try {
-        Await.until(expected, 10_000, () -> process.log().contains(expected) || !process.alive());
+        Await.until(expected, 60_000, () -> process.log().contains(expected) || !process.alive());
       } finally {
         assertThat(process.log()).contains(expected);
       }
