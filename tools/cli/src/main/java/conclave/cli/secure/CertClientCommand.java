@@ -14,6 +14,7 @@ import conclave.keyspace.KeyRange;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.Site;
 import conclave.launch.secure.SubtreeAccess;
 import conclave.recipes.json.Json;
 import java.io.IOException;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Parameters;
         "The ensemble must run. For an existing application, the command keeps the certificate and adds the access. Other applications can't reach the subtree, whatever the ACLs in it are.",
     footer = {
       "  conclave cert client kafka --path /kafka",
-      "  conclave cert client patroni --prefix /service/"
+      "  conclave cert client patroni --prefix /service/",
+      "  conclave cert client prometheus --metrics"
     })
 final class CertClientCommand extends FolderCommand {
   @Parameters(paramLabel = "NAME", description = "The application, and its folder.")
@@ -49,6 +51,11 @@ final class CertClientCommand extends FolderCommand {
       description = "A prefix of etcd's keys. May be repeated.")
   List<String> prefixes = new ArrayList<>();
 
+  @Option(
+      names = "--metrics",
+      description = "For Prometheus: the certificate can only read /metrics at the AdminServer.")
+  boolean isOnlyForMetrics;
+
   @Mixin LifetimeOption lifetime = new LifetimeOption();
   @Mixin TargetOptions connection = new TargetOptions();
 
@@ -57,13 +64,21 @@ final class CertClientCommand extends FolderCommand {
     if (prefixes.contains("")) {
       throw new CommandFailure(ExitCode.USAGE, "--prefix must not be empty.");
     }
+    if (isOnlyForMetrics && !(paths.isEmpty() && prefixes.isEmpty())) {
+      throw new CommandFailure(ExitCode.USAGE, "--metrics excludes --path and --prefix.");
+    }
     for (String path : paths) {
       SubtreeAccess.checkPath(path);
     }
     List<KeyRange> ranges = prefixes.stream().map(KeyText::prefix).toList();
     OperatorFolder folder = OperatorFolder.open(directory);
-    Target target = connection.targetWithProfile(folder.profile());
-    Issued client = folder.addClient(name, target.servers(), lifetime.get());
+    Target given = connection.targetWithProfile(folder.profile());
+    CurrentMembers members = CurrentMembers.ask(folder, connection);
+    Target target = members.at(given);
+    members.record(folder);
+    Issued client = folder.addClient(name, isOnlyForMetrics, target.servers(), lifetime.get());
+    warnOfKept(folder);
+    CurrentMembers.warnOfRemoved(folder, directoryOption());
     if (!paths.isEmpty() || !prefixes.isEmpty()) {
       try (ConclaveClient session = connect(target)) {
         for (String path : paths) {
@@ -81,7 +96,7 @@ final class CertClientCommand extends FolderCommand {
       client = folder.recordAccess(client, List.of(), prefixes);
       warnOfSharedKeys(folder.issued());
     }
-    explain(folder, client, target);
+    explain(folder, client, target, members.ensemble().present());
     return ExitCode.DONE;
   }
 
@@ -132,7 +147,29 @@ final class CertClientCommand extends FolderCommand {
     }
   }
 
-  private void explain(OperatorFolder folder, Issued client, Target target) {
+  private static void explainScraping(List<Site> members, Path trust, Path key) {
+    print("");
+    print("In prometheus.yml:");
+    """
+    scrape_configs:
+      - job_name: conclave
+        scheme: https
+        tls_config:
+          ca_file: %s
+          cert_file: %s
+          key_file: %2$s
+        static_configs:
+          - targets: %s
+    """
+        .formatted(
+            Json.line(trust.toString()),
+            Json.line(key.toString()),
+            Json.line(members.stream().map(site -> site.adminAddress().toString()).toList()))
+        .lines()
+        .forEach(FolderCommand::print);
+  }
+
+  private void explain(OperatorFolder folder, Issued client, Target target, List<Site> members) {
     Path home = folder.folderOf(name).toAbsolutePath().normalize();
     Path key = folder.keyFile(client).toAbsolutePath().normalize();
     Path trust = folder.trustFile(client).toAbsolutePath().normalize();
@@ -141,7 +178,9 @@ final class CertClientCommand extends FolderCommand {
                 ? "Give the folder %s to %s. If you move it, change these paths."
                 : "The folder %s has been moved, and %s keeps its certificate. Change these paths.")
             .formatted(shown(home), name));
-    if (!client.paths().isEmpty() || client.prefixes().isEmpty()) {
+    if (isOnlyForMetrics) {
+      explainScraping(members, trust, key);
+    } else if (!client.paths().isEmpty() || client.prefixes().isEmpty()) {
       String top = client.paths().isEmpty() ? "/" : client.paths().get(0);
       // With several subtrees, no chroot covers them all.
       String chrooted = target.servers() + (client.paths().size() == 1 ? top : "");
@@ -158,6 +197,10 @@ final class CertClientCommand extends FolderCommand {
           "  new ZKClientConfig(new File("
               + Json.line(home.resolve("client.properties").toString())
               + "))");
+      if (!client.paths().isEmpty()) {
+        print("Kafka, in server.properties:");
+        folder.kafkaSettings(client, target.servers() + top).forEach(line -> print("  " + line));
+      }
       print("kazoo:");
       print(
           "  KazooClient(%s, use_ssl=True, ca=%s, certfile=%s, keyfile=%3$s)"

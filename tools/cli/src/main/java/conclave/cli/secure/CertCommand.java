@@ -11,7 +11,9 @@ import picocli.CommandLine.Command;
       CertClientCommand.class,
       CertMemberCommand.class,
       CertRenewCommand.class,
+      CertRewriteCommand.class,
       CertRevokeCommand.class,
+      CertAuthorityCommand.class,
       CertListCommand.class
     },
     footer = {

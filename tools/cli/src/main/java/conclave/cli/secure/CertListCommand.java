@@ -39,18 +39,28 @@ final class CertListCommand extends FolderCommand {
     all.forEach(
         each -> print(row.formatted(each.name(), kind(each), day(each.expiry()), access(each))));
     print("The authorities expire on " + day(folder.authorityExpiry()) + ".");
+    CurrentMembers.warnOfRemoved(folder, directoryOption());
     return ExitCode.DONE;
   }
 
   private static Object fields(Issued issued) {
     return Json.object(
-        "name", issued.name(),
-        "kind", kind(issued),
-        "hosts", issued.hosts(),
-        "expires", issued.expiry().toString(),
-        "paths", issued.paths(),
-        "prefixes", issued.prefixes(),
-        "revoked", issued.isRevoked());
+        "name",
+        issued.name(),
+        "kind",
+        kind(issued),
+        "hosts",
+        issued.hosts(),
+        "expires",
+        issued.expiry().toString(),
+        "paths",
+        issued.paths(),
+        "prefixes",
+        issued.prefixes(),
+        "revoked",
+        issued.isRevoked(),
+        "metrics",
+        issued.isOnlyForMetrics());
   }
 
   private static String kind(Issued issued) {
@@ -67,6 +77,9 @@ final class CertListCommand extends FolderCommand {
     }
     if (issued.expiry().isBefore(Instant.now())) {
       return "EXPIRED";
+    }
+    if (issued.isOnlyForMetrics()) {
+      return "metrics";
     }
     String granted =
         Stream.concat(issued.paths().stream(), issued.prefixes().stream().map(key -> "keys " + key))

@@ -1,22 +1,18 @@
 package conclave.cli.secure;
 
-import conclave.admin.MemberChanges;
-import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;
-import conclave.client.ConclaveClient;
-import conclave.consensus.members.MemberPlan;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.EnsembleDescription;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.Site;
-import conclave.protocol.EnsembleMember;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,65 +21,160 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "member",
-    header = "Create the folder of a further member, or of a host for backups",
+    header = "Write the folder of a member, or of a host for backups",
     description =
-        "For a member, the ensemble must run: the folder names its present members. Each of these folders can read all data.",
+        "The folder names the present members: those of the ensemble if it answers, and else those that this directory knows. A known host keeps its id. Data and edited files stay. Each of these folders can read all data.",
     footer = {
       "  conclave cert member zk4.example.com",
+      "  conclave cert member zk2.example.org --id 2     # a renamed host",
+      "  conclave cert member --restore zk5.example.com zk6.example.com zk7.example.com",
       "  conclave cert member --backup backup.example.com"
     })
 final class CertMemberCommand extends FolderCommand {
-  @Parameters(paramLabel = "HOST", description = "Its name or address.")
-  String host = "";
+  @Parameters(
+      arity = "1..*",
+      paramLabel = "HOST",
+      description = "Its name or address. Several need --restore.")
+  List<String> hosts = new ArrayList<>();
 
-  @Option(names = "--id", paramLabel = "N", description = "Default: the highest id plus one.")
+  @Option(
+      names = "--id",
+      paramLabel = "N",
+      description =
+          "With a member's id, the host takes that member's place. Default: the highest id plus one.")
   @Nullable Long id;
+
+  @Option(
+      names = "--restore",
+      description = "For a restore: these hosts are all members from now on. Doesn't connect.")
+  boolean isRestore;
 
   @Option(names = "--backup", description = "For \"conclave backup\", which joins as an observer.")
   boolean isBackup;
 
+  @Mixin ExtrasOptions extras = new ExtrasOptions();
   @Mixin LifetimeOption lifetime = new LifetimeOption();
   @Mixin TargetOptions connection = new TargetOptions();
 
   @Override
   int run() throws CommandFailure, LaunchException, IOException {
+    List<String> names = new ArrayList<>();
+    for (String host : hosts) {
+      names.add(Site.host(host));
+    }
+    require(isRestore || names.size() == 1, "Give one host, or --restore.");
+    require(names.stream().distinct().count() == names.size(), "A host is named twice.");
+    require(id == null || names.size() == 1, "--id needs a single host.");
+    require(
+        !isBackup || !isRestore && !extras.isGiven(),
+        "--backup excludes --restore, --alt-name and --data-dir.");
     OperatorFolder folder = OperatorFolder.open(directory);
-    Target target = connection.targetWithProfile(folder.profile());
-    if (isBackup) {
-      Issued issued = folder.addBackup(Site.host(host), target.servers(), lifetime.get());
-      Path home = folder.folderOf(issued.name());
-      print("Copy the folder to " + host + ", and run there:");
-      print(
-          "  conclave backup follow --profile %s --config %s REPOSITORY"
-              .formatted(shown(home.resolve("client.profile")), shown(home.resolve("zoo.cfg"))));
-      return ExitCode.DONE;
+    if (isRestore) {
+      writeForRestore(folder, names);
+    } else if (isBackup) {
+      writeBackup(folder, names.get(0));
+    } else {
+      writeMember(folder, names.get(0));
     }
-    Site.host(host);
-    Map<Long, EnsembleMember> members;
-    try (ConclaveClient client = TargetOptions.connect(target)) {
-      members = new MemberChanges(client, target, step -> {}).config().members();
-    }
-    long issued = folder.issued().stream().mapToLong(Issued::serverId).max().orElse(0);
-    long chosen = id == null ? Math.max(issued, Collections.max(members.keySet())) + 1 : id;
-    if (chosen < 1 || chosen > 254 || members.containsKey(chosen)) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "Choose an --id from 1 to 254, other than " + members.keySet() + ".");
-    }
-    Site site = Site.of(chosen, host, folder.ports());
-    List<String> present =
-        members.values().stream()
-            .map(member -> MemberPlan.line(member).substring("server.".length()))
-            .toList();
-    folder.addMember(site, present, lifetime.get());
-    print("Copy the folder to its host, and start it there:");
-    print("  conclave server " + shown(folder.folderOf(site.name()).resolve("zoo.cfg")));
-    print("Then add it, or use \"member replace ID\" in place of \"member add\":");
-    print(
-        "  conclave member add --profile %s %s"
-            .formatted(shown(folder.profile()), shown(site.line())));
-    print(
-        "Afterwards add %s to the servers of your profiles and applications."
-            .formatted(site.clientAddress()));
+    warnOfKept(folder);
+    CurrentMembers.warnOfRemoved(folder, directoryOption());
     return ExitCode.DONE;
+  }
+
+  private static void require(boolean condition, String otherwise) throws CommandFailure {
+    if (!condition) {
+      throw new CommandFailure(ExitCode.USAGE, otherwise);
+    }
+  }
+
+  private void writeBackup(OperatorFolder folder, String host)
+      throws CommandFailure, LaunchException, IOException {
+    CurrentMembers members = CurrentMembers.ask(folder, connection);
+    members.record(folder);
+    Issued issued = folder.addBackup(host, members.servers(), lifetime.get());
+    Path home = folder.folderOf(issued.name());
+    print("Copy the folder to " + host + ", and run there:");
+    print(
+        "  conclave backup follow --profile %s --config %s REPOSITORY"
+            .formatted(shown(home.resolve("client.profile")), shown(home.resolve("zoo.cfg"))));
+  }
+
+  private Site siteFor(String host, EnsembleDescription ensemble)
+      throws CommandFailure, LaunchException {
+    Site site = ensemble.siteFor(host, id);
+    return site.with(extras.over(site.extras()));
+  }
+
+  private void writeMember(OperatorFolder folder, String host)
+      throws CommandFailure, LaunchException, IOException {
+    EnsembleDescription ensemble = CurrentMembers.ask(folder, connection).ensemble();
+    Site site = siteFor(host, ensemble);
+    folder.writeMembers(ensemble.with(site), List.of(site), lifetime.get());
+    Optional<Site> holder = ensemble.memberWith(site.id());
+    boolean isMember = holder.filter(each -> each.name().equals(host)).isPresent();
+    if (isMember) {
+      printWritten(folder);
+      print("%s is server %d already, so it needs no \"member add\".".formatted(host, site.id()));
+    } else {
+      holder.ifPresent(
+          old ->
+              print(
+                  "%s takes the place of %s. Stop that server first.".formatted(host, old.name())));
+    }
+    print("Copy the folder to its host, and start it there:");
+    print("  conclave server " + config(folder, site));
+    printDataDir(site.completedBy(ensemble.shared()).extras().dataDir());
+    if (!isMember) {
+      print(
+          holder.isPresent()
+              ? "Then change the member's address:"
+              : "Then add it, or use \"member replace ID\" in place of \"member add\":");
+      print(
+          "  conclave member %s --profile %s %s%s"
+              .formatted(
+                  holder.isPresent() ? "replace" : "add",
+                  shown(folder.profile()),
+                  holder.isPresent() ? site.id() + " " : "",
+                  shown(site.line())));
+      print(
+          "Afterwards add %s to the servers of your applications, and update the profiles:"
+              .formatted(site.clientAddress()));
+      print("  conclave cert rewrite --all" + directoryOption());
+    }
+  }
+
+  private void writeForRestore(OperatorFolder folder, List<String> names)
+      throws CommandFailure, LaunchException, IOException {
+    EnsembleDescription ensemble = folder.description();
+    List<Site> sites = new ArrayList<>();
+    for (String host : names) {
+      Site site = siteFor(host, ensemble);
+      require(
+          sites.stream().noneMatch(other -> other.id() == site.id()),
+          "%s has the id %d, like another of these hosts. Give it a new one first: conclave cert member %1$s --id N"
+              .formatted(host, site.id()));
+      sites.add(site);
+      ensemble = ensemble.with(site);
+    }
+    folder.writeMembers(ensemble.withOnly(sites), sites, lifetime.get());
+    print(
+        "Copy each folder to its host. Restore the first, and the others with the token that it prints:");
+    for (Site site : sites) {
+      print(
+          "  conclave restore REPOSITORY --config %s%s"
+              .formatted(config(folder, site), site.equals(sites.get(0)) ? "" : " --token TOKEN"));
+    }
+    Site.Extras shared = ensemble.shared();
+    sites.stream()
+        .map(site -> site.completedBy(shared).extras().dataDir())
+        .distinct()
+        .forEach(FolderCommand::printDataDir);
+    print("Then start the servers, update the profiles, and check the ensemble:");
+    print("  conclave cert rewrite --all" + directoryOption());
+    print("  conclave status --security --profile " + shown(folder.profile()));
+  }
+
+  private static String config(OperatorFolder folder, Site site) {
+    return shown(folder.folderOf(site.name()).resolve("zoo.cfg"));
   }
 }

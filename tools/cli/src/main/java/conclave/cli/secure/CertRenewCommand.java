@@ -3,6 +3,7 @@ package conclave.cli.secure;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.TargetOptions;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
@@ -27,7 +28,7 @@ final class CertRenewCommand extends FolderCommand {
   @Parameters(arity = "0..*", paramLabel = "NAME", description = "As in \"cert list\".")
   List<String> names = new ArrayList<>();
 
-  @Option(names = "--all", description = "Renew all certificates.")
+  @Option(names = "--all", description = "Renew all certificates, except those of removed members.")
   boolean all;
 
   @Option(
@@ -41,6 +42,7 @@ final class CertRenewCommand extends FolderCommand {
   boolean dryRun;
 
   @Mixin LifetimeOption lifetime = new LifetimeOption();
+  @Mixin TargetOptions connection = new TargetOptions();
 
   @Override
   int run() throws CommandFailure, LaunchException, IOException {
@@ -57,6 +59,13 @@ final class CertRenewCommand extends FolderCommand {
       folder.issued().stream()
           .filter(each -> !each.isRevoked() && each.expiry().isBefore(limit))
           .forEach(chosen::add);
+      if (chosen.stream().anyMatch(each -> each.kind() == Issued.Kind.MEMBER)) {
+        CurrentMembers members = CurrentMembers.ask(folder, connection);
+        chosen = members.inUse(chosen, directoryOption());
+        if (!dryRun) {
+          members.record(folder);
+        }
+      }
     }
     for (Issued old : chosen) {
       String files =
@@ -72,6 +81,7 @@ final class CertRenewCommand extends FolderCommand {
     if (chosen.isEmpty()) {
       print("No certificate expires that soon.");
     }
+    warnOfKept(folder);
     return ExitCode.DONE;
   }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Option;
@@ -63,6 +64,28 @@ abstract class FolderCommand implements Callable<Integer> {
 
   static void warn(String line) {
     System.err.println(VisibleText.of(line));
+  }
+
+  /** Prints which files the command has kept because they were edited. */
+  static void warnOfKept(OperatorFolder folder) {
+    folder.output().warnings().forEach(FolderCommand::warn);
+  }
+
+  /** Prints the files that the command has written and kept. */
+  static void printWritten(OperatorFolder folder) {
+    List<Path> written = folder.output().written();
+    written.forEach(file -> print("Wrote " + file + "."));
+    if (written.isEmpty()) {
+      print("No file has changed.");
+    }
+    warnOfKept(folder);
+  }
+
+  /** Says where {@code myid} belongs if a member's data isn't in its folder. */
+  static void printDataDir(String dataDir) {
+    if (!dataDir.isEmpty()) {
+      print("First copy data/myid from the folder into " + shown(dataDir) + ".");
+    }
   }
 
   /** Returns a word that a shell reads as this text. */

@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
         "Writes a folder for each member, admin.profile for the commands, and two authorities: one for members, one for clients. Every port that gives data or takes changes needs a certificate. Nothing is overwritten.",
     footer = {
       "  conclave init zk1.example.com zk2.example.com zk3.example.com",
+      "  conclave init zk1 zk2 zk3 --alt-name zk.example.com --data-dir /var/lib/conclave/data",
       "  conclave init 127.0.0.1 127.0.0.2 127.0.0.3     # on one Linux machine"
     })
 public final class InitCommand extends FolderCommand {
@@ -46,6 +47,7 @@ public final class InitCommand extends FolderCommand {
   @Option(names = "--election-port", paramLabel = "PORT", description = "Default: 3888.")
   int electionPort = Site.Ports.DEFAULT.election();
 
+  @Mixin ExtrasOptions extras = new ExtrasOptions();
   @Mixin LifetimeOption lifetime = new LifetimeOption();
 
   @Override
@@ -55,7 +57,8 @@ public final class InitCommand extends FolderCommand {
     for (String host : hosts) {
       sites.add(Site.of(sites.size() + 1, host, ports));
     }
-    OperatorFolder folder = OperatorFolder.create(directory, sites, lifetime.get());
+    Site.Extras shared = extras.over(Site.Extras.NONE);
+    OperatorFolder folder = OperatorFolder.create(directory, sites, shared, lifetime.get());
     if (sites.size() % 2 == 0) {
       System.err.printf(
           "%d members survive no more failures than %d. Use an odd number.%n",
@@ -65,6 +68,7 @@ public final class InitCommand extends FolderCommand {
     sites.forEach(
         site ->
             print("  conclave server " + shown(folder.folderOf(site.name()).resolve("zoo.cfg"))));
+    printDataDir(shared.dataDir());
     print("Then check the ensemble, and add an application:");
     print("  conclave status --security --profile " + shown(folder.profile()));
     print("  conclave cert client kafka --path /kafka" + directoryOption());

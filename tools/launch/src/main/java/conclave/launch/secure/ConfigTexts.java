@@ -34,7 +34,7 @@ final class ConfigTexts {
     return """
         # Written by "conclave init" or "conclave cert". See docs/operate/security.md.
         pathsRelativeToFile=true
-        dataDir=data
+        dataDir=%s
         tickTime=2000
         initLimit=10
         syncLimit=5
@@ -68,6 +68,7 @@ final class ConfigTexts {
         audit.enable=true
         """
         .formatted(
+            site.extras().dataDir().isEmpty() ? "data" : escaped(site.extras().dataDir()),
             site.isObserver() ? "peerType=observer\n" : "",
             String.join("", members.stream().map(line -> "server." + line + "\n").toList()),
             BETWEEN_MEMBERS,
@@ -109,10 +110,26 @@ final class ConfigTexts {
         .formatted(escaped(folder.resolve(CLIENT_KEY)), escaped(folder.resolve(MEMBERS_TRUST)));
   }
 
-  /** ZooKeeper reads the file as Latin-1. */
+  /** Returns the same settings under the names that Kafka gives them. */
+  static List<String> kafka(String servers, Path folder) {
+    return List.of(
+        "zookeeper.connect=" + escaped(servers),
+        "zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty",
+        "zookeeper.ssl.client.enable=true",
+        "zookeeper.ssl.keystore.type=PEM",
+        "zookeeper.ssl.keystore.location=" + escaped(folder.resolve(CLIENT_KEY)),
+        "zookeeper.ssl.truststore.type=PEM",
+        "zookeeper.ssl.truststore.location=" + escaped(folder.resolve(MEMBERS_TRUST)));
+  }
+
   private static String escaped(Path path) {
+    return escaped(path.toAbsolutePath().normalize().toString());
+  }
+
+  /** ZooKeeper reads the file as Latin-1. */
+  private static String escaped(String value) {
     StringBuilder text = new StringBuilder();
-    for (char c : path.toAbsolutePath().normalize().toString().toCharArray()) {
+    for (char c : value.toCharArray()) {
       text.append(c == '\\' ? "\\\\" : c < ' ' || c > '~' ? "\\u%04x".formatted((int) c) : c);
     }
     return text.toString();

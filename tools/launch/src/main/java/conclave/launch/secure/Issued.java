@@ -11,6 +11,7 @@ import java.util.List;
  * @param paths the subtrees of a client
  * @param prefixes the keys of a client
  * @param generation how often a lost key was replaced; certificates of earlier ones are withdrawn
+ * @param isOnlyForMetrics whether it is a client that may only read {@code /metrics}
  */
 public record Issued(
     String name,
@@ -21,7 +22,8 @@ public record Issued(
     List<String> paths,
     List<String> prefixes,
     boolean isRevoked,
-    int generation) {
+    int generation,
+    boolean isOnlyForMetrics) {
 
   /** What a certificate is for. Members and backups have the members' authority. */
   public enum Kind {
@@ -30,21 +32,53 @@ public record Issued(
     CLIENT
   }
 
+  /** Returns the record for a new name, before its first certificate. */
+  static Issued unsigned(String name, Kind kind, List<String> hosts, boolean isOnlyForMetrics) {
+    return new Issued(
+        name, kind, 0, hosts, Instant.EPOCH, List.of(), List.of(), false, 0, isOnlyForMetrics);
+  }
+
+  Issued at(Site site) {
+    return new Issued(
+        name,
+        kind,
+        site.id(),
+        site.names(),
+        expiry,
+        paths,
+        prefixes,
+        isRevoked,
+        generation,
+        isOnlyForMetrics);
+  }
+
   Issued expiringAt(Instant end) {
-    return new Issued(name, kind, serverId, hosts, end, paths, prefixes, isRevoked, generation);
+    return new Issued(
+        name, kind, serverId, hosts, end, paths, prefixes, isRevoked, generation, isOnlyForMetrics);
   }
 
   Issued with(List<String> allPaths, List<String> allPrefixes) {
     return new Issued(
-        name, kind, serverId, hosts, expiry, allPaths, allPrefixes, isRevoked, generation);
+        name,
+        kind,
+        serverId,
+        hosts,
+        expiry,
+        allPaths,
+        allPrefixes,
+        isRevoked,
+        generation,
+        isOnlyForMetrics);
   }
 
   Issued revoked() {
-    return new Issued(name, kind, serverId, hosts, expiry, paths, prefixes, true, generation);
+    return new Issued(
+        name, kind, serverId, hosts, expiry, paths, prefixes, true, generation, isOnlyForMetrics);
   }
 
   /** Returns the valid successor of a lost key. */
   Issued ofGeneration(int next) {
-    return new Issued(name, kind, serverId, hosts, expiry, paths, prefixes, false, next);
+    return new Issued(
+        name, kind, serverId, hosts, expiry, paths, prefixes, false, next, isOnlyForMetrics);
   }
 }

@@ -1,9 +1,6 @@
 package conclave.launch.secure;
 
-import static conclave.launch.secure.ConfigTexts.CLIENTS_TRUST;
-import static conclave.launch.secure.ConfigTexts.CLIENT_KEY;
 import static conclave.launch.secure.ConfigTexts.MEMBERS_TRUST;
-import static conclave.launch.secure.ConfigTexts.MEMBER_KEY;
 
 import conclave.admin.files.PrivateFiles;
 import conclave.launch.LaunchException;
@@ -18,18 +15,17 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The operator's directory of a secure ensemble: the authorities, {@code admin.profile}, and a
- * folder for each member and each client. Only {@link #renew} replaces a key.
+ * folder for each member and each client. All of that but {@code authority} and the administrator's
+ * password can be written again.
  */
 public final class OperatorFolder {
   public static final String PROFILE = "admin.profile";
@@ -43,14 +39,23 @@ public final class OperatorFolder {
 
   private final Path directory;
   private final Register register;
+  private final FolderWriter writer;
 
   private OperatorFolder(Path directory) {
     this.directory = directory;
     register = new Register(directory.resolve(REGISTER));
+    writer = new FolderWriter(directory, register, new OutputFiles(directory, register));
   }
 
   /** Creates the authorities, the administrator and the members. Fails if one of them exists. */
   public static OperatorFolder create(Path directory, List<Site> sites, Duration lifetime)
+      throws LaunchException, IOException {
+    return create(directory, sites, Site.Extras.NONE, lifetime);
+  }
+
+  /** Does the same, with extras for these and all later members. */
+  public static OperatorFolder create(
+      Path directory, List<Site> sites, Site.Extras shared, Duration lifetime)
       throws LaunchException, IOException {
     OperatorFolder folder = new OperatorFolder(directory);
     List<String> names = new ArrayList<>(List.of(REGISTER, PROFILE, Register.ADMINISTRATOR));
@@ -70,17 +75,12 @@ public final class OperatorFolder {
         new Register.Settings(sites.get(0).ports(), Identities.digest("SHA1", login)),
         randomHex(4),
         Instant.now());
-    for (Site site : sites) {
-      folder.writeMember(site, sites.stream().map(Site::line).toList(), lifetime);
-    }
-    folder.issue(unsigned(Register.ADMINISTRATOR, Kind.CLIENT, 0, List.of()), lifetime);
+    EnsembleDescription ensemble =
+        EnsembleDescription.empty(shared, sites.get(0).ports()).withOnly(sites);
+    folder.writeMembers(ensemble, sites, lifetime);
+    folder.writer.issue(
+        Issued.unsigned(Register.ADMINISTRATOR, Kind.CLIENT, List.of(), false), lifetime);
     PrivateFiles.create(folder.passwordFile(), login.substring("super:".length()) + "\n");
-    String servers =
-        sites.stream()
-            .map(site -> site.clientAddress().toString())
-            .collect(Collectors.joining(","));
-    PrivateFiles.create(
-        folder.profile(), ConfigTexts.profile(servers, Register.ADMINISTRATOR + "/"));
     return folder;
   }
 
@@ -115,7 +115,7 @@ public final class OperatorFolder {
 
   /** Returns the file with a certificate and its key. */
   public Path keyFile(Issued issued) {
-    return folderOf(issued.name()).resolve(issued.kind() == Kind.CLIENT ? CLIENT_KEY : MEMBER_KEY);
+    return writer.keyFile(issued);
   }
 
   /** Returns the file by which a client recognises the servers. */
@@ -123,9 +123,35 @@ public final class OperatorFolder {
     return folderOf(issued.name()).resolve(MEMBERS_TRUST);
   }
 
-  /** Returns the ports of the first members. */
-  public Site.Ports ports() throws IOException {
-    return register.settings().ports();
+  /** Returns the lines for the {@code server.properties} of Kafka. */
+  public List<String> kafkaSettings(Issued client, String servers) {
+    return ConfigTexts.kafka(servers, folderOf(client.name()));
+  }
+
+  /** Returns what this object has written, and what it has kept. */
+  public OutputFiles output() {
+    return writer.files();
+  }
+
+  public EnsembleDescription description() throws IOException {
+    return new DescriptionFile(register).read();
+  }
+
+  /** Stores a description, and gives {@code admin.profile} its members unless that was edited. */
+  public void describe(EnsembleDescription ensemble) throws IOException {
+    boolean hasOtherServers = !description().servers().equals(ensemble.servers());
+    new DescriptionFile(register).write(ensemble);
+    // The folder of the Helm chart has no sites, and a profile for a forwarded port.
+    if (!ensemble.sites().isEmpty() && !writer.updateAdminProfile(ensemble) && hasOtherServers) {
+      output()
+          .warn(
+              "%s was edited, so it stays. The servers are %s."
+                  .formatted(profile(), ensemble.servers()));
+    }
+  }
+
+  public AuthorityChange authorityChange() {
+    return new AuthorityChange(writer);
   }
 
   public List<Issued> issued() throws IOException {
@@ -153,56 +179,102 @@ public final class OperatorFolder {
   }
 
   /**
-   * Creates the folder of a further member.
-   *
-   * @param present the lines of the present members, without {@code server.} in front
+   * Stores a description, and writes the folders of some of its sites. Known sites keep their keys.
    */
-  public void addMember(Site site, List<String> present, Duration lifetime)
+  public void writeMembers(EnsembleDescription ensemble, List<Site> sites, Duration lifetime)
       throws LaunchException, IOException {
-    site.ports().check();
-    requireNew(site.name());
-    List<String> lines = new ArrayList<>(present);
-    lines.add(site.line());
-    writeMember(site, lines, lifetime);
+    EnsembleDescription stored = description();
+    for (Site site : sites) {
+      site.ports().check();
+      Optional<Issued> known = register.find(site.name());
+      if (known.isPresent()
+          ? known.get().kind() != Kind.MEMBER
+          : stored.site(site.name()).isEmpty()) {
+        requireNew(site.name());
+      } else if (known.isPresent()) {
+        requireValid(known.get());
+      }
+      requireOwnId(site);
+    }
+    describe(ensemble);
+    for (Site site : sites) {
+      warnOfOtherDataDir(site.completedBy(ensemble.shared()), stored);
+      writer.writeMember(site, ensemble, lifetime);
+    }
   }
 
-  private void writeMember(Site site, List<String> lines, Duration lifetime) throws IOException {
-    Path folder = folderOf(site.name());
-    issue(unsigned(site.name(), Kind.MEMBER, site.id(), site.names()), lifetime);
-    PrivateFiles.create(folder.resolve("data/myid"), site.id() + "\n");
-    PrivateFiles.create(
-        folder.resolve("zoo.cfg"),
-        ConfigTexts.member(site, lines, register.settings().superDigest()));
+  private void requireOwnId(Site site) throws LaunchException, IOException {
+    Path file = folderOf(site.name()).resolve(FolderWriter.MY_ID);
+    if (Files.exists(file) && !OutputFiles.read(file).strip().equals(Long.toString(site.id()))) {
+      throw usage(
+          "%s doesn't have the id %d, and data is never overwritten. Move the folder away first."
+              .formatted(file, site.id()));
+    }
   }
 
-  /** Creates the folder with which a host may copy all data through the quorum ports. */
+  private void warnOfOtherDataDir(Site site, EnsembleDescription stored) {
+    stored
+        .site(site.name())
+        .filter(
+            old ->
+                !old.completedBy(stored.shared())
+                    .extras()
+                    .dataDir()
+                    .equals(site.extras().dataDir()))
+        .ifPresent(
+            old ->
+                output()
+                    .warn(
+                        "%s has another dataDir. If it has data, stop it and move that before it uses the new zoo.cfg."
+                            .formatted(site.name())));
+  }
+
+  /** Writes the folder with which a host may copy all data through the quorum ports. */
   public Issued addBackup(String host, String servers, Duration lifetime)
       throws LaunchException, IOException {
     String name = "backup-" + host;
-    requireNew(name);
-    Issued issued = issue(unsigned(name, Kind.BACKUP, 0, List.of(host)), lifetime);
-    PrivateFiles.create(folderOf(name).resolve("zoo.cfg"), ConfigTexts.backup());
-    PrivateFiles.create(folderOf(name).resolve("client.profile"), ConfigTexts.profile(servers, ""));
-    return issued;
+    Optional<Issued> known = register.find(name).filter(each -> each.kind() == Kind.BACKUP);
+    if (known.isEmpty()) {
+      requireNew(name);
+    }
+    return writeClient(
+        known.orElse(Issued.unsigned(name, Kind.BACKUP, List.of(host), false)), servers, lifetime);
   }
 
-  /** Creates an application's folder, unless the application has a certificate already. */
-  public Issued addClient(String name, String servers, Duration lifetime)
+  /** Creates a client's folder. A client that has a certificate already keeps it. */
+  public Issued addClient(String name, boolean isOnlyForMetrics, String servers, Duration lifetime)
       throws LaunchException, IOException {
     if (!name.matches("[a-z0-9][a-z0-9._-]{0,63}")) {
       throw usage(
           "A client's name has up to 64 lower-case letters, digits, dots, dashes and underscores.");
     }
     Optional<Issued> known = register.find(name);
-    if (known.isPresent() && known.get().kind() == Kind.CLIENT && !RESERVED.contains(name)) {
-      requireValid(known.get());
-      return known.get();
+    if (known.isEmpty() || known.get().kind() != Kind.CLIENT || RESERVED.contains(name)) {
+      requireNew(name);
+      return writeClient(
+          Issued.unsigned(name, Kind.CLIENT, List.of(), isOnlyForMetrics), servers, lifetime);
     }
-    requireNew(name);
-    Issued issued = issue(unsigned(name, Kind.CLIENT, 0, List.of()), lifetime);
-    Path folder = folderOf(name);
-    PrivateFiles.create(folder.resolve("client.profile"), ConfigTexts.profile(servers, ""));
-    PrivateFiles.create(folder.resolve("client.properties"), ConfigTexts.javaClient(folder));
+    Issued client = known.get();
+    requireValid(client);
+    if (client.isOnlyForMetrics() != isOnlyForMetrics) {
+      throw usage(
+          (isOnlyForMetrics
+                  ? "\"%s\" is an application. Use another name for --metrics."
+                  : "\"%s\" may only read metrics. Add --metrics, or use another name.")
+              .formatted(name));
+    }
+    if (Files.exists(keyFile(client))) {
+      writer.writeSettings(client, servers, description());
+    }
+    return client;
+  }
+
+  /** Writes the whole folder of a backup, an application or the administrator. */
+  public Issued writeClient(Issued client, String servers, Duration lifetime)
+      throws LaunchException, IOException {
+    requireValid(client);
+    Issued issued = writer.writeCertificates(client, lifetime);
+    writer.writeSettings(issued, servers, description());
     return issued;
   }
 
@@ -236,53 +308,17 @@ public final class OperatorFolder {
 
   /** Issues the successor of a lost key, also for a name that was withdrawn. */
   public Issued replace(Issued issued, int generation, Duration lifetime) throws IOException {
-    return issue(issued.ofGeneration(generation), lifetime);
+    return writer.issue(issued.ofGeneration(generation), lifetime);
   }
 
   /** Replaces a key and its certificate. The old ones stay valid until they expire. */
   public Issued renew(Issued issued, Duration lifetime) throws LaunchException, IOException {
     requireValid(issued);
-    return issue(issued, lifetime);
+    return writer.issue(issued, lifetime);
   }
 
-  private static Issued unsigned(String name, Kind kind, long serverId, List<String> hosts) {
-    return new Issued(name, kind, serverId, hosts, Instant.EPOCH, List.of(), List.of(), false, 0);
-  }
-
-  /** Writes the keys and the trusted certificates into a folder, which may have been moved away. */
-  private Issued issue(Issued wanted, Duration lifetime) throws IOException {
-    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    Path folder = folderOf(wanted.name());
-    Authority authority = register.authority(wanted.kind());
-    PrivateFiles.replace(
-        keyFile(wanted),
-        authority.issue(wanted.name(), wanted.generation(), wanted.hosts(), now, lifetime).both());
-    if (wanted.kind() == Kind.BACKUP) {
-      // A backup reads the list of members as a client. No application has a capital letter.
-      PrivateFiles.replace(
-          folder.resolve(CLIENT_KEY),
-          register
-              .authority(Kind.CLIENT)
-              .issue("Backup " + wanted.name(), wanted.generation(), List.of(), now, lifetime)
-              .both());
-    }
-    createIfAbsent(folder.resolve(MEMBERS_TRUST), register.authority(Kind.MEMBER).trusted());
-    if (wanted.kind() == Kind.MEMBER) {
-      createIfAbsent(folder.resolve(CLIENTS_TRUST), register.authority(Kind.CLIENT).trusted());
-    }
-    Issued issued =
-        wanted.expiringAt(Collections.min(List.of(now.plus(lifetime), expiryOf(wanted.kind()))));
-    register.save(issued);
-    return issued;
-  }
-
-  private static void createIfAbsent(Path file, String text) throws IOException {
-    if (!Files.exists(file)) {
-      PrivateFiles.create(file, text);
-    }
-  }
-
-  private static void requireValid(Issued issued) throws LaunchException {
+  /** Fails if the certificate was withdrawn. */
+  public static void requireValid(Issued issued) throws LaunchException {
     if (issued.isRevoked()) {
       throw usage(
           "The access of \"%s\" was withdrawn, and its old certificate would regain it. Use another name."
@@ -303,11 +339,11 @@ public final class OperatorFolder {
     }
   }
 
-  private static LaunchException usage(String message) {
+  static LaunchException usage(String message) {
     return new LaunchException(ExitCode.BAD_INVOCATION, message);
   }
 
-  private static String randomHex(int bytes) {
+  static String randomHex(int bytes) {
     byte[] random = new byte[bytes];
     new SecureRandom().nextBytes(random);
     return HexFormat.of().formatHex(random);

@@ -26,6 +26,9 @@ record Register(Path directory) {
   /** The name in the administrator's certificate. */
   static final String ADMINISTRATOR = "admin";
 
+  /** One kind of certificate for each of the two authorities. */
+  static final List<Issued.Kind> SIGNERS = List.of(Issued.Kind.MEMBER, Issued.Kind.CLIENT);
+
   private static final String SUFFIX = ".json";
 
   /** What a later member's configuration has in common with the first ones. */
@@ -54,10 +57,9 @@ record Register(Path directory) {
 
   /** Creates both authorities. Their names differ from those of every other ensemble. */
   void create(Settings settings, String label, Instant now) throws IOException {
-    PrivateFiles.create(
-        keyFile(Issued.Kind.MEMBER), Authority.create("Conclave members " + label, now).both());
-    PrivateFiles.create(
-        keyFile(Issued.Kind.CLIENT), Authority.create("Conclave clients " + label, now).both());
+    for (Issued.Kind kind : SIGNERS) {
+      PrivateFiles.create(keyFile(kind), Authority.create(kind, label, now).both());
+    }
     PrivateFiles.create(directory.resolve("lock"), "");
     Site.Ports ports = settings.ports();
     PrivateFiles.create(
@@ -73,32 +75,26 @@ record Register(Path directory) {
             + "\n");
   }
 
-  private Path keyFile(Issued.Kind kind) {
-    return directory.resolve(kind == Issued.Kind.CLIENT ? "clients.pem" : "members.pem");
+  Path keyFile(Issued.Kind kind) {
+    return directory.resolve(Authority.signsFor(kind) + ".pem");
   }
 
-  /** Returns the authority that signs this kind of certificate. */
+  /** Returns the authority in use for this kind of certificate. */
   Authority authority(Issued.Kind kind) throws IOException {
-    String text = Files.readString(keyFile(kind));
-    try {
-      return Authority.parse(text);
-    } catch (IOException e) {
-      throw new IOException(keyFile(kind) + " is damaged: " + e.getMessage(), e);
-    }
+    return Authority.read(keyFile(kind));
   }
 
   Settings settings() throws IOException {
-    return read(
-        settingsFile(),
-        json ->
-            new Settings(
-                new Site.Ports(
-                    number(json, "clientPort"),
-                    number(json, "quorumPort"),
-                    number(json, "electionPort"),
-                    number(json, "etcdPort"),
-                    number(json, "adminPort")),
-                text(json, "superDigest")));
+    return read(settingsFile(), json -> new Settings(ports(json), text(json, "superDigest")));
+  }
+
+  static Site.Ports ports(Map<?, ?> json) {
+    return new Site.Ports(
+        number(json, "clientPort"),
+        number(json, "quorumPort"),
+        number(json, "electionPort"),
+        number(json, "etcdPort"),
+        number(json, "adminPort"));
   }
 
   private Path file(String name) {
@@ -125,7 +121,9 @@ record Register(Path directory) {
                     "revoked",
                     issued.isRevoked(),
                     "generation",
-                    issued.generation()))
+                    issued.generation(),
+                    "metrics",
+                    issued.isOnlyForMetrics()))
             + "\n");
   }
 
@@ -156,10 +154,11 @@ record Register(Path directory) {
         texts(json, "paths"),
         texts(json, "prefixes"),
         !Boolean.FALSE.equals(json.get("revoked")),
-        json.containsKey("generation") ? number(json, "generation") : 0);
+        json.containsKey("generation") ? number(json, "generation") : 0,
+        Boolean.TRUE.equals(json.get("metrics")));
   }
 
-  private static <T> T read(Path file, Function<Map<?, ?>, T> reader) throws IOException {
+  static <T> T read(Path file, Function<Map<?, ?>, T> reader) throws IOException {
     try {
       return reader.apply(Json.parseObject(Files.readString(file)));
     } catch (IllegalArgumentException | DateTimeParseException e) {
@@ -167,7 +166,7 @@ record Register(Path directory) {
     }
   }
 
-  private static String text(Map<?, ?> json, String field) {
+  static String text(Map<?, ?> json, String field) {
     Object value = json.get(field);
     if (value == null) {
       throw new IllegalArgumentException(field + " is missing");
@@ -179,7 +178,7 @@ record Register(Path directory) {
     return Integer.parseInt(text(json, field));
   }
 
-  private static List<String> texts(Map<?, ?> json, String field) {
+  static List<String> texts(Map<?, ?> json, String field) {
     if (json.get(field) instanceof List<?> list) {
       return list.stream().map(String::valueOf).toList();
     }
