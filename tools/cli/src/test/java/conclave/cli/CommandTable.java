@@ -29,11 +29,12 @@ final class CommandTable {
     add("log dump, log verify, backup list, backup verify", REPORTS);
     add("snapshot dump, snapshot summary, snapshot compare, snapshot verify", REPORTS);
     add("purge, backup prune", REPORTS, DESTROYS);
-    add("reset-member, cert renew", DESTROYS);
+    add("reset-member", DESTROYS);
     add("init");
     add("cert list", REPORTS);
-    add("cert client, cert member", CONNECTS);
+    add("cert client, cert member, cert rewrite", CONNECTS);
     add("cert revoke", CONNECTS, DESTROYS);
+    add("cert renew, cert authority", CONNECTS, DESTROYS);
     add("console, member lead, failover, failover pause, failover resume", CONNECTS);
     add("lock, elect, barrier, nameservice, backup create, backup follow", CONNECTS);
     add("status, health, member list, failover status", CONNECTS, REPORTS);

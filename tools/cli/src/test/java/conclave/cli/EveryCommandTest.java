@@ -78,6 +78,9 @@ class EveryCommandTest {
           entry("cert client", this::grantAndRevoke),
           entry("cert revoke", this::grantAndRevoke),
           entry("cert member", () -> says(0, "member add", "--dir", operatorFolder(), "127.0.0.9")),
+          entry("cert renew", () -> asksForMembers("Renewed", "--all")),
+          entry("cert rewrite", () -> asksForMembers("Wrote", "--all")),
+          entry("cert authority", () -> asksForMembers("No change")),
           entry("copy", this::copy),
           entry("key get", () -> says(0, "value", key())),
           entry("key put", () -> says(0, "", "put", "value")),
@@ -250,6 +253,12 @@ class EveryCommandTest {
     assertThat(Main.execute("init", "--dir", dir.toString(), "--client-port", "1", "127.0.0.1"))
         .isZero();
     return dir;
+  }
+
+  private void asksForMembers(String expected, Object... arguments) {
+    Object[] all =
+        Stream.concat(Stream.of("--dir", operatorFolder()), Stream.of(arguments)).toArray();
+    assertThat(run(0, command, all)).contains(expected).doesNotContain("doesn't answer");
   }
 
   private void grantAndRevoke() {

@@ -78,6 +78,15 @@ class InitCommandTest {
           cert member a:2281                | without a port
           cert member 127.0.0.256           | is no host
           cert revoke admin                 | Only an application's
+          cert member 127.0.0.1 --id 2      | is server 1
+          cert member 127.0.0.2 --id 255    | from 1 to 254
+          cert member 127.0.0.2 127.0.0.3   | Give one host
+          cert member admin                 | is taken
+          cert member a --data-dir data     | an absolute path
+          cert rewrite --all --alt-name a/b | is no host
+          cert client a --metrics --path /a | excludes
+          cert authority members            | "trust" is due
+          cert authority other              | The steps are
           cert renew other                  | There is no certificate
           """)
   void aRefusalChangesNothing(String line, String message) throws Exception {

@@ -104,6 +104,16 @@ class KindsOfEnsemblesTest {
               "cert member",
               () -> expect(Need.FOLDER, 0, "member add", "--dir", ensemble.home, "127.0.0.9")),
           entry(
+              "cert renew",
+              () ->
+                  expect(
+                      Need.FOLDER, 0, "Would renew", "--dir", ensemble.home, "--all", "--dry-run")),
+          entry(
+              "cert rewrite",
+              () -> expect(Need.FOLDER, 0, "No file", "--dir", ensemble.home, "admin")),
+          entry(
+              "cert authority", () -> expect(Need.FOLDER, 0, "No change", "--dir", ensemble.home)),
+          entry(
               "copy",
               () -> expect(Need.ZNODES, 0, "", znode(), "/copied", "--to", ensemble.address(1))),
           entry("key get", () -> expect(Need.KEYS, 0, "value", key())),

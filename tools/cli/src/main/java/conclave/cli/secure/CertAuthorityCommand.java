@@ -6,8 +6,10 @@ import conclave.cli.common.TargetOptions;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.AuthorityChange;
 import conclave.launch.secure.AuthorityChange.Step;
+import conclave.launch.secure.ClientCheck;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.Site;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,10 +63,10 @@ final class CertAuthorityCommand extends FolderCommand {
     List<Issued> holders = members.inUse(folder.issued(), directoryOption());
     Optional<Step> latest = change.step();
     if (wanted == null) {
-      return report(folder, members, holders) ? ExitCode.DONE : ExitCode.REFUSED;
+      return report(folder, members) ? ExitCode.DONE : ExitCode.REFUSED;
     }
     if (wanted != Step.TRUST && latest.orElseThrow() != wanted) {
-      List<String> obstacles = obstacles(latest.orElseThrow(), folder, members, holders);
+      List<String> obstacles = obstacles(latest.orElseThrow(), folder, members);
       if (!obstacles.isEmpty()) {
         warn("Not ready for the step \"%s\":".formatted(wanted.word()));
         obstacles.forEach(each -> warn("  " + each));
@@ -83,7 +85,7 @@ final class CertAuthorityCommand extends FolderCommand {
     change.take(wanted, holders, lifetime.get());
     printWritten(folder);
     print(instruction(wanted));
-    report(folder, members, folder.issued().stream().filter(members::isInUse).toList());
+    report(folder, members);
     return ExitCode.DONE;
   }
 
@@ -110,8 +112,8 @@ final class CertAuthorityCommand extends FolderCommand {
   }
 
   /** Prints what is missing for the next step, and returns whether nothing is. */
-  private boolean report(OperatorFolder folder, CurrentMembers members, List<Issued> holders)
-      throws IOException {
+  private boolean report(OperatorFolder folder, CurrentMembers members)
+      throws CommandFailure, IOException {
     AuthorityChange change = folder.authorityChange();
     String command = "conclave cert authority " + change.due().word() + directoryOption();
     Step latest = change.step().orElse(null);
@@ -123,7 +125,7 @@ final class CertAuthorityCommand extends FolderCommand {
       print("The latest step was interrupted. Repeat it: " + command);
       return false;
     }
-    List<String> obstacles = obstacles(latest, folder, members, holders);
+    List<String> obstacles = obstacles(latest, folder, members);
     boolean isLast = latest == Step.FINISH;
     if (obstacles.isEmpty()) {
       print(
@@ -141,20 +143,36 @@ final class CertAuthorityCommand extends FolderCommand {
     return obstacles.isEmpty();
   }
 
-  private List<String> obstacles(
-      Step latest, OperatorFolder folder, CurrentMembers members, List<Issued> holders)
-      throws IOException {
-    List<String> withdrawn =
-        folder.issued().stream().filter(Issued::isRevoked).map(Issued::name).toList();
-    List<String> obstacles =
-        new ArrayList<>(
-            folder
-                .authorityChange()
-                .membersBehind(
-                    latest,
-                    members.ensemble().present().stream()
-                        .filter(site -> !withdrawn.contains(site.name()))
-                        .toList()));
+  /** Returns the hosts and clients that lack the latest step's files. Prints what is unknown. */
+  private List<String> obstacles(Step latest, OperatorFolder folder, CurrentMembers members)
+      throws CommandFailure, IOException {
+    List<Issued> all = folder.issued();
+    List<String> withdrawn = all.stream().filter(Issued::isRevoked).map(Issued::name).toList();
+    List<Site> sites =
+        members.ensemble().present().stream()
+            .filter(site -> !withdrawn.contains(site.name()))
+            .toList();
+    List<String> obstacles = new ArrayList<>(folder.authorityChange().membersBehind(latest, sites));
+    if (latest == Step.FINISH) {
+      print("Members can't see whether a client or a backup still trusts the old authority.");
+    } else if (latest != Step.TRUST) {
+      ClientCheck clients =
+          ClientCheck.ask(
+              connection.targetWithProfile(folder.profile()),
+              sites,
+              all.stream().filter(members::isInUse).toList());
+      obstacles.addAll(clients.obstacles());
+      printUnlessEmpty("These members don't list their clients' certificates: ", clients.silent());
+      printUnlessEmpty(
+          "No member has seen these within an hour, so check their files yourself: ",
+          clients.unseen());
+    }
     return obstacles;
+  }
+
+  private static void printUnlessEmpty(String text, List<String> names) {
+    if (!names.isEmpty()) {
+      print(text + String.join(", ", names) + ".");
+    }
   }
 }

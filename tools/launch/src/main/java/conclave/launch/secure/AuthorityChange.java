@@ -6,6 +6,7 @@ import conclave.launch.LaunchException;
 import conclave.launch.secure.Authorities.Progress;
 import conclave.launch.secure.Issued.Kind;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -87,11 +88,18 @@ public final class AuthorityChange {
     if (step == Step.TRUST && !step().equals(Optional.of(step))) {
       authorities.createNew(OperatorFolder.randomHex(4), Instant.now());
     }
-    authorities.save(new Progress(step, false));
+    // A folder that was moved away after the step has its files already.
+    boolean isRepeated = step != due();
+    if (!isRepeated) {
+      authorities.save(new Progress(step, false));
+    }
     if (step == Step.CLIENTS || step == Step.MEMBERS) {
       authorities.useNew(step == Step.CLIENTS ? Kind.CLIENT : Kind.MEMBER);
     }
     for (Issued holder : holders) {
+      if (isRepeated && !Files.exists(writer.keyFile(holder))) {
+        continue;
+      }
       boolean isMember = holder.kind() == Kind.MEMBER;
       if (step == (isMember ? Step.MEMBERS : Step.CLIENTS)) {
         writer.writeCertificates(holder, lifetime);

@@ -43,12 +43,12 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
   Issued issue(Issued wanted, Duration lifetime) throws IOException {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     if (wanted.kind() == Kind.BACKUP) {
-      // A backup reads the list of members as a client. No application has a capital letter.
+      // A backup reads the list of members as a client.
       files.replace(
           file(wanted, CLIENT_KEY),
           authorities()
               .signing(Kind.CLIENT)
-              .issue("Backup " + wanted.name(), wanted, List.of(), now, lifetime)
+              .issue(wanted.clientName(), wanted, List.of(), now, lifetime)
               .both());
     }
     Authority authority = authorities().signing(wanted.kind());

@@ -38,6 +38,11 @@ public record Issued(
         name, kind, 0, hosts, Instant.EPOCH, List.of(), List.of(), false, 0, isOnlyForMetrics);
   }
 
+  /** Returns its name at the ports for clients. No application has a capital letter. */
+  String clientName() {
+    return kind == Kind.BACKUP ? "Backup " + name : name;
+  }
+
   Issued at(Site site) {
     return new Issued(
         name,
