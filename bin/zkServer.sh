@@ -230,6 +230,10 @@ status() {
     # CLIENT_JVMFLAGS contains the client's key and trust stores.
     mode=$(JVMFLAGS="${CLIENT_JVMFLAGS:-} -Dzookeeper.client.secure=true ${JVMFLAGS:-}" \
       "$bin/conclave" status --json "$address:$port" 2>/dev/null | sed -n 's/.*"role":"\([a-z-]*\)".*/\1/p')
+    if [ -z "$mode" ]; then
+      # Without them, the server's own files do. The log shares the output, so only a single word counts.
+      mode=$("$bin/conclave" script-role "$config" 2>/dev/null </dev/null | sed -n '/^[a-z][a-z-]*$/p')
+    fi
   elif { exec 3<>"/dev/tcp/$address/$port"; } 2>/dev/null; then
     printf srvr >&3
     while IFS= read -r -t 10 line <&3; do

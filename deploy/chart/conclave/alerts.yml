@@ -121,6 +121,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+      - alert: ClientCertificateExpiring
+        expr: client_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of a client of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
       - alert: FileDescriptorsNearLimit
         expr: open_file_descriptor_count > 0.8 * max_file_descriptor_count
         for: 5m

@@ -8,6 +8,7 @@ import conclave.replica.admission.Budget;
 import conclave.replica.role.Replica;
 import conclave.server.admin.Advice;
 import conclave.server.admin.AuditLog;
+import conclave.server.admin.ClientCertificate;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.HungDisk;
@@ -47,6 +48,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -109,7 +111,7 @@ public final class ConclaveServer implements AutoCloseable {
       ServerConfig config, FatalErrorHandler fatalErrors, Disk disk, Supervisor supervisor)
       throws IOException {
     // First everything that can fail without changing the disk.
-    ClientTls tls = usesTls(config) ? new ClientTls(config.clientTls()) : null;
+    ClientTls tls = usesTls(config) ? ClientTls.forClients(config) : null;
     SaslLogin sasl = SaslLogin.open(config.security());
     Storage storage =
         Storage.openForStart(
@@ -177,7 +179,10 @@ public final class ConclaveServer implements AutoCloseable {
     Admission admission = factory.admission(tree, loops);
     this.status =
         new ServerStatus(config, changing, parts, replica, peers, loops, admission, supervisor);
-    status.certificates(this::certificateExpiry);
+    status.certificates(this::certificateExpiry, this::clientCertificates);
+    if (tls != null) {
+      tls.followMembers(status::config);
+    }
     FourLetterWords words = new FourLetterWords(config.enabledWords());
     this.identities = new Identities(config.security(), parts.metrics());
     FourLetterWordHandler answers = (letters, rest) -> words.answer(letters, rest, status);
@@ -223,6 +228,15 @@ public final class ConclaveServer implements AutoCloseable {
             http.certificateExpiry())
         .filter(Objects::nonNull)
         .min(Comparator.naturalOrder());
+  }
+
+  private List<ClientCertificate> clientCertificates() {
+    return Stream.of(tls, http.adminTls())
+        .filter(Objects::nonNull)
+        .flatMap(port -> port.clientCertificates().stream())
+        .distinct()
+        .sorted(Comparator.comparing(ClientCertificate::expiry))
+        .toList();
   }
 
   private void schedulePeriodicTasks(ServerConfig.Purge purge, SnapshotKeeper snapshots) {

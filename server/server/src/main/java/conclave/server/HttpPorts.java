@@ -15,7 +15,6 @@ import conclave.server.http.AdminProbes;
 import conclave.server.http.AdminRestore;
 import conclave.server.http.AdminSite;
 import conclave.server.http.AdminSnapshot;
-import conclave.server.http.PoolAllocations;
 import conclave.server.http.PrometheusSite;
 import conclave.server.transport.DescriptorBudget;
 import conclave.server.transport.IoLoops;
@@ -43,6 +42,7 @@ final class HttpPorts implements AutoCloseable {
   private final DescriptorBudget descriptors;
   private final HttpLimits limits;
   private volatile @Nullable ClientTls adminTls;
+  private @Nullable PrometheusSite prometheus;
   private int adminPort = -1;
   private int metricsPort = -1;
   private int etcdMetricsPort = -1;
@@ -64,12 +64,8 @@ final class HttpPorts implements AutoCloseable {
     if (settings.provider() != ServerConfig.MetricsProvider.PROMETHEUS) {
       return;
     }
-    PoolAllocations allocations = settings.exportJvmInfo() ? new PoolAllocations() : null;
-    if (allocations != null) {
-      closers.push(allocations::close);
-    }
-    PrometheusSite site = new PrometheusSite(view, allocations);
-    closers.push(site::close);
+    PrometheusSite site = prometheus(config, view);
+    site.countAllocations();
     metricsPort =
         open(
             loops,
@@ -77,6 +73,14 @@ final class HttpPorts implements AutoCloseable {
             site.routes(),
             new HttpPort.Options(limits, null));
     LOG.info("Metrics for Prometheus: port {}, /metrics", metricsPort);
+  }
+
+  private PrometheusSite prometheus(ServerConfig config, ServerView view) {
+    if (prometheus == null) {
+      prometheus = new PrometheusSite(view, config.metrics().exportJvmInfo());
+      closers.push(prometheus::close);
+    }
+    return prometheus;
   }
 
   /** Opens the port for etcd's probes and metrics. */
@@ -115,9 +119,17 @@ final class HttpPorts implements AutoCloseable {
     AdminCommands commands = new AdminCommands(view, words, access, textOf(config.file()));
     HttpPort.Options options =
         new HttpPort.Options(
-            limits.withIdleTimeoutMs(settings.idleTimeoutMs()), encryption(config));
+            limits.withIdleTimeoutMs(settings.idleTimeoutMs()), encryption(config, view));
     AdminSite site =
-        new AdminSite(settings.commandUrl(), access, commands, probes, snapshot, restore, activity);
+        new AdminSite(
+            settings.commandUrl(),
+            access,
+            commands,
+            probes,
+            snapshot,
+            restore,
+            activity,
+            prometheus(config, view));
     closers.push(site::close);
     try {
       adminPort =
@@ -165,7 +177,8 @@ final class HttpPorts implements AutoCloseable {
    * protect.commands} it uses those for clients, whose authority signs an administrator's
    * certificate.
    */
-  private HttpPort.@Nullable Tls encryption(ServerConfig config) throws IOException {
+  private HttpPort.@Nullable Tls encryption(ServerConfig config, ServerView view)
+      throws IOException {
     ServerConfig.AdminServer settings = config.adminServer();
     boolean isForClients = config.security().protection().sharesWithAdminServer(config.clientTls());
     if (!isForClients && !settings.portUnification() && !settings.forceHttps()) {
@@ -177,7 +190,7 @@ final class HttpPorts implements AutoCloseable {
             : isForClients ? ServerConfig.ClientAuth.WANT : ServerConfig.ClientAuth.NONE;
     ServerConfig.Tls stores =
         isForClients ? config.clientTls() : config.ensemble().security().tls();
-    ClientTls tls = new ClientTls(stores.forPeople(clientAuth));
+    ClientTls tls = ClientTls.forOperators(stores.forPeople(clientAuth), view::config);
     closers.push(tls::close);
     adminTls = tls;
     return settings.forceHttps()
@@ -193,6 +206,11 @@ final class HttpPorts implements AutoCloseable {
   @Nullable Instant certificateExpiry() {
     ClientTls tls = adminTls;
     return tls == null ? null : tls.certificateExpiry();
+  }
+
+  /** Null without TLS. For any thread. */
+  @Nullable ClientTls adminTls() {
+    return adminTls;
   }
 
   /** The AdminServer's port; -1 if there is none. */

@@ -17,6 +17,7 @@ import conclave.replica.members.Wait;
 import conclave.replica.role.HostedObservers;
 import conclave.replica.role.LeaderFigures;
 import conclave.server.admin.Assessment;
+import conclave.server.admin.ClientCertificate;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.JvmEnvironment;
@@ -83,6 +84,7 @@ final class ServerStatus implements ServerView {
   private final long startedNanos;
   private volatile @Nullable EtcdPort etcd;
   private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
+  private volatile Supplier<List<ClientCertificate>> clientCertificates = List::of;
   private volatile @Nullable String adminUrl;
   private volatile @Nullable ServerExposure exposure;
   private volatile int clientPort = -1;
@@ -123,8 +125,15 @@ final class ServerStatus implements ServerView {
     return new ServerHealth(replica, tree, this);
   }
 
-  void certificates(Supplier<Optional<Instant>> expiry) {
+  void certificates(
+      Supplier<Optional<Instant>> expiry, Supplier<List<ClientCertificate>> ofClients) {
     certificateExpiry = expiry;
+    clientCertificates = ofClients;
+  }
+
+  @Override
+  public List<ClientCertificate> clientCertificates() {
+    return clientCertificates.get();
   }
 
   @Override

@@ -100,7 +100,7 @@ final class AdminFields {
             + "|unsynced_write_age_ms|dropped_log_lines|audit_queue_full|cut_off|leader_timeout_ms"
             + "|silent_voters|attached_backups|slow_requests|recent_p99_.*|.*_etcd_latency"
             + "|purge_interval_hours|disk_full_in_seconds"
-            + "|(data|log)_dir_(free|total)_bytes|applied_(epoch|counter)|certificate_expiry_.*");
+            + "|(data|log)_dir_(free|total)_bytes|applied_(epoch|counter)|.*certificate_expiry_.*");
   }
 
   /** Without items, their fields aren't visible. */

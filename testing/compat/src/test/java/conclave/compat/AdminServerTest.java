@@ -71,7 +71,8 @@ final class AdminServerTest extends OneServer {
     assertThat(listing.statusCode()).isEqualTo(200);
     String shared = listing.body();
     for (String onlyConclaves :
-        List.of("activity", "authors", "diagnostics", "events", "sizes", "tenants")) {
+        List.of(
+            "activity", "authors", "certificates", "diagnostics", "events", "sizes", "tenants")) {
       shared = shared.replace(link(onlyConclaves), "");
     }
     assertThat(shared).isEqualTo(expected.toString());

@@ -11,6 +11,7 @@ import conclave.protocol.status.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -68,6 +69,7 @@ final class Diagnosis {
     checkIds();
     checkOutsiders();
     checkAlarm();
+    checkClientCertificates();
     for (MemberStatus server : report.servers()) {
       checkService(server);
       checkStalls(server);
@@ -163,7 +165,9 @@ final class Diagnosis {
   private void checkService(MemberStatus server) {
     Failure failure = server.failure();
     Long lag = report.lag(server);
-    if (failure != null) {
+    if (failure != null && failure.code() == Failure.Code.EXPIRED_SERVER_CERTIFICATE) {
+      add(Level.CRITICAL, Kind.CERTIFICATE, server, failure.text());
+    } else if (failure != null) {
       add(Level.WARNING, Kind.MEMBER, server, failure.text());
     } else if (server.refusesWrites()) {
       add(Level.WARNING, Kind.MEMBER, server, "has no leader, and serves only reads");
@@ -278,6 +282,23 @@ final class Diagnosis {
           server,
           "a certificate " + (isValid ? "expires" : "expired") + " at " + expiry);
     }
+  }
+
+  /** A client may use several members, so there is one finding for all. */
+  private void checkClientCertificates() {
+    report.servers().stream()
+        .map(each -> each.figure(Figure.CLIENT_CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS))
+        .filter(seconds -> seconds > 0 && seconds < now.plus(MIN_CERTIFICATE_LIFE).getEpochSecond())
+        .min(Comparator.naturalOrder())
+        .map(Instant::ofEpochSecond)
+        .ifPresent(
+            expiry ->
+                add(
+                    Level.WARNING,
+                    Kind.CERTIFICATE,
+                    null,
+                    "a client's certificate %s at %s; `conclave status --security` names it"
+                        .formatted(expiry.isAfter(now) ? "expires" : "expired", expiry)));
   }
 
   private void noteUnchecked(String what, Predicate<MemberStatus> applies) {

@@ -35,10 +35,11 @@ final class Consoles {
     ConsoleSettings settings = config.ports().console();
     HttpPort.Tls tls =
         settings.tls()
-            ? new ClientTls(
+            ? ClientTls.forOperators(
                     config
                         .clientTls()
-                        .forPeople(settings.needClientAuth() ? ClientAuth.NEED : ClientAuth.NONE))
+                        .forPeople(settings.needClientAuth() ? ClientAuth.NEED : ClientAuth.NONE),
+                    () -> config)
                 ::newHandler
             : null;
     Function<Listener, ConsoleOptions> at =

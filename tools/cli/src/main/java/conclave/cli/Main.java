@@ -90,6 +90,9 @@ public final class Main {
     if (first.equals(ScriptSettingsCommand.NAME) && rest.length == 1) {
       return withoutParser(new ScriptSettingsCommand(Path.of(rest[0])));
     }
+    if (first.equals(ScriptRoleCommand.NAME) && rest.length == 1) {
+      return withoutParser(new ScriptRoleCommand(Path.of(rest[0])));
+    }
     HealthCommand probe = first.equals("health") ? HealthCommand.withoutParser(rest) : null;
     if (probe != null) {
       return withoutParser(probe);

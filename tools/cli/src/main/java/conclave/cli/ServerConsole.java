@@ -14,8 +14,8 @@ import conclave.http.HttpLimits;
 import conclave.protocol.HostPort;
 import conclave.replica.admission.Budget;
 import conclave.server.ConclaveServer;
-import conclave.server.auth.Authorities;
 import conclave.server.auth.ClientTls;
+import conclave.server.auth.CommandTls;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.Listener;
@@ -44,11 +44,11 @@ final class ServerConsole {
   private ServerConsole(ConclaveServer server) throws IOException {
     this.server = server;
     config = server.config();
-    clientTls = tls(server.clientPort() < 0, config.clientTls());
+    clientTls = clientTls(server.clientPort() < 0);
     adminTls =
-        tls(
-            server.adminPort() >= 0 && config.adminServer().forceHttps(),
-            config.ensemble().security().tls());
+        server.adminPort() >= 0 && config.adminServer().forceHttps()
+            ? new TlsOptions(ClientTls.outgoingContext(config.ensemble().security().tls()), false)
+            : null;
   }
 
   /** Starts the console and prints its URL. If it can't start, the server continues without it. */
@@ -68,9 +68,7 @@ final class ServerConsole {
   }
 
   private Console open() throws IOException {
-    ServerConfig.Tls stores = config.clientTls();
-    if (clientTls != null
-        && Authorities.refuses(stores.connectingTrustStore(), stores.keyStore())) {
+    if (clientTls != null && CommandTls.isRefusedByOwnPorts(config)) {
       throw new IOException(
           "it connects as a client, and ssl.trustStore doesn't trust this server's certificate; run \"conclave console --profile admin.profile\" instead");
     }
@@ -108,17 +106,15 @@ final class ServerConsole {
   }
 
   /** A certificate rarely names the loopback address, so only its issuer is verified. */
-  private static @Nullable TlsOptions tls(boolean isNeeded, ServerConfig.Tls stores)
-      throws IOException {
-    return isNeeded ? new TlsOptions(ClientTls.outgoingContext(stores), false) : null;
+  private @Nullable TlsOptions clientTls(boolean isNeeded) throws IOException {
+    return isNeeded ? new TlsOptions(CommandTls.ofMember(config), false) : null;
   }
 
   private @Nullable Target etcd() throws IOException {
     ServerConfig.Etcd etcd = config.ports().etcd();
     return server.etcdClientPort() < 0
         ? null
-        : Consoles.etcd(
-            localHost(etcd.port()), server.etcdClientPort(), tls(etcd.tls(), config.clientTls()));
+        : Consoles.etcd(localHost(etcd.port()), server.etcdClientPort(), clientTls(etcd.tls()));
   }
 
   private static String localHost(@Nullable Listener port) {

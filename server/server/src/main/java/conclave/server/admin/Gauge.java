@@ -210,6 +210,15 @@ public enum Gauge implements ServerMetric {
       Topic.SERVER,
       "with TLS: Unix time at which the first of this server's certificates expires",
       server(view -> view.certificateExpiry().map(Instant::getEpochSecond).orElse(null))),
+  CLIENT_CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
+      Topic.SERVER,
+      "Unix time at which the first certificate expires that a client has used here within an hour",
+      server(
+          view ->
+              view.clientCertificates().stream()
+                  .findFirst()
+                  .map(first -> first.expiry().getEpochSecond())
+                  .orElse(null))),
   ETCD_KEYS(Topic.KEYS, "keys", keys(KeyView::keys)),
   ETCD_LEASES(Topic.KEYS, "leases", keys(KeyView::leases)),
   ETCD_WATCHERS(Topic.KEYS, "watchers on this server", keys(KeyView::watchers)),

@@ -313,6 +313,11 @@ public interface ServerView {
   /** The number of connections with data watches, of their paths, and of the watches. */
   record WatchSummary(int connections, int paths, long watches) {}
 
+  /** The certificates that clients use, in the order of their expiry. */
+  default List<ClientCertificate> clientCertificates() {
+    return List.of();
+  }
+
   /** When the first of the certificates in use expires; empty without TLS. */
   default Optional<Instant> certificateExpiry() {
     return Optional.empty();

@@ -4,11 +4,8 @@ import conclave.server.config.ServerConfig.Store;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Compares trust stores and key stores. */
 public final class Authorities {
@@ -24,55 +21,50 @@ public final class Authorities {
 
   /** Whether a trust store that can be read trusts no certificate of a key store. Reads files. */
   public static boolean refuses(Store trustStore, Store keyStore) {
-    List<Certificate> issuers = certificates(trustStore);
-    Path location = keyStore.location();
-    if (location == null || issuers.isEmpty()) {
-      return false;
-    }
+    List<X509Certificate> issuers = certificates(trustStore);
     try {
-      KeyStore keys = Stores.loadKeys(keyStore, location);
-      List<Certificate> chains = new ArrayList<>();
-      for (String alias : Collections.list(keys.aliases())) {
-        Stream.ofNullable(keys.getCertificateChain(alias)).flatMap(Stream::of).forEach(chains::add);
-      }
-      return !anyAccepts(issuers, chains);
-    } catch (TlsException | GeneralSecurityException unreadable) {
+      return !issuers.isEmpty()
+          && OwnKeys.load(keyStore, warning -> {}).chains().stream()
+              .noneMatch(chain -> anyAccepts(issuers, chain));
+    } catch (TlsException unreadable) {
       return false;
     }
   }
 
-  private static boolean anyAccepts(List<Certificate> issuers, List<Certificate> certificates) {
+  /** Whether a trust store has a certificate of the chain, or the issuer of one. */
+  static boolean accepts(KeyStore trusted, List<X509Certificate> chain) {
+    return anyAccepts(Stores.certificates(trusted), chain);
+  }
+
+  private static boolean anyAccepts(
+      List<X509Certificate> issuers, List<X509Certificate> certificates) {
     return certificates.stream()
         .anyMatch(each -> issuers.stream().anyMatch(issuer -> accepts(issuer, each)));
   }
 
-  private static boolean accepts(Certificate issuer, Certificate certificate) {
+  private static boolean accepts(X509Certificate issuer, X509Certificate certificate) {
+    if (issuer.getPublicKey().equals(certificate.getPublicKey())) {
+      return true;
+    }
+    if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
     try {
-      if (!issuer.getPublicKey().equals(certificate.getPublicKey())) {
-        certificate.verify(issuer.getPublicKey());
-      }
+      certificate.verify(issuer.getPublicKey());
       return true;
     } catch (GeneralSecurityException otherIssuer) {
       return false;
     }
   }
 
-  private static List<Certificate> certificates(Store store) {
+  private static List<X509Certificate> certificates(Store store) {
     Path location = store.location();
     if (location == null) {
       return List.of();
     }
     try {
-      KeyStore trusted = Stores.loadTrusted(store, location);
-      List<Certificate> all = new ArrayList<>();
-      for (String alias : Collections.list(trusted.aliases())) {
-        Certificate certificate = trusted.getCertificate(alias);
-        if (certificate != null) {
-          all.add(certificate);
-        }
-      }
-      return all;
-    } catch (TlsException | GeneralSecurityException unreadable) {
+      return Stores.certificates(Stores.loadTrusted(store, location));
+    } catch (TlsException unreadable) {
       return List.of();
     }
   }

@@ -1,19 +1,22 @@
 package conclave.server.auth;
 
+import conclave.server.admin.ClientCertificate;
+import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.names.HostResolver;
 import conclave.server.names.NameService;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientTls implements AutoCloseable {
 
-  private final ReloadedContext context;
+  private final ReloadedContext<AcceptedClients> context;
+  private final PresentedCertificates presented = new PresentedCertificates(InstantSource.system());
   private final HandshakeThreads threads = new HandshakeThreads();
 
   private final HostResolver resolver;
+  private final @Nullable MemberCertificates admitted;
 
   /**
    * Loads the stores.
@@ -39,14 +44,44 @@ public final class ClientTls implements AutoCloseable {
   }
 
   ClientTls(Tls tls, NameService names) throws TlsException {
+    this(tls, names, new RenewalChecks(List.of(RenewalChecks.Purpose.SERVER), Set::of, null), null);
+  }
+
+  /** Loads the stores of a member's ports for clients, which also admit the members. */
+  public static ClientTls forClients(ServerConfig config) throws TlsException {
+    Tls tls = config.clientTls();
+    MemberCertificates members = new MemberCertificates(config);
+    return new ClientTls(tls, NameService.SYSTEM, members.renewalChecks(tls.keyStore()), members);
+  }
+
+  /** Loads the stores of a member's AdminServer or console. */
+  public static ClientTls forOperators(Tls tls, Supplier<ServerConfig> config) throws TlsException {
+    MemberCertificates members = new MemberCertificates(config.get());
+    members.follow(config);
+    return new ClientTls(tls, NameService.SYSTEM, members.renewalChecks(tls.keyStore()), null);
+  }
+
+  private ClientTls(
+      Tls tls, NameService names, RenewalChecks checks, @Nullable MemberCertificates admitted)
+      throws TlsException {
+    this.admitted = admitted;
     this.resolver = new HostResolver(names);
     HostCheck hosts =
         tls.clientHostnameVerification()
             ? new HostCheck(tls.allowReverseDnsLookup(), Set::of, resolver)
             : null;
-    this.context = new ReloadedContext(tls, () -> TlsContext.accepting(tls, hosts));
+    this.context =
+        new ReloadedContext<>(
+            checks, material -> AcceptedClients.create(tls, material, hosts, admitted));
     if (tls.certReload()) {
       threads.watch(context::reloadIfChanged);
+    }
+  }
+
+  /** From now on, takes the ensemble's members from this source. */
+  public void followMembers(Supplier<ServerConfig> config) {
+    if (admitted != null) {
+      admitted.follow(config);
     }
   }
 
@@ -61,8 +96,7 @@ public final class ClientTls implements AutoCloseable {
         remote.getAddress() == null ? remote.getHostString() : remote.getAddress().getHostAddress();
     return context
         .get()
-        .newHandler(
-            allocator, host, remote.getPort(), ImmediateExecutor.INSTANCE, threads.waiting());
+        .newHandler(allocator, host, remote.getPort(), threads.waiting(), presented);
   }
 
   /**
@@ -82,7 +116,7 @@ public final class ClientTls implements AutoCloseable {
 
   /** Returns a context that connects with a server's own stores. It verifies no host names. */
   public static SSLContext outgoingContext(Tls tls) throws TlsException {
-    return ((JdkSslContext) TlsContext.buildClient(tls)).context();
+    return CommandTls.ofServer(tls);
   }
 
   /** The client's certificate after a successful handshake; null if it sent none. */
@@ -95,6 +129,19 @@ public final class ClientTls implements AutoCloseable {
     } catch (SSLPeerUnverifiedException e) {
       return null;
     }
+  }
+
+  /**
+   * Whether a certificate that has passed the handshake is a member's, and not a client's. Its name
+   * then belongs to the members' authority.
+   */
+  public boolean isOfMember(X509Certificate certificate) {
+    return context.get().isOfMember(List.of(certificate));
+  }
+
+  /** Returns the certificates that clients have presented, in the order of their expiry. */
+  public List<ClientCertificate> clientCertificates() {
+    return presented.all();
   }
 
   /** When the certificate in use, or one of its chain, expires. */

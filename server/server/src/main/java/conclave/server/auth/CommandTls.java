@@ -1,12 +1,18 @@
 package conclave.server.auth;
 
+import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.Store;
-import java.nio.file.Path;
+import conclave.server.config.ServerConfig.Tls;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
-/** Lets commands connect with the kinds of stores that a server reads, including PEM files. */
+/**
+ * Lets commands connect with the kinds of stores that a server reads, including PEM files. Each new
+ * connection uses renewed files.
+ */
 public final class CommandTls {
   private CommandTls() {}
 
@@ -17,18 +23,77 @@ public final class CommandTls {
    * @param keyStore without a location if the client has no certificate
    */
   public static SSLContext context(Store trustStore, Store keyStore) throws TlsException {
+    return new RenewingContext(
+        new ReloadedContext<>(
+            RenewalChecks.OF_CLIENT,
+            material ->
+                create(
+                    material.trusted(trustStore),
+                    keyStore.location() == null ? null : material.keys(keyStore))));
+  }
+
+  private static SSLContext create(@Nullable KeyStore trusted, @Nullable OwnKeys keys)
+      throws TlsException {
     try {
-      Path trusted = trustStore.location();
       TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-      trust.init(trusted == null ? null : Stores.loadTrusted(trustStore, trusted));
+      trust.init(trusted);
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          keyStore.location() == null ? null : TlsContext.keys(keyStore).getKeyManagers(),
-          trust.getTrustManagers(),
-          null);
+          keys == null ? null : keys.managers().getKeyManagers(), trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new TlsException("TLS can't be set up", e);
     }
+  }
+
+  /**
+   * Returns the context with which a member connects to its own ports for clients, and to those of
+   * its peers. It verifies no host names.
+   */
+  public static SSLContext ofMember(ServerConfig config) throws TlsException {
+    Tls clients = config.clientTls();
+    Tls members = MemberCertificates.storesOf(config);
+    if (members == null) {
+      return ofServer(clients);
+    }
+    Store keys =
+        Authorities.refuses(clients.trustStore(), clients.connectingKeyStore())
+            ? members.connectingKeyStore()
+            : clients.connectingKeyStore();
+    return following(
+        clients,
+        material ->
+            TlsContext.buildClient(
+                clients,
+                material.keys(keys),
+                Stores.union(
+                    material.trusted(clients.connectingTrustStore()),
+                    material.trusted(members.connectingTrustStore()))));
+  }
+
+  static SSLContext ofServer(Tls tls) throws TlsException {
+    return following(
+        tls,
+        material ->
+            TlsContext.buildClient(
+                tls,
+                material.keys(tls.connectingKeyStore()),
+                material.trusted(tls.connectingTrustStore())));
+  }
+
+  /** Keeps to the files that the server itself uses, which reloads them only on request. */
+  private static SSLContext following(Tls tls, ReloadedContext.Factory<SSLContext> factory)
+      throws TlsException {
+    ReloadedContext<SSLContext> context = new ReloadedContext<>(RenewalChecks.OF_CLIENT, factory);
+    return tls.certReload() ? new RenewingContext(context) : context.get();
+  }
+
+  /** Whether the stores show that {@link #ofMember} can't connect to the member. Reads files. */
+  public static boolean isRefusedByOwnPorts(ServerConfig config) {
+    Tls clients = config.clientTls();
+    Tls members = MemberCertificates.storesOf(config);
+    return Authorities.refuses(clients.connectingTrustStore(), clients.keyStore())
+        && (members == null
+            || Authorities.refuses(members.connectingTrustStore(), clients.keyStore()));
   }
 }

@@ -72,7 +72,7 @@ final class HostCheck {
             .noneMatch(known -> Arrays.equals(known, address));
   }
 
-  private static boolean has(X509Certificate certificate, String host) {
+  static boolean has(X509Certificate certificate, String host) {
     byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
     try {
       return address == null

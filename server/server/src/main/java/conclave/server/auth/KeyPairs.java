@@ -13,36 +13,34 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks private keys and their certificates at startup. The JVM's TLS silently ignores an unusable
  * pair, and then every handshake fails with a misleading error.
  */
 final class KeyPairs {
-  private static final Logger LOG = LoggerFactory.getLogger(KeyPairs.class);
 
   private KeyPairs() {}
 
   /**
    * Checks all keys of a store. An unusable one beside usable ones causes only a warning.
    *
-   * @param place of the store in the configuration, for warnings
    * @throws GeneralSecurityException if no key is usable; the message says why
    */
-  static void check(KeyStore store, char[] password, String place) throws GeneralSecurityException {
+  static void check(KeyStore store, char[] password, Consumer<String> warnings)
+      throws GeneralSecurityException {
     boolean usable = false;
     String problem = "it contains no private key with a certificate";
     for (String alias : Collections.list(store.aliases())) {
       if (store.isKeyEntry(alias)) {
-        String found = problemOf(store, alias, password, place);
+        String found = problemOf(store, alias, password, warnings);
         if (found == null) {
           usable = true;
         } else {
           problem = found;
-          LOG.warn("{}: {}", place, found);
+          warnings.accept(found);
         }
       }
     }
@@ -52,14 +50,15 @@ final class KeyPairs {
   }
 
   private static @Nullable String problemOf(
-      KeyStore store, String alias, char[] password, String place) throws GeneralSecurityException {
+      KeyStore store, String alias, char[] password, Consumer<String> warnings)
+      throws GeneralSecurityException {
     try {
       Certificate[] chain = store.getCertificateChain(alias);
       if (!(store.getKey(alias, password) instanceof PrivateKey key) || chain == null) {
         return "its key " + alias + " has no certificate";
       }
       X509Certificate certificate = (X509Certificate) chain[0];
-      warnUnlessValid(certificate, place);
+      warnUnlessValid(certificate, warnings);
       return match(key, certificate.getPublicKey())
           ? null
           : "its key " + alias + " doesn't match its certificate";
@@ -68,15 +67,15 @@ final class KeyPairs {
     }
   }
 
-  private static void warnUnlessValid(X509Certificate certificate, String place) {
+  private static void warnUnlessValid(X509Certificate certificate, Consumer<String> warnings) {
     Date now = new Date();
     if (now.after(certificate.getNotAfter()) || now.before(certificate.getNotBefore())) {
-      LOG.warn(
-          "{}: the certificate of {} is valid from {} to {}; clients and other servers will refuse it",
-          place,
-          certificate.getSubjectX500Principal().getName(),
-          certificate.getNotBefore().toInstant(),
-          certificate.getNotAfter().toInstant());
+      warnings.accept(
+          "the certificate of %s is valid from %s to %s; clients and other servers will refuse it"
+              .formatted(
+                  certificate.getSubjectX500Principal().getName(),
+                  certificate.getNotBefore().toInstant(),
+                  certificate.getNotAfter().toInstant()));
     }
   }
 

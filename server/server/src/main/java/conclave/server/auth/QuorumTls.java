@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -25,8 +26,9 @@ public final class QuorumTls implements AutoCloseable {
    */
   public static final int HANDSHAKE_LIMIT_MS = 120_000;
 
-  private final ReloadedContext accepting;
-  private final ReloadedContext connecting;
+  private record Sides(TlsSide accepting, TlsSide connecting) {}
+
+  private final ReloadedContext<Sides> context;
   private final HandshakeThreads threads = new HandshakeThreads();
 
   /**
@@ -40,20 +42,27 @@ public final class QuorumTls implements AutoCloseable {
     HostCheck hosts = new HostCheck(tls.allowReverseDnsLookup(), members, resolver);
     HostCheck ofClients = tls.clientHostnameVerification() ? hosts : null;
     HostCheck ofServers = tls.hostnameVerification() ? hosts : null;
-    this.accepting = new ReloadedContext(tls, () -> TlsContext.accepting(tls, ofClients));
-    this.connecting = new ReloadedContext(tls, () -> TlsContext.connecting(tls, ofServers));
+    RenewalChecks checks =
+        new RenewalChecks(List.of(RenewalChecks.Purpose.values()), members, tls.trustStore());
+    this.context =
+        new ReloadedContext<>(
+            checks,
+            material ->
+                new Sides(
+                    TlsContext.accepting(tls, material, ofClients),
+                    TlsContext.connecting(tls, material, ofServers)));
     if (tls.certReload()) {
-      threads.watch(
-          () -> {
-            accepting.reloadIfChanged();
-            connecting.reloadIfChanged();
-          });
+      threads.watch(context::reloadIfChanged);
     }
   }
 
   /** The handler for an incoming connection; must be first in the pipeline. */
   public SslHandler newAcceptor(ByteBufAllocator allocator, InetSocketAddress remote) {
-    return newHandler(accepting, allocator, remote.getAddress().getHostAddress(), remote.getPort());
+    return newHandler(
+        context.get().accepting(),
+        allocator,
+        remote.getAddress().getHostAddress(),
+        remote.getPort());
   }
 
   /**
@@ -70,13 +79,12 @@ public final class QuorumTls implements AutoCloseable {
    * @param host the configured name
    */
   public SslHandler newConnector(ByteBufAllocator allocator, String host, int port) {
-    return newHandler(connecting, allocator, host, port);
+    return newHandler(context.get().connecting(), allocator, host, port);
   }
 
-  private SslHandler newHandler(
-      ReloadedContext side, ByteBufAllocator allocator, String host, int port) {
+  private SslHandler newHandler(TlsSide side, ByteBufAllocator allocator, String host, int port) {
     SslHandler handler =
-        side.get().newHandler(allocator, host, port, threads.computing(), threads.waiting());
+        side.newHandler(allocator, host, port, threads.computing(), threads.waiting());
     handler.setHandshakeTimeoutMillis(HANDSHAKE_LIMIT_MS);
     return handler;
   }
@@ -88,7 +96,7 @@ public final class QuorumTls implements AutoCloseable {
 
   /** When the certificate in use, or one of its chain, expires. */
   public Instant certificateExpiry() {
-    return accepting.expiry();
+    return context.expiry();
   }
 
   @Override

@@ -1,100 +1,60 @@
 package conclave.server.auth;
 
-import conclave.server.config.ServerConfig.Tls;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.Collections;
-import java.util.List;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TLS context that is rebuilt when its files change. If they can't be loaded, the previous
- * context stays in use.
+ * A TLS context that is rebuilt when its stores change. Servers and commands load all their keys
+ * and trusted certificates through it. Thread-safe.
  */
-final class ReloadedContext {
+final class ReloadedContext<T> {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedContext.class);
 
-  /** Creates a context from the current files. */
-  interface Factory {
-    TlsSide create() throws TlsException;
+  /** Creates a context from the stores that it asks for. */
+  interface Factory<T> {
+    T create(TlsMaterial material) throws TlsException;
   }
 
-  private final Tls tls;
-  private final Factory factory;
-  private volatile TlsSide context;
+  private final TlsMaterial material;
+  private final Factory<T> factory;
+  private volatile T context;
   private volatile Instant expiry;
 
-  /** The versions of the files that the context was made from, or that can't be loaded. */
-  private List<FileVersion> changes;
+  /** Whether the last attempt to create the context has failed. */
+  private boolean isStale;
 
-  ReloadedContext(Tls tls, Factory factory) throws TlsException {
-    this.tls = tls;
+  ReloadedContext(RenewalChecks checks, Factory<T> factory) throws TlsException {
+    this.material = new TlsMaterial(checks);
     this.factory = factory;
-    this.changes = changes();
-    this.context = factory.create();
-    this.expiry = firstExpiry(tls);
-  }
-
-  private static Instant firstExpiry(Tls tls) throws TlsException {
-    Instant accepting = Stores.expiry(tls.keyStore());
-    return tls.connectingKeyStore().equals(tls.keyStore())
-        ? accepting
-        : Collections.min(List.of(accepting, Stores.expiry(tls.connectingKeyStore())));
+    this.context = factory.create(material);
+    this.expiry = material.expiry();
   }
 
   Instant expiry() {
     return expiry;
   }
 
-  TlsSide get() {
+  T get() {
     return context;
   }
 
-  /** Rebuilds the context if its files have changed. For one thread at a time. */
+  /** Reads the stores' files, and rebuilds the context if their content has changed. */
   synchronized void reloadIfChanged() {
-    List<FileVersion> now = changes();
-    if (now.equals(changes)) {
+    boolean hasChanged = material.reload();
+    if (!hasChanged && !isStale) {
       return;
     }
-    changes = now;
     try {
-      context = factory.create();
-      expiry = firstExpiry(tls);
-      LOG.info("Reloaded the TLS key and trust stores");
+      context = factory.create(material);
+      expiry = material.expiry();
+      isStale = false;
     } catch (TlsException e) {
-      LOG.warn(
-          "Cannot reload the TLS key or trust store: {}. Still using the previous certificates.",
-          e.getMessage());
-    }
-  }
-
-  private List<FileVersion> changes() {
-    return Stream.of(
-            tls.keyStore(), tls.trustStore(), tls.connectingKeyStore(), tls.connectingTrustStore())
-        .distinct()
-        .flatMap(Stores::filesOf)
-        .map(FileVersion::of)
-        .toList();
-  }
-
-  /** The time alone isn't enough: a replaced folder or link may lead to a file of the same age. */
-  private record FileVersion(
-      Path target, @Nullable Object inode, @Nullable FileTime time, long size) {
-    static FileVersion of(Path file) {
-      try {
-        Path target = file.toRealPath();
-        BasicFileAttributes found = Files.readAttributes(target, BasicFileAttributes.class);
-        return new FileVersion(target, found.fileKey(), found.lastModifiedTime(), found.size());
-      } catch (IOException e) {
-        // The file is missing or being replaced. Both count as a change; loading finds out.
-        return new FileVersion(file, null, null, 0);
+      isStale = true;
+      if (hasChanged) {
+        LOG.warn(
+            "Cannot use the reloaded TLS stores: {}. Still using the previous certificates.",
+            e.getMessage());
       }
     }
   }

@@ -17,13 +17,12 @@ import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -79,12 +78,12 @@ final class Stores {
   }
 
   /** Loads private keys with their certificates from a store of any type. */
-  static KeyStore loadKeys(Store store, Path location) throws TlsException {
-    char[] password = password(store);
+  static KeyStore loadKeys(Store store, Path location, char[] password, Consumer<String> warnings)
+      throws TlsException {
     KeyStore keys =
         load(store, location, text -> pemKeys(text, location, store.certificate(), password));
     try {
-      KeyPairs.check(keys, password, store.place());
+      KeyPairs.check(keys, password, warning -> warnings.accept(store.place() + ": " + warning));
       return keys;
     } catch (GeneralSecurityException e) {
       throw new TlsException(store.place() + ": " + e.getMessage());
@@ -108,30 +107,38 @@ final class Stores {
         .filter(Objects::nonNull);
   }
 
-  /** Returns the time from which no key of a key store has a valid chain. */
-  static Instant expiry(Store store) throws TlsException {
-    Path location = Objects.requireNonNull(store.location());
-    char[] password = password(store);
-    KeyStore keys =
-        load(store, location, text -> pemKeys(text, location, store.certificate(), password));
+  /** Returns the certificates of a loaded trust store. */
+  static List<X509Certificate> certificates(KeyStore trusted) {
     try {
-      List<Instant> ends = new ArrayList<>(List.of(Instant.EPOCH));
-      for (String alias : Collections.list(keys.aliases())) {
-        Stream.ofNullable(keys.getCertificateChain(alias))
-            .flatMap(Stream::of)
-            .map(each -> ((X509Certificate) each).getNotAfter().toInstant())
-            .min(Comparator.naturalOrder())
-            .ifPresent(ends::add);
+      List<X509Certificate> all = new ArrayList<>();
+      for (String alias : Collections.list(trusted.aliases())) {
+        if (trusted.getCertificate(alias) instanceof X509Certificate certificate) {
+          all.add(certificate);
+        }
       }
-      return Collections.max(ends);
+      return all;
     } catch (KeyStoreException e) {
-      throw new TlsException(store.place() + ": cannot read it", e);
+      throw new IllegalStateException("the store isn't loaded", e);
+    }
+  }
+
+  /** Returns a trust store with the certificates of both; null, for the JVM's, if either is. */
+  static @Nullable KeyStore union(@Nullable KeyStore first, @Nullable KeyStore second)
+      throws TlsException {
+    if (first == null || second == null) {
+      return null;
+    }
+    try {
+      return trusting(
+          Stream.of(first, second).flatMap(each -> certificates(each).stream()).toList());
+    } catch (IOException | GeneralSecurityException e) {
+      throw new TlsException("the trust stores can't be combined", e);
     }
   }
 
   /** Loads trusted certificates from a store of any type. */
   static KeyStore loadTrusted(Store store, Path location) throws TlsException {
-    KeyStore trusted = load(store, location, Stores::pemTrusted);
+    KeyStore trusted = load(store, location, text -> trusting(pemCertificates(text)));
     try {
       for (String alias : Collections.list(trusted.aliases())) {
         if (trusted.isCertificateEntry(alias)) {
@@ -215,10 +222,11 @@ final class Stores {
     return keys;
   }
 
-  private static KeyStore pemTrusted(String text) throws IOException, GeneralSecurityException {
+  private static KeyStore trusting(List<X509Certificate> certificates)
+      throws IOException, GeneralSecurityException {
     KeyStore trusted = newStore();
     int number = 0;
-    for (Certificate certificate : pemCertificates(text)) {
+    for (Certificate certificate : certificates) {
       trusted.setCertificateEntry("certificate" + number++, certificate);
     }
     return trusted;

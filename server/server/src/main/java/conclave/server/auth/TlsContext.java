@@ -1,14 +1,13 @@
 package conclave.server.auth;
 
-import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.Tls;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathValidator;
@@ -19,10 +18,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Creates Netty's TLS contexts from the {@code ssl.*} settings. */
@@ -45,10 +44,20 @@ final class TlsContext {
    *
    * @param hosts null if a client's certificate needn't match its host
    */
-  static TlsSide accepting(Tls tls, @Nullable HostCheck hosts) throws TlsException {
+  static TlsSide accepting(Tls tls, TlsMaterial material, @Nullable HostCheck hosts)
+      throws TlsException {
+    // A missing key store is reported before a bad trust store.
+    material.keys(tls.keyStore());
+    return accepting(tls, material, offlineTrust(tls, material.trusted(tls.trustStore())), hosts);
+  }
+
+  static TlsSide accepting(
+      Tls tls, TlsMaterial material, TrustManager trust, @Nullable HostCheck hosts)
+      throws TlsException {
     SslContextBuilder builder =
-        SslContextBuilder.forServer(keys(tls.keyStore())).clientAuth(clientAuth(tls));
-    return side(builder, tls, tls.trustStore(), hosts);
+        SslContextBuilder.forServer(material.keys(tls.keyStore()).managers())
+            .clientAuth(clientAuth(tls));
+    return side(builder.trustManager(trust), tls, material.trusted(tls.trustStore()), hosts);
   }
 
   /**
@@ -56,30 +65,32 @@ final class TlsContext {
    *
    * @param hosts null if a server's certificate needn't match the requested host
    */
-  static TlsSide connecting(Tls tls, @Nullable HostCheck hosts) throws TlsException {
-    return side(forClient(tls), tls, tls.connectingTrustStore(), hosts);
+  static TlsSide connecting(Tls tls, TlsMaterial material, @Nullable HostCheck hosts)
+      throws TlsException {
+    SslContextBuilder builder = forClient(material.keys(tls.connectingKeyStore()));
+    KeyStore trusted = material.trusted(tls.connectingTrustStore());
+    return side(builder.trustManager(offlineTrust(tls, trusted)), tls, trusted, hosts);
   }
 
   /** For outgoing connections of other libraries. It checks revocations within the handshake. */
-  static SslContext buildClient(Tls tls) throws TlsException {
-    Store store = tls.connectingTrustStore();
-    return build(forClient(tls).trustManager(trust(store, checks(tls, store, true))), tls);
+  static SSLContext buildClient(Tls tls, OwnKeys keys, @Nullable KeyStore trusted)
+      throws TlsException {
+    SslContextBuilder builder = forClient(keys).trustManager(trust(checks(tls, trusted, true)));
+    return ((JdkSslContext) build(builder, tls)).context();
   }
 
-  private static SslContextBuilder forClient(Tls tls) throws TlsException {
+  private static SslContextBuilder forClient(OwnKeys keys) {
     return SslContextBuilder.forClient()
-        .keyManager(keys(tls.connectingKeyStore()))
+        .keyManager(keys.managers())
         // Netty's default check supports neither addresses for names nor reverse look-ups.
         .endpointIdentificationAlgorithm(null);
   }
 
   private static TlsSide side(
-      SslContextBuilder builder, Tls tls, Store store, @Nullable HostCheck hosts)
+      SslContextBuilder builder, Tls tls, @Nullable KeyStore trusted, @Nullable HostCheck hosts)
       throws TlsException {
     return new TlsSide(
-        build(builder.trustManager(trust(store, checks(tls, store, false))), tls),
-        tls.crl() || tls.ocsp() ? checks(tls, store, true) : null,
-        hosts);
+        build(builder, tls), tls.crl() || tls.ocsp() ? checks(tls, trusted, true) : null, hosts);
   }
 
   private static SslContext build(SslContextBuilder builder, Tls tls) throws TlsException {
@@ -126,27 +137,17 @@ final class TlsContext {
     }
   }
 
-  static KeyManagerFactory keys(Store store) throws TlsException {
-    Path location = store.location();
-    if (location == null) {
-      throw new TlsException(
-          "TLS requires a key store: set ssl.keyStore.location (between servers: ssl.quorum.keyStore.location)");
-    }
-    KeyStore keys = Stores.loadKeys(store, location);
-    try {
-      KeyManagerFactory factory = KeyManagerFactory.getInstance("PKIX");
-      factory.init(keys, Stores.password(store));
-      return factory;
-    } catch (GeneralSecurityException e) {
-      throw new TlsException(store.place() + ": cannot use its key", e);
-    }
+  /** Returns a trust manager that checks no revocations, and so needs no network. */
+  static X509ExtendedTrustManager offlineTrust(Tls tls, @Nullable KeyStore trusted)
+      throws TlsException {
+    return trust(checks(tls, trusted, false));
   }
 
   /**
    * Returns the trust manager. Without a trust store, the JVM's default authorities are trusted, as
    * in ZooKeeper.
    */
-  private static TrustManagerFactory trust(Store store, @Nullable PKIXBuilderParameters checks)
+  private static X509ExtendedTrustManager trust(@Nullable PKIXBuilderParameters checks)
       throws TlsException {
     try {
       TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
@@ -155,22 +156,20 @@ final class TlsContext {
       } else {
         factory.init(new CertPathTrustManagerParameters(checks));
       }
-      return factory;
+      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     } catch (GeneralSecurityException e) {
-      throw unusable(store, e);
+      throw unusable(e);
     }
   }
 
   /** Returns null without a trust store. */
   private static @Nullable PKIXBuilderParameters checks(
-      Tls tls, Store store, boolean withRevocations) throws TlsException {
-    Path location = store.location();
-    if (location == null) {
+      Tls tls, @Nullable KeyStore trusted, boolean withRevocations) throws TlsException {
+    if (trusted == null) {
       return null;
     }
     try {
-      PKIXBuilderParameters checks =
-          new PKIXBuilderParameters(Stores.loadTrusted(store, location), new X509CertSelector());
+      PKIXBuilderParameters checks = new PKIXBuilderParameters(trusted, new X509CertSelector());
       if (!withRevocations || !(tls.crl() || tls.ocsp())) {
         checks.setRevocationEnabled(false);
       } else if (CertPathValidator.getInstance("PKIX").getRevocationChecker()
@@ -185,11 +184,11 @@ final class TlsContext {
       }
       return checks;
     } catch (GeneralSecurityException e) {
-      throw unusable(store, e);
+      throw unusable(e);
     }
   }
 
-  private static TlsException unusable(Store store, GeneralSecurityException cause) {
-    return new TlsException(store.place() + ": cannot use its certificates", cause);
+  private static TlsException unusable(GeneralSecurityException cause) {
+    return new TlsException("cannot use the certificates of the trust store", cause);
   }
 }

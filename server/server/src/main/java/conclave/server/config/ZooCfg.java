@@ -571,7 +571,15 @@ public final class ZooCfg {
             options.get(Settings.METRICS_PROVIDER_EXPORT_JVM_INFO),
             options.get(Settings.SLOW_REQUEST_MS));
     // Other settings of metricsProvider. belong to the provider and never become properties.
-    options.inFileStarting("metricsProvider.");
+    options
+        .inFileStarting("metricsProvider.")
+        .forEach(
+            (name, setting) -> {
+              if (name.startsWith("ssl.") || name.equals("httpsPort")) {
+                setting.warn(
+                    "has no effect: metricsProvider.httpPort has no TLS. Scrape /metrics at the AdminServer, with protect.commands=true or admin.forceHttps=true");
+              }
+            });
     return metrics;
   }
 

@@ -31,12 +31,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The commands behind {@code conclave top}, {@code du} and {@code report}. They need no quorum. */
+/**
+ * The commands behind {@code conclave top}, {@code du}, {@code report} and {@code status}. They
+ * need no quorum.
+ */
 public final class ActivityPages implements AutoCloseable {
   /** The answer to {@code secu}, for etcd's port, which may show it only like the settings. */
   private static final String SECURITY = "security";
 
-  static final Set<String> NAMES = Set.of("activity", "authors", "diagnostics", "events", "sizes");
+  static final Set<String> NAMES =
+      Set.of("activity", "authors", "certificates", "diagnostics", "events", "sizes");
 
   private static final int MAX_SIZES = 10_000;
   private static final int MAX_DEPTH = 100;
@@ -95,6 +99,7 @@ public final class ActivityPages implements AutoCloseable {
     boolean isAllowed =
         switch (name) {
           case "events" -> true;
+          case "certificates" -> access.isAdministrator(request);
           case "sizes" ->
               viewer.sees(request.parameters().containsKey("prefix") ? Api.KEYS : Api.ZNODES);
           case "diagnostics", SECURITY -> viewer.apis().size() == Api.values().length;
@@ -135,6 +140,15 @@ public final class ActivityPages implements AutoCloseable {
                   .toList());
       case "sizes" -> sizes(request.parameters(), viewer);
       case "authors" -> authors(request, json);
+      case "certificates" ->
+          Json.object(
+              "certificates",
+              view.clientCertificates().stream()
+                  .map(
+                      each ->
+                          Json.object(
+                              "subject", each.subject(), "expiry_ms", each.expiry().toEpochMilli()))
+                  .toList());
       case SECURITY -> Json.object("text", FourLetterWords.security(view));
       default -> Diagnostics.of(view);
     };

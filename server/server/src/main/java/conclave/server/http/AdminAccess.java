@@ -52,11 +52,16 @@ public record AdminAccess(
     }
   }
 
-  private @Nullable Page refusalUnlessAdministrator(String command, RequestHead request) {
+  boolean isAdministrator(RequestHead request) {
     List<Id> ids = provenIds(request);
-    if (ids != null && (AclRules.isSuper(ids) || tree.look(state -> state.isAdministrator(ids)))) {
+    return ids != null && (AclRules.isSuper(ids) || tree.look(state -> state.isAdministrator(ids)));
+  }
+
+  private @Nullable Page refusalUnlessAdministrator(String command, RequestHead request) {
+    if (isAdministrator(request)) {
       return null;
     }
+    List<Id> ids = provenIds(request);
     boolean isAnonymous = request.authorizations().isEmpty() && request.certificate() == null;
     return AdminSite.answer(
         ids == null || isAnonymous ? 401 : 403,

@@ -6,6 +6,8 @@ import conclave.http.PageThread;
 import conclave.http.RequestHead;
 import conclave.http.Routes;
 import conclave.server.admin.DaemonThreads;
+import conclave.server.auth.CertificateMarks;
+import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * ZooKeeper's AdminServer: {@code /commands} lists the commands, {@code /commands/<name>} runs one
- * and answers in JSON.
+ * and answers in JSON. {@code /metrics} is for Prometheus.
  *
  * <p>Each kind of work has its own thread, so that a health check never waits behind a snapshot.
  */
@@ -32,6 +34,7 @@ public final class AdminSite implements AutoCloseable {
   private final AdminSnapshot snapshot;
   private final AdminRestore restore;
   private final ActivityPages activity;
+  private final PrometheusSite metrics;
 
   /**
    * @param commandUrl {@code admin.commandURL}
@@ -43,7 +46,9 @@ public final class AdminSite implements AutoCloseable {
       AdminProbes probes,
       AdminSnapshot snapshot,
       AdminRestore restore,
-      ActivityPages activity) {
+      ActivityPages activity,
+      PrometheusSite metrics) {
+    this.metrics = metrics;
     this.activity = activity;
     this.commandUrl = commandUrl;
     this.access = access;
@@ -55,14 +60,36 @@ public final class AdminSite implements AutoCloseable {
 
   public Routes routes() {
     return new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
-        .forbid(request -> request.method().equals("TRACE"), Page.FORBIDDEN)
+        .forbid(this::isForbidden, Page.FORBIDDEN)
         .upload(command(AdminRestore.NAMES::contains), snapshots, restore::receive)
         .add(Routes.GET, command(AdminSnapshot.NAMES::contains), snapshots.running(snapshot::show))
         .add(Routes.READ, command(String::isEmpty), small.running(this::listing))
         .add(Routes.READ, AdminProbes::isProbe, probes::serve)
         .add(Routes.READ, command(ActivityPages.NAMES::contains), activity::serve)
         .add(Routes.READ, command(commands::isListing), exchange -> run(exchange, listings))
-        .add(Routes.READ, command(name -> true), exchange -> run(exchange, small));
+        .add(Routes.READ, command(name -> true), exchange -> run(exchange, small))
+        .add(Routes.READ, PrometheusSite.PATH::equals, this::serveMetrics);
+  }
+
+  private boolean isForbidden(RequestHead request) {
+    boolean readsMetrics =
+        request.path().equals(PrometheusSite.PATH) && nameOf(request.path()) == null;
+    return request.method().equals("TRACE") || (isOnlyForMetrics(request) && !readsMetrics);
+  }
+
+  private static boolean isOnlyForMetrics(RequestHead request) {
+    X509Certificate certificate = request.certificate();
+    return certificate != null && CertificateMarks.isOnlyForMetrics(certificate);
+  }
+
+  private void serveMetrics(Exchange exchange) {
+    RequestHead request = exchange.request();
+    Page refusal = isOnlyForMetrics(request) ? null : access.refusalOfCommand("metrics", request);
+    if (refusal == null) {
+      metrics.serve(exchange);
+    } else {
+      exchange.respond(refusal);
+    }
   }
 
   /** Matches the paths of the commands whose names match. */

@@ -27,27 +27,43 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /metrics} in Prometheus's text format, with the names of ZooKeeper's provider. */
 public final class PrometheusSite implements AutoCloseable {
+  static final String PATH = "/metrics";
+
   private final PageThread thread = new PageThread(DaemonThreads.named("conclave-metrics"));
   private final ServerView view;
   private final RecentQuantiles quantiles;
   private final TenantSeries tenants = new TenantSeries();
-  private final @Nullable PoolAllocations allocations;
+  private final boolean showsJvm;
+  private @Nullable PoolAllocations allocations;
+  private boolean isClosed;
 
   /**
-   * @param allocations null to leave out the JVM and the process ({@code exportJvmInfo=false})
+   * @param showsJvm whether the metrics include the JVM and the process ({@code exportJvmInfo})
    */
-  public PrometheusSite(ServerView view, @Nullable PoolAllocations allocations) {
+  public PrometheusSite(ServerView view, boolean showsJvm) {
     this.view = view;
     this.quantiles = new RecentQuantiles(view.metrics(), () -> System.nanoTime() / 1_000_000);
-    this.allocations = allocations;
+    this.showsJvm = showsJvm;
+  }
+
+  /** Starts to count the JVM's allocations. Otherwise the first request does. */
+  public void countAllocations() {
+    allocations();
+  }
+
+  private synchronized @Nullable PoolAllocations allocations() {
+    if (allocations == null && showsJvm && !isClosed) {
+      allocations = new PoolAllocations();
+    }
+    return allocations;
   }
 
   public Routes routes() {
     return new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
-        .add(Routes.READ, "/metrics"::equals, this::serve);
+        .add(Routes.READ, PATH::equals, this::serve);
   }
 
-  private void serve(Exchange exchange) {
+  void serve(Exchange exchange) {
     Report report =
         new Report(Listed.METRICS.memoryBytes(view), retention -> Text.of(metrics()).pieces());
     new ReportResponse(exchange, PrometheusText.CONTENT_TYPE, why -> Page.plain(503, why + ".\n"))
@@ -56,8 +72,12 @@ public final class PrometheusSite implements AutoCloseable {
 
   /** Ends the thread. Close the port first. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    isClosed = true;
     thread.close();
+    if (allocations != null) {
+      allocations.close();
+    }
   }
 
   private String metrics() {
@@ -70,9 +90,10 @@ public final class PrometheusSite implements AutoCloseable {
       // As in ZooKeeper, followers have this metric here, though not in mntr.
       text.single(Gauge.SYNCED_OBSERVERS, 0);
     }
-    if (allocations != null) {
+    PoolAllocations counted = allocations();
+    if (counted != null) {
       JvmMetrics.write(text);
-      allocations.write(text);
+      counted.write(text);
     }
     return text.toString();
   }

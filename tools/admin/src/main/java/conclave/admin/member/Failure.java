@@ -24,7 +24,9 @@ public record Failure(Code code, String detail) {
     UNREACHABLE("unreachable: "),
     TIMED_OUT(""),
     TLS("no TLS connection: "),
+    /** It has refused this client's certificate as expired. */
     EXPIRED_CERTIFICATE("no TLS connection: "),
+    EXPIRED_SERVER_CERTIFICATE("its certificate has expired: "),
     /** It has closed the connection without an answer. */
     CLOSED(""),
     NOT_WHITELISTED(""),
@@ -52,7 +54,7 @@ public record Failure(Code code, String detail) {
       boolean isClosed =
           e.getCause() instanceof EOFException || e.getCause() instanceof SocketException;
       return new Failure(
-          isExpiry(e) ? Code.EXPIRED_CERTIFICATE : Code.TLS,
+          codeOfTls(e),
           e.getMessage()
               + (isClosed
                   ? "; the port may have no TLS, or maxClientCnxns or maxCnxns is reached"
@@ -64,11 +66,20 @@ public record Failure(Code code, String detail) {
   }
 
   /** The JDK gives the peer's alert only as a text. */
-  private static boolean isExpiry(Throwable failure) {
+  private static Code codeOfTls(Throwable failure) {
+    if (failure instanceof CertificateExpiredException) {
+      return Code.EXPIRED_SERVER_CERTIFICATE;
+    }
+    if (String.valueOf(failure.getMessage()).contains("alert: certificate_expired")) {
+      return Code.EXPIRED_CERTIFICATE;
+    }
     Throwable cause = failure.getCause();
-    return failure instanceof CertificateExpiredException
-        || String.valueOf(failure.getMessage()).contains("certificate_expired")
-        || cause != null && isExpiry(cause);
+    return cause == null ? Code.TLS : codeOfTls(cause);
+  }
+
+  /** Whether the certificate of either side has expired. */
+  public boolean isExpiry() {
+    return code == Code.EXPIRED_CERTIFICATE || code == Code.EXPIRED_SERVER_CERTIFICATE;
   }
 
   public String text() {
@@ -83,7 +94,7 @@ public record Failure(Code code, String detail) {
   /** Whether the server has accepted the connection, but hasn't reported its state. */
   public boolean withholdsState() {
     return switch (code) {
-      case CLOSED, NOT_WHITELISTED, TLS, EXPIRED_CERTIFICATE -> true;
+      case CLOSED, NOT_WHITELISTED, TLS, EXPIRED_CERTIFICATE, EXPIRED_SERVER_CERTIFICATE -> true;
       default -> false;
     };
   }

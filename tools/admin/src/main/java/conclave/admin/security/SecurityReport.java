@@ -10,6 +10,7 @@ import conclave.admin.security.SecurityFinding.Level;
 import conclave.protocol.MembershipText;
 import conclave.recipes.json.Json;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,6 +28,8 @@ public record SecurityReport(List<SecurityFinding> findings) {
     List<SecurityFinding> findings = new ArrayList<>();
     Queries.askAll(ensemble.servers(), server -> ask(new StateQuery(target, timeoutMs), server))
         .forEach(findings::addAll);
+    findings.addAll(
+        ExpiringClients.ask(new StateQuery(target, timeoutMs), ensemble.servers(), Instant.now()));
     MembershipText config = ensemble.probe().config();
     int unfound = config == null ? 0 : config.members().size() - ensemble.servers().size();
     if (unfound > 0) {
@@ -98,7 +101,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
   }
 
   private static String cure(Failure failure) {
-    return failure.code() == Failure.Code.EXPIRED_CERTIFICATE
+    return failure.isExpiry()
         ? "a certificate has expired; see \"conclave cert list\" and \"conclave cert renew\""
         : "start it, or check the options for TLS";
   }

@@ -3,6 +3,7 @@ package conclave.cli.common;
 import conclave.client.TlsOptions;
 import conclave.protocol.FileText;
 import conclave.server.auth.CommandTls;
+import conclave.server.auth.TlsException;
 import conclave.server.config.Secret;
 import conclave.server.config.ServerConfig;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class ClientTls {
         : new ServerConfig.Store(
             file,
             new Secret(new String(password(properties, store))),
-            null,
+            passwordFile(properties, store),
             isPem(option, file) ? ServerConfig.StoreType.PEM : ServerConfig.StoreType.PKCS12,
             option + " " + file,
             certificate);
@@ -85,28 +86,41 @@ public final class ClientTls {
 
   private static TlsOptions fromStores(Properties properties, String source) throws CommandFailure {
     String trust = properties.getProperty(PREFIX + "trustStore.location");
-    String key = properties.getProperty(PREFIX + "keyStore.location");
+
     if (trust == null) {
       throw new CommandFailure(
           ExitCode.USAGE,
           source + " enables TLS but doesn't set " + PREFIX + "trustStore.location.");
     }
     try {
-      if (isPem(properties, "trustStore") || isPem(properties, "keyStore")) {
-        return new TlsOptions(
-            CommandTls.context(store(properties, "trustStore"), store(properties, "keyStore")),
-            verifiesHosts(properties));
-      }
-      TlsOptions tls =
-          TlsOptions.fromStores(
-              Path.of(trust),
-              password(properties, "trustStore"),
-              key == null ? null : Path.of(key),
-              key == null ? null : password(properties, "keyStore"));
-      return new TlsOptions(tls.context(), verifiesHosts(properties));
+      return new TlsOptions(
+          context(store(properties, "trustStore"), store(properties, "keyStore")),
+          verifiesHosts(properties));
     } catch (IllegalArgumentException | IOException e) {
       throw new CommandFailure(ExitCode.USAGE, source + ": " + e.getMessage() + ".", e);
     }
+  }
+
+  private static SSLContext context(ServerConfig.Store trust, ServerConfig.Store keys)
+      throws TlsException {
+    try {
+      return CommandTls.context(trust, keys);
+    } catch (TlsException e) {
+      Path trusted = trust.location();
+      if (trusted == null
+          || trust.type() == ServerConfig.StoreType.PEM
+          || keys.type() == ServerConfig.StoreType.PEM) {
+        throw e;
+      }
+      // The JDK also takes a trust store that has only keys, and a key store without any.
+      return TlsOptions.fromStores(trusted, password(trust), keys.location(), password(keys))
+          .context();
+    }
+  }
+
+  private static char[] password(ServerConfig.Store store) {
+    Secret password = store.password();
+    return password == null ? new char[0] : password.text().toCharArray();
   }
 
   private static boolean isPem(Properties properties, String store) {
@@ -121,13 +135,27 @@ public final class ClientTls {
     return new ServerConfig.Store(
         location == null ? null : Path.of(location),
         new Secret(new String(password(properties, store))),
-        null,
+        passwordFile(properties, store),
         isPem(properties, store) ? ServerConfig.StoreType.PEM : ServerConfig.StoreType.PKCS12,
         PREFIX + store + ".location=" + location);
   }
 
   private static boolean verifiesHosts(Properties properties) {
     return flag(properties, PREFIX + "hostnameVerification", true);
+  }
+
+  /**
+   * Returns the file from which a renewed store's password is read. That excludes a pipe, and a
+   * password after white space, which a server's rules would keep.
+   */
+  private static @Nullable Path passwordFile(Properties properties, String store)
+      throws IOException {
+    String name = properties.getProperty(PREFIX + store + ".passwordPath");
+    if (name == null || !Files.isRegularFile(Path.of(name))) {
+      return null;
+    }
+    String text = FileText.decode(Files.readAllBytes(Path.of(name)));
+    return text.equals(text.stripLeading()) ? Path.of(name) : null;
   }
 
   private static char[] password(Properties properties, String store) throws IOException {

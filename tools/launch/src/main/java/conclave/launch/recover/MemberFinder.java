@@ -69,9 +69,7 @@ public final class MemberFinder {
       return null;
     }
     try {
-      return new TlsOptions(
-          CommandTls.context(own.connectingTrustStore(), own.connectingKeyStore()),
-          own.hostnameVerification());
+      return new TlsOptions(CommandTls.ofMember(config), own.hostnameVerification());
     } catch (TlsException e) {
       throw Refusals.ofUsage("TLS can't be set up: " + e.getMessage() + ".", e);
     }

@@ -1,0 +1,83 @@
+package conclave.server.auth;
+
+import conclave.server.config.CertificateIdentity;
+import conclave.server.config.ServerConfig;
+import conclave.server.config.ServerConfig.Tls;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Recognises the certificates of an ensemble's current members. Thread-safe. */
+final class MemberCertificates {
+  /** RFC 5280 limits a common name, so that of a longer host has only its beginning. */
+  private static final int MAX_COMMON_NAME = 64;
+
+  private volatile Supplier<ServerConfig> config;
+
+  MemberCertificates(ServerConfig config) {
+    this.config = () -> config;
+  }
+
+  /** From now on, takes the members from this source. */
+  void follow(Supplier<ServerConfig> current) {
+    config = current;
+  }
+
+  /**
+   * Returns the TLS settings between members if a member's certificate can be verified by their
+   * trust store alone, and the ports for clients have a trust store; otherwise null.
+   */
+  static @Nullable Tls storesOf(ServerConfig config) {
+    Tls tls = config.ensemble().security().tls();
+    return config.ensemble().isDistributed()
+            && config.ensemble().security().sslQuorum()
+            && tls.trustStore().location() != null
+            && tls.connectingTrustStore().location() != null
+            && config.clientTls().trustStore().location() != null
+            && !tls.crl()
+            && !tls.ocsp()
+        ? tls
+        : null;
+  }
+
+  @Nullable Tls stores() {
+    return storesOf(config.get());
+  }
+
+  /** Returns the checks for a port that presents this key store. */
+  RenewalChecks renewalChecks(ServerConfig.Store keyStore) {
+    Tls members = stores();
+    boolean isMembersKey =
+        members != null && Objects.equals(members.keyStore().location(), keyStore.location());
+    return new RenewalChecks(
+        List.of(RenewalChecks.Purpose.SERVER),
+        this::hosts,
+        members != null && isMembersKey ? members.connectingTrustStore() : null);
+  }
+
+  private Set<String> hosts() {
+    return config.get().ensemble().servers().values().stream()
+        .flatMap(member -> member.addresses().stream())
+        .map(ServerConfig.QuorumAddress::host)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Whether a certificate is for a member's host, and has a host as its common name. A backup's
+   * certificate may be for a member's host, too, but has another common name.
+   */
+  boolean namesMember(X509Certificate certificate) {
+    String name = CertificateNames.only(certificate, CertificateIdentity.CN);
+    return name != null
+        && hosts().stream()
+            .filter(host -> HostCheck.has(certificate, host))
+            .anyMatch(
+                host ->
+                    HostCheck.has(certificate, name)
+                        || name.length() == MAX_COMMON_NAME && host.startsWith(name));
+  }
+}

@@ -1,0 +1,100 @@
+package conclave.server.auth;
+
+import conclave.server.config.ServerConfig.Store;
+import java.security.KeyStore;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a valid certificate in use while it passes a check that its replacement fails. A check that
+ * the current certificate fails, too, doesn't apply to this installation.
+ *
+ * @param purposes for which the certificate is presented
+ * @param memberHosts returns the hosts of the {@code server.N} lines
+ * @param authorities null unless the peers verify the certificate by a store like this one
+ */
+record RenewalChecks(
+    List<Purpose> purposes, Supplier<Set<String>> memberHosts, @Nullable Store authorities) {
+  static final RenewalChecks OF_CLIENT = new RenewalChecks(List.of(Purpose.CLIENT), Set::of, null);
+
+  private static final String ANY_PURPOSE = "2.5.29.37.0";
+
+  /** The extended key usages of RFC 5280. */
+  enum Purpose {
+    SERVER("serverAuth", "1.3.6.1.5.5.7.3.1"),
+    CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2");
+
+    private final String label;
+    private final String oid;
+
+    Purpose(String label, String oid) {
+      this.label = label;
+      this.oid = oid;
+    }
+
+    private boolean isPermittedBy(X509Certificate certificate) {
+      try {
+        List<String> usages = certificate.getExtendedKeyUsage();
+        return usages == null || usages.contains(oid) || usages.contains(ANY_PURPOSE);
+      } catch (CertificateParsingException unreadable) {
+        return false;
+      }
+    }
+  }
+
+  /**
+   * Returns why the current keys must stay; null if the next ones may replace them.
+   *
+   * @param trusted the content of {@link #authorities}
+   */
+  @Nullable String objection(
+      OwnKeys current, OwnKeys next, @Nullable KeyStore trusted, Instant now) {
+    Candidates both = new Candidates(validChains(current, now), validChains(next, now));
+    if (both.loses(chain -> true)) {
+      return "the new certificate is valid only from %s to %s"
+          .formatted(next.chains().get(0).get(0).getNotBefore().toInstant(), next.expiry());
+    }
+    for (Purpose purpose : purposes) {
+      if (both.loses(chain -> purpose.isPermittedBy(chain.get(0)))) {
+        return "the new certificate lacks the extended key usage " + purpose.label;
+      }
+    }
+    // A certificate for all members may be replaced by one for each member.
+    List<String> hosts =
+        memberHosts.get().stream()
+            .filter(host -> both.current().stream().anyMatch(chain -> names(chain, host)))
+            .sorted()
+            .toList();
+    if (both.loses(chain -> hosts.stream().anyMatch(host -> names(chain, host)))) {
+      return "the new certificate is for %s, not for %s"
+          .formatted(CertificateNames.all(both.next().get(0).get(0)), String.join(" or ", hosts));
+    }
+    if (trusted != null && both.loses(chain -> Authorities.accepts(trusted, chain))) {
+      return "ssl.quorum.trustStore lacks the authority of the new certificate";
+    }
+    return null;
+  }
+
+  private static boolean names(List<X509Certificate> chain, String host) {
+    return HostCheck.has(chain.get(0), host);
+  }
+
+  private static List<List<X509Certificate>> validChains(OwnKeys keys, Instant now) {
+    return keys.chains().stream()
+        .filter(chain -> !now.isBefore(chain.get(0).getNotBefore().toInstant()))
+        .filter(chain -> !now.isAfter(OwnKeys.expiry(chain)))
+        .toList();
+  }
+
+  private record Candidates(List<List<X509Certificate>> current, List<List<X509Certificate>> next) {
+    boolean loses(Predicate<List<X509Certificate>> check) {
+      return current.stream().anyMatch(check) && next.stream().noneMatch(check);
+    }
+  }
+}

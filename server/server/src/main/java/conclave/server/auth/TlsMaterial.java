@@ -1,0 +1,84 @@
+package conclave.server.auth;
+
+import conclave.server.config.ServerConfig.Store;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys and the trusted certificates of one TLS context. A store is loaded when it is first
+ * asked for, and reloaded independently of the others. Not thread-safe.
+ */
+final class TlsMaterial {
+  private final RenewalChecks checks;
+  private final Map<Store, ReloadedStore<KeyStore>> trustStores = new HashMap<>();
+  private final Map<Store, ReloadedStore<OwnKeys>> keyStores = new HashMap<>();
+
+  TlsMaterial(RenewalChecks checks) {
+    this.checks = checks;
+  }
+
+  /** Returns null for a store without a location. */
+  @Nullable KeyStore trusted(Store store) throws TlsException {
+    Path location = store.location();
+    if (location == null) {
+      return null;
+    }
+    ReloadedStore<KeyStore> loaded = trustStores.get(store);
+    if (loaded == null) {
+      loaded =
+          new ReloadedStore<>(
+              store, warnings -> Stores.loadTrusted(store, location), (current, next) -> {});
+      trustStores.put(store, loaded);
+    }
+    return loaded.content();
+  }
+
+  OwnKeys keys(Store store) throws TlsException {
+    ReloadedStore<OwnKeys> loaded = keyStores.get(store);
+    if (loaded == null) {
+      loaded =
+          new ReloadedStore<>(
+              store,
+              warnings -> OwnKeys.load(store, warnings),
+              (current, next) -> checkRenewal(store, current, next));
+      keyStores.put(store, loaded);
+    }
+    return loaded.content();
+  }
+
+  private void checkRenewal(Store store, OwnKeys current, OwnKeys next) throws TlsException {
+    Store authorities = checks.authorities();
+    String objection =
+        checks.objection(
+            current, next, authorities == null ? null : trusted(authorities), Instant.now());
+    if (objection != null) {
+      throw new TlsException(store.place() + ": " + objection);
+    }
+  }
+
+  /** Returns the time at which the first of the loaded key stores expires. */
+  Instant expiry() {
+    return keyStores.values().stream()
+        .map(each -> each.content().expiry())
+        .min(Comparator.naturalOrder())
+        .orElse(Instant.MAX);
+  }
+
+  /** Loads the stores whose files have changed, and returns whether any was replaced. */
+  boolean reload() {
+    boolean hasChanged = false;
+    // Trust stores come first, because a new certificate may need a new authority.
+    for (ReloadedStore<?> store : trustStores.values()) {
+      hasChanged |= store.reload();
+    }
+    for (ReloadedStore<?> store : keyStores.values()) {
+      hasChanged |= store.reload();
+    }
+    return hasChanged;
+  }
+}
