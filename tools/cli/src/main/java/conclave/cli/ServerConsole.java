@@ -54,7 +54,7 @@ final class ServerConsole {
   /** Starts the console and prints its URL. If it can't start, the server continues without it. */
   static void start(ConclaveServer server, PrintStream out) {
     try {
-      String url = new ServerConsole(server).open().url();
+      String url = open(server).url();
       if (LogSetup.isJson()) {
         LOG.info("Console: {}", url);
       } else {
@@ -65,6 +65,10 @@ final class ServerConsole {
       LOG.error(
           "The console is not started: {}. Check the settings console.*.", Consoles.reason(e));
     }
+  }
+
+  static Console open(ConclaveServer server) throws IOException {
+    return new ServerConsole(server).open();
   }
 
   private Console open() throws IOException {

@@ -837,7 +837,8 @@ public final class Settings {
           .help("This scheme checks client certificates. It is not for `ssl.quorum.`.");
   public static final Setting<Boolean> CLIENT_CERT_RELOAD =
       ALL.lenient("client.certReload", flag(false))
-          .help("The client ports load their stores again when these change.");
+          .help(
+              "The client ports [load their stores again](../operate/security/renewal.md) when these change.");
   public static final Setting<Boolean> SSL_QUORUM_RELOAD_CERT_FILES =
       ALL.inFile("sslQuorumReloadCertFiles", flag(false))
           .help("The ports between servers load their stores again when these change.");

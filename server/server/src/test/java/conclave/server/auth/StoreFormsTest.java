@@ -127,11 +127,15 @@ class StoreFormsTest {
   private static String clientSeenBy(ServerConfig.Tls server, ServerConfig.Tls client)
       throws Exception {
     SslHandler accepting =
-        TlsContext.accepting(server, null).context().newHandler(UnpooledByteBufAllocator.DEFAULT);
+        TlsContext.accepting(server, new TlsMaterial(RenewalChecks.OF_CLIENT), null)
+            .context()
+            .newHandler(UnpooledByteBufAllocator.DEFAULT);
     EmbeddedChannel serverSide = new EmbeddedChannel(accepting);
     EmbeddedChannel clientSide =
         new EmbeddedChannel(
-            TlsContext.buildClient(client).newHandler(UnpooledByteBufAllocator.DEFAULT));
+            TlsContext.connecting(client, new TlsMaterial(RenewalChecks.OF_CLIENT), null)
+                .context()
+                .newHandler(UnpooledByteBufAllocator.DEFAULT));
     try {
       for (int round = 0; round < 10; round++) {
         pass(clientSide, serverSide);
