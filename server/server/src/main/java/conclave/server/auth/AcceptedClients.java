@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The accepting side of a port for clients, with the authorities from which it was built.
  *
- * @param clients the content of {@code ssl.trustStore}
- * @param members the content of {@code ssl.quorum.trustStore}; null unless members are admitted
+ * @param clients the certificates in {@code ssl.trustStore}
+ * @param members the further ones in {@code ssl.quorum.trustStore}, if members are admitted
  */
-record AcceptedClients(TlsSide side, @Nullable KeyStore clients, @Nullable KeyStore members) {
+record AcceptedClients(TlsSide side, List<X509Certificate> clients, List<X509Certificate> members) {
 
   /**
    * @param admitted null if the port admits only clients
@@ -39,15 +39,21 @@ record AcceptedClients(TlsSide side, @Nullable KeyStore clients, @Nullable KeySt
     Tls quorum = admitted == null ? null : admitted.stores();
     // Where a certificate is optional, a member connects without one.
     if (admitted == null || quorum == null || tls.clientAuth() != ClientAuth.NEED) {
-      return new AcceptedClients(TlsContext.accepting(tls, material, hosts), clients, null);
+      return new AcceptedClients(TlsContext.accepting(tls, material, hosts), List.of(), List.of());
     }
     KeyStore members = material.trusted(quorum.trustStore());
     ClientsAndMembers trust =
         new ClientsAndMembers(
             TlsContext.offlineTrust(tls, clients),
             TlsContext.offlineTrust(quorum, members),
-            certificate -> admitted.namesMember(certificate) || hasSubject(keys, certificate));
-    return new AcceptedClients(TlsContext.accepting(tls, material, trust, hosts), clients, members);
+            certificate -> admitted.namesMember(certificate) || isOwn(keys, certificate));
+    List<X509Certificate> ofClients = clients == null ? List.of() : Stores.certificates(clients);
+    List<X509Certificate> ofMembers = members == null ? List.of() : Stores.certificates(members);
+    // With a shared authority, no handshake needs a further verification of signatures.
+    return new AcceptedClients(
+        TlsContext.accepting(tls, material, trust, hosts),
+        ofClients,
+        ofMembers.stream().filter(each -> !ofClients.contains(each)).toList());
   }
 
   /** The port doesn't need the key store for outgoing connections, but reports its expiry. */
@@ -93,21 +99,12 @@ record AcceptedClients(TlsSide side, @Nullable KeyStore clients, @Nullable KeySt
   }
 
   /** A server may ask itself also while it is no member. */
-  private static boolean hasSubject(OwnKeys keys, X509Certificate certificate) {
-    return keys.chains().stream()
-        .anyMatch(
-            chain ->
-                chain
-                    .get(0)
-                    .getSubjectX500Principal()
-                    .equals(certificate.getSubjectX500Principal()));
+  private static boolean isOwn(OwnKeys keys, X509Certificate certificate) {
+    return keys.chains().stream().anyMatch(chain -> chain.get(0).equals(certificate));
   }
 
   /** Whether only an authority of the members has issued this chain. */
   boolean isOfMember(List<X509Certificate> chain) {
-    return members != null
-        && clients != null
-        && Authorities.accepts(members, chain)
-        && !Authorities.accepts(clients, chain);
+    return Authorities.anyAccepts(members, chain) && !Authorities.anyAccepts(clients, chain);
   }
 }

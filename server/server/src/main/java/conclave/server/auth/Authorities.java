@@ -36,8 +36,7 @@ public final class Authorities {
     return anyAccepts(Stores.certificates(trusted), chain);
   }
 
-  private static boolean anyAccepts(
-      List<X509Certificate> issuers, List<X509Certificate> certificates) {
+  static boolean anyAccepts(List<X509Certificate> issuers, List<X509Certificate> certificates) {
     return certificates.stream()
         .anyMatch(each -> issuers.stream().anyMatch(issuer -> accepts(issuer, each)));
   }
