@@ -58,7 +58,14 @@ final class PresentedCertificates {
   /** Returns the certificates in the order of their expiry. */
   synchronized List<ClientCertificate> all() {
     forgetUnused();
-    return List.copyOf(uses.keySet());
+    return uses.entrySet().stream()
+        .map(
+            each ->
+                new ClientCertificate(
+                    each.getKey().subject(),
+                    each.getKey().expiry(),
+                    each.getValue().connections > 0))
+        .toList();
   }
 
   /** A certificate without connections is also forgotten once its renewal has connected. */

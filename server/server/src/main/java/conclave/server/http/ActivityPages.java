@@ -147,7 +147,12 @@ public final class ActivityPages implements AutoCloseable {
                   .map(
                       each ->
                           Json.object(
-                              "subject", each.subject(), "expiry_ms", each.expiry().toEpochMilli()))
+                              "subject",
+                              each.subject(),
+                              "expiry_ms",
+                              each.expiry().toEpochMilli(),
+                              "connected",
+                              each.isConnected()))
                   .toList());
       case SECURITY -> Json.object("text", FourLetterWords.security(view));
       default -> Diagnostics.of(view);

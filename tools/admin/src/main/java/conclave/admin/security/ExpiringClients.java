@@ -47,6 +47,7 @@ final class ExpiringClients {
                         Instant.ofEpochMilli(each.number("expiry_ms")),
                         now,
                         CURE))
+            .distinct()
             .toList();
       }
     } catch (IOException refusedOrOlder) {

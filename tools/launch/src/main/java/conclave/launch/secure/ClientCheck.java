@@ -50,7 +50,7 @@ public record ClientCheck(List<String> obstacles, List<String> unseen, List<Stri
                               site.name(),
                               each.text("subject"),
                               Instant.ofEpochMilli(each.number("expiry_ms")),
-                              !each.has("connected") || each.isTrue("connected")))
+                              each.isTrue("connected")))
                   .toList());
     } catch (IOException refusedOrOlder) {
       return Optional.empty();
