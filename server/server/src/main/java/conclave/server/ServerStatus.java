@@ -18,6 +18,7 @@ import conclave.replica.members.Wait;
 import conclave.replica.role.HostedObservers;
 import conclave.replica.role.LeaderFigures;
 import conclave.server.admin.Assessment;
+import conclave.server.admin.ClientCertificate;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.JvmEnvironment;
@@ -85,6 +86,7 @@ final class ServerStatus implements ServerView {
   private volatile @Nullable EtcdPort etcd;
   private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
   private volatile @Nullable StoredIdentities identities;
+  private volatile Supplier<List<ClientCertificate>> clientCertificates = List::of;
   private volatile @Nullable String adminUrl;
   private volatile @Nullable ServerExposure exposure;
   private volatile int clientPort = -1;
@@ -135,8 +137,15 @@ final class ServerStatus implements ServerView {
     return stored == null ? Enforcement.NONE : stored.enforcement();
   }
 
-  void certificates(Supplier<Optional<Instant>> expiry) {
+  void certificates(
+      Supplier<Optional<Instant>> expiry, Supplier<List<ClientCertificate>> ofClients) {
     certificateExpiry = expiry;
+    clientCertificates = ofClients;
+  }
+
+  @Override
+  public List<ClientCertificate> clientCertificates() {
+    return clientCertificates.get();
   }
 
   @Override

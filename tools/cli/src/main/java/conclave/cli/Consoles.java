@@ -44,10 +44,11 @@ final class Consoles {
     ConsoleSettings settings = config.ports().console();
     ClientTls stores =
         settings.tls()
-            ? new ClientTls(
+            ? ClientTls.forOperators(
                 config
                     .clientTls()
-                    .forPeople(settings.needClientAuth() ? ClientAuth.NEED : ClientAuth.NONE))
+                    .forPeople(settings.needClientAuth() ? ClientAuth.NEED : ClientAuth.NONE),
+                () -> config)
             : null;
     Optional.ofNullable(stores).ifPresent(checks);
     HttpPort.Tls tls = stores == null ? null : stores::newHandler;
