@@ -36,6 +36,9 @@ final class ManualEnsemble implements AutoCloseable {
 
   private final List<ChildProcess> processes = new ArrayList<>();
 
+  /** The release that runs later commands; null for this build. */
+  volatile ReleaseBuild release;
+
   /** A fenced block of a page. */
   record Block(String language, List<String> lines) {}
 
@@ -100,11 +103,14 @@ final class ManualEnsemble implements AutoCloseable {
     List<String> words = List.of(localised(patient).split(" +"));
     assertThat(words.get(0)).isEqualTo("conclave");
     List<String> command = Jvm.conclave();
+    if (release != null) {
+      command.set(command.indexOf("-cp") + 1, release.classPath());
+    }
     command.addAll(words.subList(1, words.size()));
     return start(command);
   }
 
-  ChildProcess start(List<String> command) throws IOException {
+  synchronized ChildProcess start(List<String> command) throws IOException {
     ChildProcess process = new ChildProcess(home.resolve("process-" + processes.size() + ".log"));
     ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
     builder.environment().keySet().removeIf(name -> name.matches("(?i).*_proxy|CONCLAVE_.*"));
@@ -120,7 +126,14 @@ final class ManualEnsemble implements AutoCloseable {
     }
   }
 
-  private boolean isReady(Map.Entry<String, ChildProcess> server) {
+  /** Stops a server, and starts it with the present build. */
+  void restart(String host) throws Exception {
+    servers.get(host).stop();
+    follow("conclave server " + host + "/zoo.cfg");
+    awaitServers();
+  }
+
+  boolean isReady(Map.Entry<String, ChildProcess> server) {
     assertThat(server.getValue().alive()).as(server.getValue()::log).isTrue();
     URI url = URI.create("http://" + server.getKey() + ":" + adminPort);
     try (var response = new HttpEndpoint(url, null).get("/ready", 10_000)) {
@@ -144,7 +157,7 @@ final class ManualEnsemble implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     processes.forEach(ChildProcess::close);
   }
 }

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Recognises the certificates of an ensemble's current members. Thread-safe. */
 final class MemberCertificates {
-  /** RFC 5280 limits a common name, so that of a longer host has only its beginning. */
-  private static final int MAX_COMMON_NAME = 64;
 
   private volatile Supplier<ServerConfig> config;
 
@@ -78,6 +76,6 @@ final class MemberCertificates {
             .anyMatch(
                 host ->
                     HostCheck.has(certificate, name)
-                        || name.length() == MAX_COMMON_NAME && host.startsWith(name));
+                        || name.equals(CertificateMarks.commonName(host)));
   }
 }

@@ -208,12 +208,7 @@ record Authority(PrivateKey key, X509Certificate certificate) {
     if (isOnlyForMetrics) {
       subject.addRDN(BCStyle.OU, CertificateMarks.METRICS_UNIT);
     }
-    return subject.addRDN(BCStyle.CN, commonName(name)).build();
-  }
-
-  /** RFC 5280 limits a common name to 64 characters. A host's whole name is an alternative name. */
-  static String commonName(String name) {
-    return name.substring(0, Math.min(64, name.length()));
+    return subject.addRDN(BCStyle.CN, CertificateMarks.commonName(name)).build();
   }
 
   private static KeyPair newPair() throws GeneralSecurityException {

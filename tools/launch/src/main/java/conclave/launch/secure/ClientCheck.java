@@ -4,6 +4,7 @@ import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.admin.member.StateQuery;
+import conclave.server.auth.CertificateMarks;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ public record ClientCheck(List<String> obstacles, List<String> unseen, List<Stri
     List<String> unseen = new ArrayList<>();
     for (Issued client :
         holders.stream().filter(each -> each.kind() != Issued.Kind.MEMBER).toList()) {
-      String commonName = "CN=" + Authority.commonName(client.clientName());
+      String commonName = "CN=" + CertificateMarks.commonName(client.clientName());
       List<Use> own =
           uses.stream()
               .filter(use -> List.of(use.subject.split(",", -1)).contains(commonName))

@@ -4,18 +4,13 @@ import conclave.admin.files.PrivateFiles;
 import conclave.launch.secure.Issued.Kind;
 import conclave.protocol.security.Withdrawals;
 import conclave.protocol.security.Withdrawals.Entry;
-import conclave.recipes.json.Json;
 import conclave.server.auth.CertificateMarks;
 import conclave.server.auth.Identities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the operator has withdrawn. It follows from the issued certificates, so it covers the
@@ -25,13 +20,9 @@ public record FolderWithdrawals(OperatorFolder folder) {
   /** The name that all backups of 0.4.0 have as clients. */
   private static final String SHARED_BY_BACKUPS = "Backup";
 
-  private Path register() {
-    return folder.folderOf("authority");
-  }
-
   /** Returns the file that a member reads as {@code conclave.withdrawn}. */
   public Path file() {
-    return register().resolve("withdrawn.txt");
+    return folder.register().directory().resolve("withdrawn.txt");
   }
 
   public Withdrawals list() throws IOException {
@@ -73,8 +64,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
       if (other.kind() == Kind.BACKUP
           && !other.isRevoked()
           && !other.name().equals(backup.name())
-          && !json(register().resolve("issued/" + other.name() + ".json"))
-              .containsKey("generation")) {
+          && folder.register().isWithoutGeneration(other)) {
         names.add(other.name());
       }
     }
@@ -87,20 +77,12 @@ public record FolderWithdrawals(OperatorFolder folder) {
 
   /** Withdraws the super user's password, and returns the digest of a new one. */
   public String replacePassword() throws IOException {
-    Path settings = register().resolve("ensemble.json");
-    Map<String, @Nullable Object> json = json(settings);
-    add(Withdrawals.ofPassword(String.valueOf(json.get("superDigest"))));
-    byte[] random = new byte[16];
-    new SecureRandom().nextBytes(random);
-    String password = HexFormat.of().formatHex(random);
+    Register.Settings settings = folder.register().settings();
+    add(Withdrawals.ofPassword(settings.superDigest()));
+    String password = OperatorFolder.randomHex(16);
     String digest = Identities.digest("SHA1", "super:" + password);
     PrivateFiles.replace(folder.passwordFile(), password + "\n");
-    json.put("superDigest", digest);
-    PrivateFiles.replace(settings, Json.line(json) + "\n");
+    folder.register().save(new Register.Settings(settings.ports(), digest));
     return digest;
-  }
-
-  private static Map<String, @Nullable Object> json(Path file) throws IOException {
-    return Json.parseObject(Files.readString(file));
   }
 }

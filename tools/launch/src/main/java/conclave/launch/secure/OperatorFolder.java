@@ -100,6 +100,10 @@ public final class OperatorFolder {
     return new Register(directory.resolve(REGISTER)).lock();
   }
 
+  Register register() {
+    return register;
+  }
+
   public Path profile() {
     return directory.resolve(PROFILE);
   }

@@ -61,8 +61,12 @@ record Register(Path directory) {
       PrivateFiles.create(keyFile(kind), Authority.create(kind, label, now).both());
     }
     PrivateFiles.create(directory.resolve("lock"), "");
+    save(settings);
+  }
+
+  void save(Settings settings) throws IOException {
     Site.Ports ports = settings.ports();
-    PrivateFiles.create(
+    PrivateFiles.replace(
         settingsFile(),
         Json.line(
                 Json.object(
@@ -99,6 +103,11 @@ record Register(Path directory) {
 
   private Path file(String name) {
     return directory.resolve("issued").resolve(name + SUFFIX);
+  }
+
+  /** Whether version 0.4.0 has issued the latest certificate of this name. */
+  boolean isWithoutGeneration(Issued issued) throws IOException {
+    return read(file(issued.name()), json -> !json.containsKey("generation"));
   }
 
   void save(Issued issued) throws IOException {
