@@ -46,7 +46,7 @@ is_usable() {
     [ -n "$checked" ] && [ "$checked" != "$boot" ] || return 0
   fi
   { read -r sum <"$1.sum" && [ "$(checksum "$1")" = "$sum" ]; } 2>/dev/null || return 1
-  { echo "$boot" >"$1.checked"; } 2>/dev/null || true
+  { echo "$boot" >"$1.checked" && [ "$1" -nt "$1.checked" ] && touch -r "$1" "$1.checked"; } 2>/dev/null || true
 }
 
 # Sets `archive` to a usable archive of the kind $1, or else has one made for later commands. It is stored beside the

@@ -64,6 +64,8 @@ make_archive() {
   if ${2:-} "$java_home/bin/java" "${defaults[@]}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+ErrorFileToStderr \
     "-Djava.io.tmpdir=$work/tmp" -cp "$class_path" conclave.cli.Warmup >"$work/log" 2>&1 && [ -s "$new" ]; then
     checksum "$new" >"$new.sum"
+    # The clock may be behind the package's date.
+    [ ! "$dist/built" -nt "$new" ] || touch -r "$dist/built" "$new"
     sync "$new" "$new.sum" || sync
     # Deletes the archives of older versions. Running processes can still use them.
     rm -f "${1%/*}/java-$java_major${java_home//[!a-zA-Z0-9.]/_}"-*."${1##*.}"{,.sum,.checked,.log}

@@ -59,7 +59,8 @@ final class EtcdPort implements AutoCloseable {
 
   private final EtcdServer server;
   private final EtcdMembers members;
-  private final @Nullable EtcdPortWords words;
+  private final EtcdPortWords words;
+  private final boolean isStartedAsEtcd;
   private final EtcdServer.@Nullable TlsHandlers tls;
 
   /**
@@ -84,11 +85,13 @@ final class EtcdPort implements AutoCloseable {
     ServerConfig.Etcd settings = config.ports().etcd();
     members = new EtcdMembers(settings, listener, replica, tree, status);
     this.tls = tls == null ? null : reportingFailures(tls, status.metrics().activity());
+    isStartedAsEtcd = settings.member() != null;
     words =
-        settings.member() == null
-            ? null
-            : new EtcdPortWords(
-                new FourLetterWords(config.enabledWords(), members::withClientUrls), status);
+        new EtcdPortWords(
+            isStartedAsEtcd
+                ? new FourLetterWords(config.enabledWords(), members::withClientUrls)
+                : null,
+            status);
     KeyspaceService keyspace =
         new ReplicatedKeyspace(replica, tree, status.health(), members::all, members::status);
 
@@ -118,7 +121,7 @@ final class EtcdPort implements AutoCloseable {
                   tree::clientQuotas,
                   config.limits().clientMemory().requestBytes(),
                   EtcdSecurity.of(config, identities, audit),
-                  words == null ? null : words::newHandler,
+                  words::newHandler,
                   new EtcdCallProbe(status.metrics()),
                   routes -> {
                     if (settings.member() != null) {
@@ -163,7 +166,7 @@ final class EtcdPort implements AutoCloseable {
   private BindException bindFailure(InetSocketAddress address, IOException e) {
     String reason = (e.getCause() instanceof IOException cause ? cause : e).getMessage();
     HostPort where = new HostPort(address.getHostString(), address.getPort());
-    String setting = words == null ? "etcdClientPort" : "--listen-client-urls";
+    String setting = isStartedAsEtcd ? "--listen-client-urls" : "etcdClientPort";
     BindException failure =
         new BindException("Cannot listen on %s (%s): %s".formatted(where, setting, reason));
     failure.initCause(e);
@@ -228,9 +231,7 @@ final class EtcdPort implements AutoCloseable {
   }
 
   private void shutDown() {
-    if (words != null) {
-      words.close();
-    }
+    words.close();
     eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 }

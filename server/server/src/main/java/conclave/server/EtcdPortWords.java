@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.protocol.status.MemberState;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.Report;
@@ -19,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the four-letter words of {@code conclave status} on etcd's port, for a server that may
@@ -28,7 +30,7 @@ final class EtcdPortWords implements AutoCloseable {
   private static final Set<String> WORDS = Set.of("srvr", "mntr", "ensm");
   private static final int MAX_THREADS = 8;
 
-  private final FourLetterWords words;
+  private final @Nullable FourLetterWords words;
   private final ServerView view;
 
   /** The answers read files, and a disk may hang. */
@@ -41,7 +43,10 @@ final class EtcdPortWords implements AutoCloseable {
           new SynchronousQueue<>(),
           DaemonThreads.named("conclave-etcd-words"));
 
-  EtcdPortWords(FourLetterWords words, ServerView view) {
+  /**
+   * @param words null for a server that has a port for ZooKeeper's clients, and refers to it
+   */
+  EtcdPortWords(@Nullable FourLetterWords words, ServerView view) {
     this.words = words;
     this.view = view;
   }
@@ -53,11 +58,15 @@ final class EtcdPortWords implements AutoCloseable {
   private void answer(String word, ChannelHandlerContext context) {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try {
-      words
-          .answer(word, view)
-          .capture()
-          .apply(new Report.Retention())
-          .forEachRemaining(text::writeBytes);
+      if (words == null) {
+        text.writeBytes((MemberState.ONLY_FOR_KEYS + "\n").getBytes(StandardCharsets.US_ASCII));
+      } else {
+        words
+            .answer(word, view)
+            .capture()
+            .apply(new Report.Retention())
+            .forEachRemaining(text::writeBytes);
+      }
 
     } finally {
       // From here, the answer bypasses HTTP's encoder.

@@ -6,6 +6,7 @@ import conclave.admin.Verdict.Level;
 import conclave.admin.member.Failure;
 import conclave.admin.member.MemberStatus;
 import conclave.protocol.status.Figure;
+import conclave.protocol.status.MemberState;
 import conclave.protocol.status.Problem.Code;
 import conclave.protocol.status.Role;
 import java.time.Duration;
@@ -88,9 +89,20 @@ final class Diagnosis {
         "mntr isn't in 4lw.commands.whitelist, and no AdminServer gives its metrics, so disks, memory and certificates",
         server -> !server.hasMetrics());
     noteUnchecked(
+        "before 0.5.0, etcd's alarms need mntr, or a port for etcd without users, so they",
+        server ->
+            !server.hasMetrics()
+                && hasEtcdPort(server)
+                && server.figure(Figure.ETCD_SPACE_ALARM) < 0);
+    noteUnchecked(
         "only Conclave 0.3.0 and later report disks and certificates, so they",
         server -> server.hasMetrics() && server.figure(Figure.DATA_DIR_TOTAL_BYTES) < 0);
     return new Verdict(report.mayFail(), findings);
+  }
+
+  private static boolean hasEtcdPort(MemberStatus server) {
+    MemberState.Ports ports = server.state().ports();
+    return ports != null && ports.etcdUrl() != null;
   }
 
   private void checkQuorum() {

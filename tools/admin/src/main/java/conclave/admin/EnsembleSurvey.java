@@ -8,6 +8,7 @@ import conclave.admin.member.StateQuery;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
+import conclave.protocol.status.Figure;
 import java.net.URI;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  * the same verdict. One thread asks; any thread may call {@link #unlisted}.
  */
 public final class EnsembleSurvey {
-  /** A probe opens a session, which is a write. So it is repeated rarely, or after a change. */
-  private static final int ROUNDS_PER_PROBE = 30;
+  private static final int ROUNDS_PER_RARE_PROBE = 30;
 
   private static final int USUAL_ADMIN_PORT = 8080;
 
@@ -41,16 +41,30 @@ public final class EnsembleSurvey {
 
   private final StateQuery query;
   private final AdminServers adminServers;
+  private final boolean probesRarely;
 
   /** The ids of the last round, which a member keeps while it is down. */
   private Map<HostPort, Long> ids = Map.of();
 
   private volatile SortedMap<Long, Roster.Found> unlisted = new TreeMap<>();
   private EnsembleProbe probe = EnsembleProbe.NOTHING;
-  private List<String> probedRoles = List.of();
+  private List<String> probedSummaries = List.of();
   private long rounds;
 
   public EnsembleSurvey(StateQuery query, AdminServers adminServers) {
+    this(query, adminServers, false);
+  }
+
+  /**
+   * For a monitor that always runs. A probe opens a session, which is a write. So this survey
+   * repeats it rarely, or when the reports show a change.
+   */
+  public static EnsembleSurvey permanent(StateQuery query, AdminServers adminServers) {
+    return new EnsembleSurvey(query, adminServers, true);
+  }
+
+  private EnsembleSurvey(StateQuery query, AdminServers adminServers, boolean probesRarely) {
+    this.probesRarely = probesRarely;
     this.query = query;
     this.adminServers = adminServers;
   }
@@ -74,7 +88,7 @@ public final class EnsembleSurvey {
       probe = EnsembleProbe.ofAny(servers, query);
       // The sessions of a search take zxids, which would count as lag of the first answers.
       servers = searchMembers(target, servers) ? askKnown(listed) : servers;
-      probedRoles = roles(servers);
+      probedSummaries = summaries(servers);
     }
     List<MemberStatus> known = withMetrics(servers);
     List<MemberStatus> all =
@@ -98,13 +112,23 @@ public final class EnsembleSurvey {
 
   /** A server that requires a login warns of each probe, so only a change repeats that one. */
   private boolean needsProbe(List<MemberStatus> servers) {
-    return !probe.commits()
-        || !roles(servers).equals(probedRoles)
-        || !probe.needsLogin() && ++rounds % ROUNDS_PER_PROBE == 0;
+    return !probesRarely
+        || !probe.commits()
+        || !summaries(servers).equals(probedSummaries)
+        || !probe.needsLogin() && ++rounds % ROUNDS_PER_RARE_PROBE == 0;
   }
 
-  private static List<String> roles(List<MemberStatus> servers) {
-    return servers.stream().map(server -> server.role().word() + server.epoch()).toList();
+  private static List<String> summaries(List<MemberStatus> servers) {
+    return servers.stream()
+        .map(
+            server ->
+                "%s %d %d %s"
+                    .formatted(
+                        server.role().word(),
+                        server.epoch(),
+                        server.figure(Figure.QUORUM_SIZE),
+                        server.state().members()))
+        .toList();
   }
 
   /** Drops the members that have left, and looks for new ones. Returns whether to ask again. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,7 +58,7 @@ final class HealthCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "HOST[:PORT]",
       description =
-          "The AdminServer; with https:// in front for TLS. Default: 127.0.0.1:8080, or what the server's CONCLAVE_ADMIN_* variables and JVMFLAGS set; if that port is closed, a member that is started as etcd.")
+          "The AdminServer; with https:// in front for TLS. Default: 127.0.0.1:8080, or what the server's CONCLAVE_ADMIN_* variables and JVMFLAGS set; without these, if that port is closed, a member that is started as etcd.")
   @Nullable String address;
 
   @Option(
@@ -118,10 +119,11 @@ final class HealthCommand implements Callable<Integer> {
   private int askOne(HealthProbe probe) throws CommandFailure {
     HttpEndpoint server = endpoint(address == null ? localAddress() : address);
     HealthProbe.Result result = probe.ask(server);
-    if (address == null && result.isPortClosed() && server.url().getPort() == DEFAULT_PORT) {
+    if (address == null && result.isPortClosed() && !namesAdminServer()) {
       HttpEndpoint etcd = localEtcdPort();
       if (etcd != null) {
-        return print(etcd.url().getAuthority(), "", probe.ask(etcd).reasons());
+        String name = etcd.url().getAuthority();
+        return print(name, name + ": ", probe.ask(etcd).reasons());
       }
     }
     return print(server.url().getAuthority(), "", result.reasons());
@@ -163,6 +165,11 @@ final class HealthCommand implements Callable<Integer> {
     }
     // Not NO_CONNECTION: Docker defines only 0 and 1 for a health check.
     return reasons.isEmpty() ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  private static boolean namesAdminServer() {
+    return Stream.of("admin.serverAddress", "admin.serverPort", "admin.forceHttps")
+        .anyMatch(key -> !setting(Environment.ofThisProcess(), key, "").isEmpty());
   }
 
   /** Returns the AdminServer of a server that has this process's variables and flags. */

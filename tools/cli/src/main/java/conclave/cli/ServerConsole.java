@@ -84,7 +84,9 @@ final class ServerConsole {
     Target etcd = etcd();
     Backend backend = Consoles.backend(servers, client, config);
     // Members that are started as etcd reach each other only at their ports for etcd.
-    boolean isEtcd = config.ports().etcd().member() != null;
+    boolean isEtcd =
+        config.ports().etcd().member() != null
+            && !(config.ports().etcd().tls() && CommandTls.isOnlyForServing(config));
     var archive =
         new BoundedArchive(config.directories().dataDir(), config.directories().dataLogDir());
     Budget memory = server.consoleMemory();

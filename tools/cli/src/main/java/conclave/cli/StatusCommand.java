@@ -62,7 +62,7 @@ final class StatusCommand implements Callable<Integer> {
       arity = "0..*",
       paramLabel = "HOST:PORT[,...]",
       description =
-          "The servers, as for --server, or etcd's client URLs. The command finds the other members from them.")
+          "The servers, as for --server, or the client URLs of members that are started as etcd. The command finds the other members from them.")
   List<String> hosts = new ArrayList<>();
 
   @Option(

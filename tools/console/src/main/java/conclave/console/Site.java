@@ -59,12 +59,16 @@ final class Site implements AutoCloseable {
             port.scheme(), port.address().getHostString(), port.origins(), port.corsOrigins());
     router = new Router(workers, memory, options.heap(), port.isReadOnly());
     Members members = new Members(options.members(), options.monitoring(), workers.probes());
+    Members atClientPorts =
+        options.monitoring().equals(options.etcd())
+            ? Members.listedIn(options.backend().own(), workers.probes())
+            : members;
     visitors =
         new Visitors(
             options.backend(),
             () -> members.servers(options.backend().own()),
             new ServerProtections(members)::get,
-            new ServerConnections(members),
+            new ServerConnections(atClientPorts),
             options.sockets());
     sampler = new Sampler(members);
     Gateway gateway = new Gateway(options.etcd(), visitors);
@@ -82,11 +86,11 @@ final class Site implements AutoCloseable {
     new SessionApi(visitors, claims).addTo(router);
     claims.addTo(router);
     new RecipeApi(visitors).addTo(router);
-    new CoordinationApi(visitors, new EphemeralPaths(members)).addTo(router);
+    new CoordinationApi(visitors, new EphemeralPaths(atClientPorts)).addTo(router);
     new KeyApi(gateway).addTo(router);
     new PrefixApi(gateway).addTo(router);
     new LeaseApi(gateway).addTo(router);
-    new ClientsApi(overseers, members).addTo(router);
+    new ClientsApi(overseers, atClientPorts).addTo(router);
     new ActivityApi(overseers, members).addTo(router);
     new SecurityApi(overseers, members).addTo(router);
     Past past = new Past(options.archive(), overseers, gateway, workers.replays());

@@ -44,6 +44,10 @@ public record MemberState(
   /** Where etcd's port has the AdminServer's lists, if the server is started as etcd. */
   public static final String COMMANDS_PATH = "/commands";
 
+  /** The answer to a word at etcd's port, unless the server is started as etcd. */
+  public static final String ONLY_FOR_KEYS =
+      "this is its etcdClientPort; give its clientPort or secureClientPort";
+
   /**
    * The other ports of a server.
    *

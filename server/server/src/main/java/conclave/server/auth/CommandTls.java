@@ -88,6 +88,20 @@ public final class CommandTls {
     return tls.certReload() ? new RenewingContext(context) : context.get();
   }
 
+  /**
+   * Whether the ports ask for a certificate, and the member's own isn't for clients. Reads files.
+   */
+  public static boolean isOnlyForServing(ServerConfig config) {
+    Tls clients = config.clientTls();
+    try {
+      return clients.clientAuth() != ServerConfig.ClientAuth.NONE
+          && OwnKeys.load(clients.connectingKeyStore(), warning -> {}).chains().stream()
+              .noneMatch(chain -> RenewalChecks.Purpose.CLIENT.isPermittedBy(chain.get(0)));
+    } catch (TlsException unreadable) {
+      return false;
+    }
+  }
+
   /** Whether the stores show that {@link #ofMember} can't connect to the member. Reads files. */
   public static boolean isRefusedByOwnPorts(ServerConfig config) {
     Tls clients = config.clientTls();

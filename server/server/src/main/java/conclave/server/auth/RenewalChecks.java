@@ -38,7 +38,7 @@ record RenewalChecks(
       this.oid = oid;
     }
 
-    private boolean isPermittedBy(X509Certificate certificate) {
+    boolean isPermittedBy(X509Certificate certificate) {
       try {
         List<String> usages = certificate.getExtendedKeyUsage();
         return usages == null || usages.contains(oid) || usages.contains(ANY_PURPOSE);

@@ -234,9 +234,13 @@ final class PortExposure {
   /** The console lets visitors use open znodes, also where the client ports admit no stranger. */
   private Access console() {
     ConsoleSettings console = config.ports().console();
-    return console.needClientAuth()
-        ? NEEDS_CERTIFICATE
-        : anonymousSessions("set console.ssl and console.needClientAuth, or remove console.port");
+    if (console.needClientAuth()) {
+      return NEEDS_CERTIFICATE;
+    }
+    String cure = "set console.ssl and console.needClientAuth, or remove console.port";
+    return facts.bound().etcd() >= 0 && !checksEtcdUsers()
+        ? new Access(EXPOSED, "reads and changes all keys, and znodes with open ACLs", cure, true)
+        : anonymousSessions(cure);
   }
 
   private void addJmx() {

@@ -130,6 +130,10 @@ public record AdminAccess(
             : !protection.keys() && (isAdministrator || !protection.commands()))) {
       apis.add(Api.KEYS);
     }
+    // The console may reach this port although its visitor doesn't.
+    if (isForVisitor(request) && !identities.mayAct(ids)) {
+      apis.remove(Api.ZNODES);
+    }
     // A console sends "anonymous" for the sake of 0.4.0, which doesn't know "visitor".
     boolean isAnonymous = request.parameters().containsKey("anonymous") && !isForVisitor(request);
     List<Id> reader = isAnonymous ? List.of() : isAdministrator ? null : ids;

@@ -5,16 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import conclave.client.TlsOptions;
 import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +33,26 @@ public final class HttpEndpoint {
   public record Response(int status, InputStream body) implements AutoCloseable {
     /** Reads the body; returns an empty map unless it is a JSON object. */
     public Map<?, ?> json() throws IOException {
+      return parse(body.readNBytes(MAX_JSON_BYTES));
+    }
+
+    /** Does the same, but gives up on a body that still trickles in after this time. */
+    public Map<?, ?> jsonWithin(int limitMs) throws IOException {
+      long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      byte[] piece = new byte[8192];
+      for (int count; all.size() < MAX_JSON_BYTES && (count = body.read(piece)) >= 0; ) {
+        all.write(piece, 0, count);
+        if (System.nanoTime() - deadline > 0) {
+          throw new SocketTimeoutException("the answer hasn't ended within " + limitMs + " ms");
+        }
+      }
+      return parse(all.toByteArray());
+    }
+
+    private static Map<?, ?> parse(byte[] text) {
       try {
-        return Json.parseObject(new String(body.readNBytes(MAX_JSON_BYTES), UTF_8));
+        return Json.parseObject(new String(text, UTF_8));
       } catch (IllegalArgumentException notJson) {
         return Map.of();
       }

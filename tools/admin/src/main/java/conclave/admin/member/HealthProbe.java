@@ -37,7 +37,7 @@ public record HealthProbe(String state, int timeoutMs) {
   public Result ask(HttpEndpoint server) {
     URI page = server.url().resolve("/" + state);
     try (HttpEndpoint.Response answer = server.get("/" + state, timeoutMs)) {
-      Item body = Item.of(answer.json());
+      Item body = Item.of(answer.jsonWithin(timeoutMs));
       // The body counts, too, because many other programs use port 8080.
       if (body.has("reasons") && body.texts("reasons").isEmpty() == (answer.status() == 200)) {
         return new Result(body.texts("reasons"), body.object("details"), false);

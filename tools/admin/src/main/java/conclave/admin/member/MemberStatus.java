@@ -26,7 +26,10 @@ public record MemberStatus(
 
   /** Reads the answers to {@code srvr} and {@code ensm}; the latter is empty without one. */
   public static MemberStatus of(HostPort at, String srvr, String ensm) {
-    Failure failure = OlderAnswers.failureIn(srvr);
+    Failure failure =
+        srvr.startsWith(MemberState.ONLY_FOR_KEYS)
+            ? new Failure(Failure.Code.OTHER, MemberState.ONLY_FOR_KEYS)
+            : OlderAnswers.failureIn(srvr);
     if (failure != null && failure.code() != Failure.Code.NOT_SERVING) {
       return failed(at, failure);
     }
@@ -107,8 +110,7 @@ public record MemberStatus(
 
   /** Whether its metrics are known. The alarm alone may have come from etcd's port. */
   public boolean hasMetrics() {
-    return state.figures().keySet().stream()
-        .anyMatch(each -> each.needsMntr() && each != Figure.ETCD_SPACE_ALARM);
+    return state.figures().keySet().stream().anyMatch(Figure::needsMntr);
   }
 
   /**

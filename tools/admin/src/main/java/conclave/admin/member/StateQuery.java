@@ -62,7 +62,7 @@ public record StateQuery(Target target, int timeoutMs) {
 
   /**
    * Adds the metrics that a report lacks, from the first source that has them: {@code mntr}, the
-   * AdminServer, or else only the alarm at etcd's port.
+   * AdminServer, or else the alarm of an older version at etcd's port.
    *
    * @param commands null without an AdminServer
    */
@@ -97,7 +97,7 @@ public record StateQuery(Target target, int timeoutMs) {
 
   private Map<Figure, Number> alarm(MemberStatus server) {
     MemberState.Ports ports = server.state().ports();
-    if (ports == null) {
+    if (ports == null || server.figure(Figure.ETCD_SPACE_ALARM) >= 0) {
       return Map.of();
     }
     return Queries.first(EtcdPorts.candidates(server.at(), ports), url -> alarm(url, ports))
@@ -109,7 +109,7 @@ public record StateQuery(Target target, int timeoutMs) {
         target
             .endpoint(url)
             .post("/v3/maintenance/alarm", Map.of(), "{}".getBytes(UTF_8), timeoutMs)) {
-      Item answer = Item.of(response.json());
+      Item answer = Item.of(response.jsonWithin(timeoutMs));
       String cluster = answer.object("header").text("cluster_id");
       return cluster.equals(Long.toUnsignedString(ports.etcdClusterId()))
           ? Optional.of(Map.of(Figure.ETCD_SPACE_ALARM, answer.objects("alarms").size()))
@@ -133,7 +133,7 @@ public record StateQuery(Target target, int timeoutMs) {
       if (response.isRefusal()) {
         throw new AdministratorNeededException();
       }
-      return Item.of(response.json()).text("text");
+      return Item.of(response.jsonWithin(timeoutMs)).text("text");
     }
   }
 
@@ -149,7 +149,7 @@ public record StateQuery(Target target, int timeoutMs) {
   /** Returns the answer of an AdminServer to a command. */
   public Item command(HttpEndpoint commands, String name) throws IOException {
     try (HttpEndpoint.Response response = commands.get("/" + name, timeoutMs)) {
-      Item answer = Item.of(response.json());
+      Item answer = Item.of(response.jsonWithin(timeoutMs));
       if (response.status() != 200 || !answer.has("command") || answer.has("error")) {
         throw new IOException("its AdminServer does not answer " + name);
       }

@@ -38,7 +38,13 @@ final class MemberListCommand implements Callable<Integer> {
     if (etcd.isEmpty()) {
       return session.run(ensemble -> print(ensemble.roster()));
     }
-    print(etcd.get().roster());
+    Roster roster = etcd.get().roster();
+    if (roster.serving().isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.NO_CONNECTION,
+          "No member serves, so the list may be outdated. \"conclave status\" shows each member's state.");
+    }
+    print(roster);
     return ExitCode.DONE;
   }
 

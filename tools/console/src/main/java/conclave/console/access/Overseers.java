@@ -1,5 +1,6 @@
 package conclave.console.access;
 
+import conclave.admin.connection.Target;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
@@ -7,6 +8,7 @@ import conclave.console.web.Problem;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
 import conclave.protocol.status.MemberState.Protected;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -72,5 +74,20 @@ public record Overseers(Visitors visitors, Predicate<Call> isEtcdRoot) {
         Problem.tolerating(client.acl(path), Kind.NO_NODE)
             .thenApply(acl -> Identities.grantsAllToAnyone(acl.orElse(Acl.OPEN)));
     return Problem.tolerating(isOpen, Kind.FORBIDDEN).thenApply(known -> known.orElse(false));
+  }
+
+  /** A console inside a server has no credentials, so the visitor's passwords go along. */
+  public Target withPasswords(Call call, Target own) {
+    Credentials credentials = visitors.credentials(call);
+    Target target = own;
+    for (Credentials.Scheme scheme : List.of(Credentials.Scheme.DIGEST, Credentials.Scheme.ETCD)) {
+      Credentials.Account account = credentials.in(scheme);
+      if (account != null) {
+        byte[] secret =
+            (account.user() + ":" + account.password()).getBytes(StandardCharsets.UTF_8);
+        target = target.with(options -> options.withCredentials("digest", secret));
+      }
+    }
+    return target;
   }
 }

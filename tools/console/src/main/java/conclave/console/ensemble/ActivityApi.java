@@ -8,7 +8,6 @@ import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyException;
 import conclave.admin.member.Failure;
-import conclave.console.access.Credentials;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Overseers;
 import conclave.console.web.Call;
@@ -22,7 +21,6 @@ import conclave.console.web.Router;
 import conclave.http.Page;
 import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,19 +116,8 @@ public final class ActivityApi {
         .toList();
   }
 
-  /** A console inside a server has no credentials, so the visitor's passwords go along. */
   private ActivityClient clientFor(Call call, Target own) {
-    Credentials credentials = overseers.visitors().credentials(call);
-    Target target = own;
-    for (Credentials.Scheme scheme : List.of(Credentials.Scheme.DIGEST, Credentials.Scheme.ETCD)) {
-      Credentials.Account account = credentials.in(scheme);
-      if (account != null) {
-        byte[] secret =
-            (account.user() + ":" + account.password()).getBytes(StandardCharsets.UTF_8);
-        target = target.with(options -> options.withCredentials("digest", secret));
-      }
-    }
-    return clientOf(members.all(), target);
+    return clientOf(members.all(), overseers.withPasswords(call, own));
   }
 
   static ActivityClient clientOf(List<Member> members, Target target) {

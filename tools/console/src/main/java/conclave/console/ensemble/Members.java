@@ -40,8 +40,16 @@ public final class Members {
   public Members(Supplier<List<Member>> listed, Target target, Executor threads) {
     this.listed = listed;
     this.query = new StateQuery(target, Member.TIMEOUT_MS);
-    this.survey = new EnsembleSurvey(query, this::adminServer);
+    this.survey = EnsembleSurvey.permanent(query, this::adminServer);
     this.threads = threads;
+  }
+
+  /** Returns only the servers of a target. etcd's ports don't list sessions, but these do. */
+  public static Members listedIn(Target target, Executor threads) {
+    return new Members(
+        () -> target.listed().stream().map(at -> new Member(at, null, true)).toList(),
+        target,
+        threads);
   }
 
   Target target() {

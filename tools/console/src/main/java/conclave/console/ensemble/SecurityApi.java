@@ -17,7 +17,8 @@ public record SecurityApi(Overseers overseers, Members members) {
     overseers.require(call);
     SecurityReport report =
         SecurityReport.ask(
-            members.target().at(members.servers(members.target())), Member.TIMEOUT_MS);
+            overseers.withPasswords(call, members.target().at(members.servers(members.target()))),
+            Member.TIMEOUT_MS);
     return Replies.json(200, report.fields());
   }
 }
