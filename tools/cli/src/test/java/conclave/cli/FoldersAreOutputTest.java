@@ -3,6 +3,7 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
+import conclave.harness.ChildProcess;
 import conclave.server.auth.CertificateMarks;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
@@ -133,15 +134,30 @@ class FoldersAreOutputTest {
   }
 
   @Test
-  void theDataDirectoryDoesNotDependOnWhereTheFolderIs() throws Exception {
-    Path data = dir.resolve("var/lib/conclave");
-    OperatorDirectory site = init("127.0.0.1 --data-dir " + data);
-    site.run(0, "cert member 127.0.0.2");
-    Files.createDirectories(data.getParent());
-    Files.move(site.home.resolve("127.0.0.2/data"), data);
+  void theStepsForTheDebianPackagePutTheDataIntoVarLib() throws Exception {
+    String page =
+        Files.readString(Path.of("../../docs/operate/security/folders.md"))
+            .replaceAll("/var/lib/|/etc/", dir + "$0")
+            .replace(" -o conclave -g conclave", "");
+    String arguments = linesOf(page, "conclave init ").get(0).substring("conclave init ".length());
+    OperatorDirectory site = init(arguments.replaceAll("zk(\\d)\\.example\\.com", "127.0.0.$1"));
+    Path etc = Files.createDirectories(dir.resolve("etc/conclave"));
+    try (ChildProcess shell = new ChildProcess(dir.resolve("log"))) {
+      shell.start(
+          new ProcessBuilder("sh", "-ec", String.join("\n", linesOf(page, "install ")))
+              .directory(site.home.resolve("127.0.0.2").toFile()));
+      assertThat(shell.awaitEnd()).as(shell::log).isZero();
+    }
 
-    assertThat(config(site, "127.0.0.2").directories().dataDir()).isEqualTo(data);
-    assertThat(config(site, "127.0.0.2").directories().serverId()).isEqualTo(2);
+    ServerConfig config = ZooCfg.load(etc.resolve("zoo.cfg"), Map.of());
+
+    assertThat(config.directories().dataDir()).startsWith(dir.resolve("var/lib/conclave"));
+    assertThat(config.directories().serverId()).isEqualTo(2);
+    assertThat(config.clientTls().keyStore().location()).startsWith(etc).exists();
+  }
+
+  private static List<String> linesOf(String page, String beginning) {
+    return page.lines().filter(line -> line.startsWith(beginning)).toList();
   }
 
   /** The library ring, which rustls uses, reads no key without it. */
