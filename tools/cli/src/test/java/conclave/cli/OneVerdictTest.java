@@ -1,8 +1,12 @@
 package conclave.cli;
 
+import static conclave.admin.EnsembleSurvey.AdminServers.AS_FOUND;
 import static conclave.cli.KindsOfEnsemblesTest.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.EnsembleSurvey;
+import conclave.admin.connection.Target;
+import conclave.admin.member.StateQuery;
 import conclave.cli.common.Captured;
 import conclave.console.Console;
 import conclave.harness.Await;
@@ -86,6 +90,9 @@ class OneVerdictTest {
       RawEtcd etcd = RawEtcd.at("http://127.0.0.1:" + server.server().etcdClientPort());
       etcd.put("a", "b", 0);
       etcd.call("maintenance/alarm", "action", "ACTIVATE", "alarm", "NOSPACE");
+      etcd.call("auth/user/add", "name", "root", "password", "secret");
+      etcd.call("auth/user/grant", "user", "root", "role", "root");
+      etcd.call("auth/enable");
 
       String text = agreed(server.connectString(), "critical", "NOSPACE");
 
@@ -111,6 +118,26 @@ class OneVerdictTest {
   void withoutASourceTheVerdictStaysAndTheGapIsListed() throws Exception {
     try (TestServer server = server("srvr", false)) {
       agreed(server.connectString(), "ok", "aren't checked at " + server.connectString());
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aRepeatedSurveyNoticesARemovalAtOnce() throws Exception {
+    try (ConfiguredMembers members = new ConfiguredMembers(dir)) {
+      for (int id = 1; id <= 3; id++) {
+        members.configure(id, members.lines(1, 2, 3), "reconfigEnabled=true", "skipACL=yes");
+      }
+      members.serve(1, 2);
+      StateQuery query = new StateQuery(Target.of(members.address(1)), 20_000);
+      List<EnsembleSurvey> surveys =
+          List.of(new EnsembleSurvey(query, AS_FOUND), EnsembleSurvey.permanent(query, AS_FOUND));
+      surveys.forEach(survey -> assertThat(survey.ask().voters()).isEqualTo(3));
+
+      assertThat(Main.execute("member", "remove", "-S", members.address(1), "3")).isZero();
+
+      surveys.forEach(
+          survey -> assertThat(survey.ask().verdict().text()).doesNotContain(members.address(3)));
     }
   }
 

@@ -1,9 +1,11 @@
 package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import conclave.admin.connection.FourLetterWord;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.cli.KindOfEnsemble.Kind;
 import conclave.cli.common.Captured;
 import conclave.harness.Await;
@@ -12,10 +14,12 @@ import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
 import conclave.testkit.TestServer;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,6 +135,34 @@ class ReadersOfStateTest {
   }
 
   @Test
+  void theEtcdClientPortOfAZooCfgRefersToTheClientPort() {
+    try (TestServer server = TestServer.start("etcdClientPort=0")) {
+      String url = "http://127.0.0.1:" + server.server().etcdClientPort();
+
+      assertThat(run(1, "status", url)).contains("give its clientPort");
+    }
+  }
+
+  @Test
+  void aPageThatNeverEndsIsGivenUp() {
+    InputStream endless =
+        new InputStream() {
+          @Override
+          public int read() {
+            return ' ';
+          }
+
+          @Override
+          public int read(byte[] bytes, int offset, int length) {
+            return 0;
+          }
+        };
+
+    assertThatThrownBy(() -> new HttpEndpoint.Response(200, endless).jsonWithin(10))
+        .isInstanceOf(SocketTimeoutException.class);
+  }
+
+  @Test
   void theReportHasMetricsOnlyWithMntr() throws Exception {
     try (TestServer closed = TestServer.start("4lw.commands.whitelist=srvr");
         TestServer open = TestServer.start("4lw.commands.whitelist=mntr")) {
@@ -179,7 +211,7 @@ class ReadersOfStateTest {
       Await.until("it has no leader", () -> Main.execute("status", url) == 1);
 
       assertThat(run(1, "health", url)).startsWith("not ready: this server");
-      assertThat(run(0, "member", "list", "-S", url)).contains("down");
+      assertThat(run(3, "member", "list", "-S", url)).contains("No member serves");
     }
   }
 }

@@ -73,6 +73,17 @@ class ActivityTest {
   }
 
   @Test
+  void aServerThatRequiresALoginShowsNoPathsWithoutOne() {
+    try (Fixture fixture =
+        new Fixture("enforce.auth.enabled=true", "enforce.auth.schemes=digest")) {
+      fixture.api.as(Fixture.SUPER).create("/payroll", "");
+
+      assertThat(fixture.api.get("activity").text()).doesNotContain("/payroll");
+      assertThat(fixture.api.as(Fixture.SUPER).get("activity").text()).contains("/payroll");
+    }
+  }
+
+  @Test
   void administratorOfAProtectedServerNeedsNoConsoleWithCredentials() {
     try (Fixture fixture = new Fixture("protect.subtrees=true")) {
       fixture.api.as(Fixture.SUPER).create("/app", "");

@@ -28,7 +28,7 @@ final class ConfigTexts {
    *
    * @param members their lines, without {@code server.} in front
    */
-  static String member(Site site, List<String> members, String superDigest) {
+  static String member(Site site, List<String> members, Register.Settings shared) {
     Site.Ports ports = site.ports();
     String address = site.isLocal() ? site.host() : "0.0.0.0";
     return """
@@ -65,8 +65,7 @@ final class ConfigTexts {
         protect.snapshots=true
         protect.commands=true
         protect.keys=true
-        protect.sessions=true
-        audit.enable=true
+        %saudit.enable=true
         """
         .formatted(
             site.extras().dataDir().isEmpty() ? "data" : escaped(site.extras().dataDir()),
@@ -80,7 +79,8 @@ final class ConfigTexts {
             ports.admin(),
             site.isLocal() ? "admin.serverAddress=" + address + "\n" : "",
             Register.ADMINISTRATOR,
-            superDigest);
+            shared.superDigest(),
+            shared.protectsSessions() ? "protect.sessions=true\n" : "");
   }
 
   /** Returns the file for the option {@code --config} of {@code conclave backup}. */

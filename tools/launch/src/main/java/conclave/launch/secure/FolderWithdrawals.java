@@ -82,7 +82,9 @@ public record FolderWithdrawals(OperatorFolder folder) {
     String password = OperatorFolder.randomHex(16);
     String digest = Identities.digest("SHA1", "super:" + password);
     PrivateFiles.replace(folder.passwordFile(), password + "\n");
-    folder.register().save(new Register.Settings(settings.ports(), digest));
+    folder
+        .register()
+        .save(new Register.Settings(settings.ports(), digest, settings.protectsSessions()));
     return digest;
   }
 }

@@ -120,7 +120,7 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
     files.writeIfAbsent(file(issued, MY_ID), site.id() + "\n");
     files.write(
         file(issued, "zoo.cfg"),
-        ConfigTexts.member(complete, ensemble.linesFor(site), register.settings().superDigest()));
+        ConfigTexts.member(complete, ensemble.linesFor(site), register.settings()));
     return issued;
   }
 

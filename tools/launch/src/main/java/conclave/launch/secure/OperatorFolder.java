@@ -72,7 +72,7 @@ public final class OperatorFolder {
     Files.createDirectories(directory);
     String login = "super:" + randomHex(16);
     folder.register.create(
-        new Register.Settings(sites.get(0).ports(), Identities.digest("SHA1", login)),
+        new Register.Settings(sites.get(0).ports(), Identities.digest("SHA1", login), true),
         randomHex(4),
         Instant.now());
     EnsembleDescription ensemble =
@@ -311,7 +311,7 @@ public final class OperatorFolder {
 
   /** Fails unless the certificate is an application's. */
   public static void requireApplication(Issued issued) throws LaunchException {
-    if (issued.kind() != Kind.CLIENT || issued.name().equals(Register.ADMINISTRATOR)) {
+    if (issued.kind() != Kind.CLIENT || isAdministrator(issued) || issued.isOnlyForMetrics()) {
       throw usage(
           "\"%s\" is no application, so it has no subtrees and prefixes.".formatted(issued.name()));
     }

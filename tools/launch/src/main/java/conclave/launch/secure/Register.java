@@ -31,8 +31,12 @@ record Register(Path directory) {
 
   private static final String SUFFIX = ".json";
 
-  /** What a later member's configuration has in common with the first ones. */
-  record Settings(Site.Ports ports, String superDigest) {}
+  /**
+   * What a later member's configuration has in common with the first ones.
+   *
+   * @param protectsSessions false for an ensemble from version 0.4.0, whose operator decides that
+   */
+  record Settings(Site.Ports ports, String superDigest, boolean protectsSessions) {}
 
   Path settingsFile() {
     return directory.resolve("ensemble.json");
@@ -70,12 +74,20 @@ record Register(Path directory) {
         settingsFile(),
         Json.line(
                 Json.object(
-                    "clientPort", ports.client(),
-                    "quorumPort", ports.quorum(),
-                    "electionPort", ports.election(),
-                    "etcdPort", ports.etcd(),
-                    "adminPort", ports.admin(),
-                    "superDigest", settings.superDigest()))
+                    "clientPort",
+                    ports.client(),
+                    "quorumPort",
+                    ports.quorum(),
+                    "electionPort",
+                    ports.election(),
+                    "etcdPort",
+                    ports.etcd(),
+                    "adminPort",
+                    ports.admin(),
+                    "superDigest",
+                    settings.superDigest(),
+                    "protectsSessions",
+                    settings.protectsSessions()))
             + "\n");
   }
 
@@ -89,7 +101,13 @@ record Register(Path directory) {
   }
 
   Settings settings() throws IOException {
-    return read(settingsFile(), json -> new Settings(ports(json), text(json, "superDigest")));
+    return read(
+        settingsFile(),
+        json ->
+            new Settings(
+                ports(json),
+                text(json, "superDigest"),
+                Boolean.TRUE.equals(json.get("protectsSessions"))));
   }
 
   static Site.Ports ports(Map<?, ?> json) {
