@@ -89,9 +89,10 @@ class OneVerdictTest {
         server(words, hasAdminServer, "etcdClientPort=0", "etcdClientPortAddress=127.0.0.1")) {
       RawEtcd etcd = RawEtcd.at("http://127.0.0.1:" + server.server().etcdClientPort());
       etcd.put("a", "b", 0);
-      etcd.call("maintenance/alarm", "action", "ACTIVATE", "alarm", "NOSPACE");
+
       etcd.call("auth/user/add", "name", "root", "password", "secret");
       etcd.call("auth/user/grant", "user", "root", "role", "root");
+      etcd.call("maintenance/alarm", "action", "ACTIVATE", "alarm", "NOSPACE");
       etcd.call("auth/enable");
 
       String text = agreed(server.connectString(), "critical", "NOSPACE");
