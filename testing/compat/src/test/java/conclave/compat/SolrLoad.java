@@ -43,7 +43,7 @@ final class SolrLoad implements AutoCloseable {
             .replace(":" + ensemble.clientPort, ":" + ensemble.etcdPort)
             .replaceAll("127\\.0\\.0\\.", "https://$0");
     ZKClientConfig config = new ZKClientConfig(ensemble.home.resolve("solr/client.properties"));
-    client = new ZooKeeper(servers, 30_000, event -> {}, config);
+    client = new ZooKeeper(servers + "/solr", 30_000, event -> {}, config);
     threads = Executors.newScheduledThreadPool(2);
     threads.scheduleWithFixedDelay(this::create, 0, 50, TimeUnit.MILLISECONDS);
     threads.scheduleWithFixedDelay(this::put, 0, 500, TimeUnit.MILLISECONDS);
