@@ -104,7 +104,7 @@ final class ManualEnsemble implements AutoCloseable {
     assertThat(words.get(0)).isEqualTo("conclave");
     List<String> command = Jvm.conclave();
     if (release != null) {
-      command.set(command.indexOf("-cp") + 1, release.classPath());
+      command.set(command.indexOf("-cp") + 1, release.classPathWithCertificates());
     }
     command.addAll(words.subList(1, words.size()));
     return start(command);

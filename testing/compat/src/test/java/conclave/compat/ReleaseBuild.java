@@ -78,6 +78,11 @@ enum ReleaseBuild {
     return process.exitValue();
   }
 
+  /** Also has the jars that only {@code init} and {@code cert} load. */
+  String classPathWithCertificates() {
+    return classPath() + File.pathSeparator + home().resolve("lib/certificates/*");
+  }
+
   /** The jars of the {@code conclave} command. */
   String classPath() {
     File[] jars = home().resolve("lib").toFile().listFiles();

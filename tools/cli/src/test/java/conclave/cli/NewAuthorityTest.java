@@ -106,7 +106,7 @@ class NewAuthorityTest {
   }
 
   @Test
-  @Tag("full")
+  @Tag("slow")
   void eachStepWaitsForTheMembersAndClientsThatLackTheirFiles() throws Exception {
     try (OperatorDirectory site = new OperatorDirectory(dir, captured, String.join(" ", MEMBERS))) {
       site.start(MEMBERS.toArray(String[]::new));
