@@ -150,7 +150,7 @@ final class IssuedKeys {
     Path profile =
         Files.writeString(
             copies.resolve("copy.profile"),
-            "cacert=%s\ncert=%s\n"
+            "server=127.0.0.1:1\ncacert=%s\ncert=%s\n"
                 .formatted(ensemble.home.resolve("admin/members-ca.pem"), key.copy()));
     SSLContext context = ensemble.target(profile.toString()).options().tls().context();
     InetAddress from =
