@@ -3,6 +3,8 @@ package conclave.compat;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.LearnerInfo;
+import conclave.protocol.QuorumFeatures;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +28,7 @@ import javax.net.ssl.SSLContext;
 /** Keeps a copy of every key that an ensemble has ever had, and tries each at every port. */
 final class IssuedKeys {
   private static final int WAIT_MS = 60_000;
+  private static final int OBSERVERINFO = 16;
 
   private enum Port {
     CLIENT,
@@ -198,17 +201,22 @@ final class IssuedKeys {
               .put(address)
               .putInt(40)
               .array();
-      // OBSERVERINFO, with the id, the protocol's version and that of the configuration.
-      case QUORUM ->
-          ByteBuffer.allocate(40)
-              .putInt(16)
-              .putLong(0)
-              .putInt(20)
-              .putLong(nextObserver++)
-              .putInt(0x10000)
-              .putLong(0)
-              .putInt(-1)
-              .array();
+      case QUORUM -> {
+        byte[] info =
+            new LearnerInfo(
+                    nextObserver++,
+                    LearnerInfo.PROTOCOL_VERSION,
+                    0,
+                    QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY)
+                .toBytes();
+        yield ByteBuffer.allocate(20 + info.length)
+            .putInt(OBSERVERINFO)
+            .putLong(0)
+            .putInt(info.length)
+            .put(info)
+            .putInt(-1)
+            .array();
+      }
     };
   }
 
