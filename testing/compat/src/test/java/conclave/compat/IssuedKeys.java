@@ -22,6 +22,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
@@ -65,7 +69,7 @@ final class IssuedKeys {
   private final Map<String, Key> keys = new LinkedHashMap<>();
 
   private final List<Key> withdrawn = new ArrayList<>();
-  private long nextObserver = 1_000_000;
+  private final AtomicLong observerIds = new AtomicLong(1_000_000);
 
   IssuedKeys(ManualEnsemble ensemble, Path copies) {
     this.ensemble = ensemble;
@@ -129,30 +133,45 @@ final class IssuedKeys {
   /** Fails unless each valid key works at its ports, and each other one at none. */
   void check(String step) throws Exception {
     collect();
-    for (Key key : keys.values()) {
-      boolean isValid = !withdrawn.contains(key) && key.expiry().isAfter(Instant.now());
-      Set<Port> expected = isValid ? key.ports() : Set.of();
-      boolean hasReachedLeader = false;
-      for (String host : ensemble.servers.keySet()) {
-        Set<Port> ports = admitting(key, host);
-        // Only the leader answers at its quorum port.
-        hasReachedLeader |= ports.remove(Port.QUORUM);
-        assertThat(ports)
-            .as("%s: %s at %s", step, key.copy().getFileName(), host)
-            .containsExactlyInAnyOrderElementsOf(
-                expected.stream().filter(port -> port != Port.QUORUM).toList());
+    // A follower lets a visitor of its quorum port wait.
+    ExecutorService threads = Executors.newFixedThreadPool(8);
+    try {
+      List<Future<?>> checks = new ArrayList<>();
+      for (Key key : keys.values()) {
+        checks.add(threads.submit(() -> check(step, key)));
       }
-      assertThat(hasReachedLeader)
-          .as("%s: %s at the leader", step, key.copy().getFileName())
-          .isEqualTo(expected.contains(Port.QUORUM));
+      for (Future<?> check : checks) {
+        check.get();
+      }
+    } finally {
+      threads.shutdownNow();
     }
+  }
+
+  private Void check(String step, Key key) throws Exception {
+    boolean isValid = !withdrawn.contains(key) && key.expiry().isAfter(Instant.now());
+    Set<Port> expected = isValid ? key.ports() : Set.of();
+    boolean hasReachedLeader = false;
+    for (String host : ensemble.servers.keySet()) {
+      Set<Port> ports = admitting(key, host);
+      // Only the leader answers at its quorum port.
+      hasReachedLeader |= ports.remove(Port.QUORUM);
+      assertThat(ports)
+          .as("%s: %s at %s", step, key.copy().getFileName(), host)
+          .containsExactlyInAnyOrderElementsOf(
+              expected.stream().filter(port -> port != Port.QUORUM).toList());
+    }
+    assertThat(hasReachedLeader)
+        .as("%s: %s at the leader", step, key.copy().getFileName())
+        .isEqualTo(expected.contains(Port.QUORUM));
+    return null;
   }
 
   /** The copy trusts the present authorities, so only the member can refuse the connection. */
   private Set<Port> admitting(Key key, String host) throws Exception {
     Path profile =
         Files.writeString(
-            copies.resolve("copy.profile"),
+            Files.createTempFile(copies, "copy", ".profile"),
             "server=127.0.0.1:1\ncacert=%s\ncert=%s\n"
                 .formatted(ensemble.home.resolve("admin/members-ca.pem"), key.copy()));
     SSLContext context = ensemble.target(profile.toString()).options().tls().context();
@@ -196,7 +215,7 @@ final class IssuedKeys {
       case ELECTION ->
           ByteBuffer.allocate(20 + address.length + 4 + 40)
               .putLong(-65536)
-              .putLong(nextObserver++)
+              .putLong(observerIds.incrementAndGet())
               .putInt(address.length)
               .put(address)
               .putInt(40)
@@ -204,7 +223,7 @@ final class IssuedKeys {
       case QUORUM -> {
         byte[] info =
             new LearnerInfo(
-                    nextObserver++,
+                    observerIds.incrementAndGet(),
                     LearnerInfo.PROTOCOL_VERSION,
                     0,
                     QuorumFeatures.ALL & ~QuorumFeatures.IDENTITY)
