@@ -98,8 +98,11 @@ final class StoredIdentities {
   }
 
   Enforcement enforcement() {
-    return !isEnabled || ownList != null
-        ? Enforcement.NONE
+    if (!isEnabled) {
+      return Enforcement.NONE;
+    }
+    return ownList != null
+        ? Enforcement.OWN_LIST
         : allMembersCan() ? Enforcement.ALL_MEMBERS : Enforcement.THIS_MEMBER;
   }
 

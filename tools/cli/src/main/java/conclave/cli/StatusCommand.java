@@ -130,7 +130,10 @@ final class StatusCommand implements Callable<Integer> {
     SecurityReport report =
         profile == null
             ? SecurityReport.ask(target, timeoutMs)
-            : SecurityReport.ask(target, timeoutMs, new FolderComparison(profile)::findings);
+            : SecurityReport.ask(
+                target,
+                timeoutMs,
+                (client, ensemble) -> FolderComparison.findings(profile, target, client, ensemble));
     int exitCode =
         switch (report.level()) {
           case EXPOSED -> ExitCode.REFUSED;

@@ -10,21 +10,30 @@ import conclave.cli.KindOfEnsemble.Kind;
 import conclave.cli.common.Captured;
 import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
+import conclave.console.Console;
 import conclave.harness.Await;
+import conclave.harness.LogLines;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.ConnectResponse;
 import conclave.protocol.CreateMode;
+import conclave.protocol.HostPort;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.SessionPassword;
 import conclave.replica.Serving;
+import conclave.server.auth.CertificateMarks;
+import conclave.server.auth.Identities;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -34,7 +43,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** An ensemble from {@code conclave init} refuses what was withdrawn. */
 @Tag("full")
@@ -299,6 +310,7 @@ class WithdrawalTest {
 
     assertThat(cert(0, "client web --path /web --path /solr --prefix s/"))
         .contains("web shares /solr with solr");
+    String shared = lastZxid();
     cert(0, "revoke web --path /solr --prefix s/");
 
     as("web", 1, "ls", "/solr");
@@ -306,5 +318,157 @@ class WithdrawalTest {
     as("web", 0, "ls", "/web");
     as("solr", 0, "key", "put", "s/a", "b");
     assertThat(cert(2, "revoke web --path /solr")).contains("has only the subtrees [/web]");
+
+    as("admin", 0, "undo", "/solr", "--from", ensemble.dataDir(), "--to", shared, "--yes");
+    assertThat(as("admin", 1, "status", "--security")).contains("web has /solr again");
+    cert(0, "revoke --apply");
+    as("web", 1, "ls", "/solr");
+  }
+
+  @Test
+  @Tag("slow")
+  void whatASuccessorHasLostStaysLost() {
+    cert(0, "client kafka --path /kafka --prefix k/");
+    cert(0, "client heir");
+    cert(0, "revoke kafka --give-to heir");
+    cert(0, "revoke heir --prefix k/");
+
+    cert(0, "revoke --apply");
+
+    as("heir", 1, "key", "put", "k/a", "b");
+    as("heir", 0, "ls", "/kafka");
+  }
+
+  @Test
+  @Tag("slow")
+  void anOutdatedCopyOfTheFolderIssuesValidKeysAndReplacesTheLatestOne() throws Throwable {
+    cert(0, "client kafka --path /kafka");
+    Path record = home.resolve("authority/issued/kafka.json");
+    String earlier = Files.readString(record);
+    Executable restoreFolder =
+        () -> {
+          Files.writeString(record, earlier);
+          Files.delete(home.resolve("authority/withdrawn.txt"));
+        };
+    cert(0, "revoke kafka --replace");
+    restoreFolder.execute();
+
+    assertThat(as("admin", 0, "status", "--security")).contains("refuses this folder's key");
+    cert(0, "renew kafka");
+    as("kafka", 0, "ls", "/kafka");
+
+    steal("kafka");
+    restoreFolder.execute();
+    Instant later = Instant.now().plusSeconds(1);
+    Await.until("a second has passed", () -> Instant.now().isAfter(later));
+    cert(0, "revoke kafka --replace --offline");
+    cert(0, "revoke --apply");
+    assertRefusedEverywhere("stolen kafka");
+    as("kafka", 0, "ls", "/kafka");
+  }
+
+  @Test
+  @Tag("slow")
+  void aMemberKeepsItsKeyIfAWithdrawnOneIsPutBack() throws Exception {
+    Path file = home.resolve("127.0.0.3/member.pem");
+    String withdrawn = Files.readString(file);
+    try (LogLines log = new LogLines()) {
+      cert(0, "revoke 127.0.0.3 --replace");
+      ensemble.awaitService();
+      HostPort member = new HostPort("127.0.0.3", ensemble.port);
+      Await.until(
+          "it has its new key",
+          () ->
+              target("admin")
+                  .certificateOf(member, 20_000)
+                  .filter(each -> CertificateMarks.generation(each) > 0)
+                  .isPresent());
+
+      Files.writeString(file, withdrawn);
+
+      Await.until(
+          "it is refused",
+          () -> log.messages().toString().contains("was withdrawn when the present one"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aPasswordThatWasSetByHandIsWithdrawnToo() throws Throwable {
+    cert(0, "client web --path /web");
+    String setting = "superDigest=" + Identities.digest("SHA1", "super:by-hand");
+    ensemble.restart(
+        () ->
+            Files.writeString(
+                ensemble.config(),
+                Files.readString(ensemble.config()).replaceAll("superDigest=.*", setting)));
+    String[] asSuperUser = {
+      "create",
+      "--profile=" + profile("web"),
+      "-S",
+      ensemble.address(1),
+      "--auth=digest:super:by-hand",
+      "-s",
+      "/a"
+    };
+    assertThat(Main.execute(asSuperUser)).isZero();
+
+    cert(0, "revoke admin --replace");
+
+    assertThat(Main.execute(asSuperUser)).isNotZero();
+  }
+
+  @Test
+  @Tag("slow")
+  void aRemovedMemberIsReportedUntilItIsWithdrawn() {
+    as("admin", 0, "member", "remove", "3");
+    cert(0, "rewrite --all");
+
+    assertThat(as("admin", 0, "status", "--security")).contains("127.0.0.3 is no member");
+    cert(0, "revoke 127.0.0.3");
+    assertThat(as("admin", 0, "status", "--security")).doesNotContain("is no member");
+  }
+
+  @Test
+  @Tag("slow")
+  void aNewKeyForAMovedFolderHidesNoExpiry() throws Exception {
+    cert(0, "client app --path /app --valid 10d");
+    Files.move(home.resolve("app"), stolen.resolve("app"));
+
+    cert(0, "rewrite --all");
+
+    assertThat(cert(0, "renew --within 30d --dry-run")).contains("app");
+  }
+
+  @Test
+  @Tag("slow")
+  void theConsolesUndoWarnsOfAWithdrawnApplication() throws Exception {
+    cert(0, "client kafka --path /kafka");
+    String before = lastZxid();
+    cert(0, "revoke kafka");
+    String password = Files.readString(home.resolve("admin/password")).strip();
+    String login = Base64.getEncoder().encodeToString(("super:" + password).getBytes(UTF_8));
+
+    try (Console console =
+        CommandLine.populateCommand(
+                new ConsoleCommand(),
+                "--port=0",
+                "--profile=" + profile("admin"),
+                "--from=" + ensemble.dataDir())
+            .open()) {
+      URLConnection plan =
+          URI.create(console.url())
+              .resolve("/api/v1/undo/kafka?to=" + before)
+              .toURL()
+              .openConnection(Proxy.NO_PROXY);
+      plan.setRequestProperty("Authorization", "Basic " + login);
+
+      assertThat(plan.getInputStream()).asString(UTF_8).contains("kafka is withdrawn");
+    }
+  }
+
+  private String lastZxid() {
+    as("admin", 0, "create", "/mark");
+    return as("admin", 0, "stat", "/mark").replaceAll("(?s).*cZxid\\W+(0x\\w+).*", "$1");
   }
 }

@@ -35,6 +35,7 @@ import conclave.console.znodes.QuotaApi;
 import conclave.console.znodes.SubtreeApi;
 import conclave.console.znodes.TransactionApi;
 import conclave.console.znodes.TransferApi;
+import conclave.console.znodes.WithdrawalCheck;
 import conclave.console.znodes.ZnodeApi;
 import conclave.http.Exchange;
 import conclave.http.RequestHead;
@@ -74,12 +75,18 @@ final class Site implements AutoCloseable {
     Gateway gateway = new Gateway(options.etcd(), visitors);
     Overseers overseers = new Overseers(visitors, gateway::isRoot);
 
+    WithdrawalCheck withdrawals =
+        new WithdrawalCheck(
+            call ->
+                overseers.withPasswords(
+                    call, options.backend().own().at(members.servers(options.backend().own()))));
+
     new LoginApi(options, visitors, gateway).addTo(router);
     new ZnodeApi(visitors).addTo(router);
     new ChildrenApi(visitors).addTo(router);
     new TransactionApi(visitors).addTo(router);
     new SubtreeApi(visitors).addTo(router);
-    new TransferApi(visitors).addTo(router);
+    new TransferApi(visitors, withdrawals).addTo(router);
     new QuotaApi(visitors).addTo(router);
     new EventApi(visitors, loop).addTo(router);
     ClaimApi claims = new ClaimApi(visitors);
@@ -95,7 +102,7 @@ final class Site implements AutoCloseable {
     new SecurityApi(overseers, members).addTo(router);
     Past past = new Past(options.archive(), overseers, gateway, workers.replays());
     new HistoryApi(past, members::lastZxid).addTo(router);
-    new UndoApi(past, visitors).addTo(router);
+    new UndoApi(past, visitors, withdrawals).addTo(router);
     new KeyUndoApi(past).addTo(router);
     sampler.addTo(router);
     router.checkComplete();

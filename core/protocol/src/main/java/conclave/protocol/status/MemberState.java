@@ -69,8 +69,10 @@ public record MemberState(
 
   /** Which members refuse what the ensemble has withdrawn, as far as the reporting one knows. */
   public enum Enforcement {
-    /** Not this one: it is older than 0.5.0, lacks {@code protect.root}, or has its own list. */
+    /** Not this one: it is older than 0.5.0, or lacks {@code protect.root}. */
     NONE,
+    /** This one follows a file in place of the ensemble's list. */
+    OWN_LIST,
     THIS_MEMBER,
     /** This one, and all others have a version that can. */
     ALL_MEMBERS

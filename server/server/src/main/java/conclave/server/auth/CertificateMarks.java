@@ -12,29 +12,32 @@ public final class CertificateMarks {
   /** The organisational unit of a certificate that may only read {@code /metrics}. */
   public static final String METRICS_UNIT = "conclave-metrics";
 
-  public static final int MAX_GENERATION = 0xffff;
+  public static final int MAX_GENERATION = 999_999_998;
 
-  /** Every version has filled these bits of the serial number at random. */
-  private static final int RANDOM_BITS = 128;
+  /** The random part of a serial number. The generation's 32 bits follow, and then the mark. */
+  public static final int RANDOM_BITS = 96;
+
+  /** It is above the 128 bits that version 0.4.0 has filled at random. */
+  private static final BigInteger MARK = BigInteger.valueOf(0x434e434c);
 
   private CertificateMarks() {}
 
   /**
    * Returns the serial number for a certificate.
    *
-   * @param generation how often a lost key of its name has been replaced
-   * @param random 128 bits
+   * @param generation rises with each withdrawal of its name
    */
   public static BigInteger serialNumber(int generation, BigInteger random) {
-    return BigInteger.valueOf(generation).shiftLeft(RANDOM_BITS).or(random);
+    return MARK.shiftLeft(Integer.SIZE)
+        .or(BigInteger.valueOf(generation))
+        .shiftLeft(RANDOM_BITS)
+        .or(random);
   }
 
   /** Returns the generation in the serial number; 0 for a number of another form. */
   public static int generation(X509Certificate certificate) {
     BigInteger high = certificate.getSerialNumber().shiftRight(RANDOM_BITS);
-    return high.signum() > 0 && high.compareTo(BigInteger.valueOf(MAX_GENERATION)) <= 0
-        ? high.intValue()
-        : 0;
+    return high.shiftRight(Integer.SIZE).equals(MARK) ? high.intValue() : 0;
   }
 
   public static boolean isOnlyForMetrics(X509Certificate certificate) {

@@ -60,6 +60,14 @@ record RenewalChecks(
       return "the new certificate is valid only from %s to %s"
           .formatted(next.chains().get(0).get(0).getNotBefore().toInstant(), next.expiry());
     }
+    int generation =
+        both.current().stream()
+            .mapToInt(chain -> CertificateMarks.generation(chain.get(0)))
+            .max()
+            .orElse(0);
+    if (both.loses(chain -> CertificateMarks.generation(chain.get(0)) >= generation)) {
+      return "the new certificate was withdrawn when the present one was issued";
+    }
     for (Purpose purpose : purposes) {
       if (both.loses(chain -> purpose.isPermittedBy(chain.get(0)))) {
         return "the new certificate lacks the extended key usage " + purpose.label;

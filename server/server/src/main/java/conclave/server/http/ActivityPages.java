@@ -153,7 +153,9 @@ public final class ActivityPages implements AutoCloseable {
                               each.expiry().toEpochMilli(),
                               "connected",
                               each.isConnected()))
-                  .toList());
+                  .toList(),
+              "super_digest",
+              access.isSuper(request) ? view.config().security().superDigest() : null);
       case SECURITY -> Json.object("text", FourLetterWords.security(view));
       default -> Diagnostics.of(view);
     };

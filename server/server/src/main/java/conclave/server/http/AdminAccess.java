@@ -52,6 +52,11 @@ public record AdminAccess(
     }
   }
 
+  boolean isSuper(RequestHead request) {
+    List<Id> ids = provenIds(request);
+    return ids != null && AclRules.isSuper(ids);
+  }
+
   boolean isAdministrator(RequestHead request) {
     List<Id> ids = provenIds(request);
     return ids != null && (AclRules.isSuper(ids) || tree.look(state -> state.isAdministrator(ids)));

@@ -79,7 +79,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
                     Level.WARNING,
                     "",
                     "withdrawn certificates still connect: " + gap,
-                    "upgrade all members"))
+                    StoredWithdrawals.cure(ensemble)))
         .stream()
         .toList();
   }

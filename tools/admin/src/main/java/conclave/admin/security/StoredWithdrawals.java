@@ -35,6 +35,15 @@ public record StoredWithdrawals(ConclaveClient client) {
     return listIn(node());
   }
 
+  /** Returns an empty list for any other user. */
+  public Withdrawals readIfPermitted() {
+    try {
+      return read();
+    } catch (RefusedException e) {
+      return Withdrawals.NONE;
+    }
+  }
+
   private Optional<Node> node() {
     client.blocking().sync(Paths.ROOT);
     return Optional.ofNullable(
@@ -81,8 +90,12 @@ public record StoredWithdrawals(ConclaveClient client) {
 
   /** Returns the addresses of the running members that admit withdrawn certificates. */
   public static List<String> ignoredBy(EnsembleReport ensemble) {
+    return having(ensemble, Enforcement.NONE, Enforcement.OWN_LIST);
+  }
+
+  private static List<String> having(EnsembleReport ensemble, Enforcement... kinds) {
     return ensemble.servers().stream()
-        .filter(each -> each.hasState() && each.state().enforcement() == Enforcement.NONE)
+        .filter(each -> each.hasState() && List.of(kinds).contains(each.state().enforcement()))
         .map(MemberStatus::address)
         .toList();
   }
@@ -101,8 +114,21 @@ public record StoredWithdrawals(ConclaveClient client) {
     if (isEnforcedByAll(ensemble)) {
       return Optional.empty();
     }
+    List<String> withFile = having(ensemble, Enforcement.OWN_LIST);
+    if (!withFile.isEmpty()) {
+      return Optional.of(
+          String.join(", ", withFile)
+              + " follows the file conclave.withdrawn in place of the ensemble's list");
+    }
     return Optional.of(
         (ignoring.isEmpty() ? "a member that is down" : String.join(", ", ignoring))
             + " can't enforce withdrawals, which need Conclave 0.5.0 and protect.root=true");
+  }
+
+  /** Says what closes the {@link #gap}. */
+  public static String cure(EnsembleReport ensemble) {
+    return having(ensemble, Enforcement.OWN_LIST).isEmpty()
+        ? "upgrade all members"
+        : "delete that file, and restart the member";
   }
 }

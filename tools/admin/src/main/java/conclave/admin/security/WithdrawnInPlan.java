@@ -6,7 +6,6 @@ import conclave.admin.subtree.Action;
 import conclave.admin.subtree.Change;
 import conclave.admin.subtree.Plan;
 import conclave.client.ConclaveClient;
-import conclave.client.RefusedException;
 import conclave.protocol.Acl;
 import conclave.protocol.security.Withdrawals;
 import java.util.List;
@@ -70,9 +69,7 @@ public final class WithdrawnInPlan {
   /** Only the super user can read the list. Other users can give away only their own znodes. */
   private static Withdrawals read(Target target) {
     try (ConclaveClient client = target.connect().join()) {
-      return new StoredWithdrawals(client).read();
-    } catch (RefusedException e) {
-      return Withdrawals.NONE;
+      return new StoredWithdrawals(client).readIfPermitted();
     }
   }
 

@@ -12,8 +12,11 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.KeyFailure;
 import conclave.client.ConclaveClient;
+import conclave.launch.LaunchException;
+import conclave.launch.secure.FormerGrants;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.SubtreeAccess;
 import conclave.launch.secure.Withdrawal;
 import conclave.protocol.Paths;
 import java.io.IOException;
@@ -49,6 +52,11 @@ final class AccessRemoval {
 
   /** Removes all access. */
   void run(OperatorFolder folder, ConclaveClient session) throws CommandFailure, IOException {
+    // What the successor has lost since stays lost.
+    FormerGrants former =
+        next == null ? new FormerGrants(List.of(), List.of()) : FormerGrants.of(folder, next);
+    List<String> prefixes =
+        client.prefixes().stream().filter(each -> !former.prefixes().contains(each)).toList();
     KeyException keysFailure = null;
     boolean wasUser = false;
     Withdrawal withdrawal = new Withdrawal(target, session, name, successor, dryRun);
@@ -56,14 +64,16 @@ final class AccessRemoval {
     client.paths().stream().filter(withdrawal::at).forEach(this::report);
     try {
       wasUser = deleteUser();
-      passOnKeys();
+      passOnKeys(prefixes);
     } catch (KeyException e) {
       keysFailure = e;
     }
     Withdrawal.Rest rest = withdrawal.everywhere(this::report);
     if (next != null && !dryRun) {
       folder.recordAccess(
-          next, List.copyOf(lost), keysFailure == null ? client.prefixes() : List.of());
+          next,
+          lost.stream().filter(each -> !former.paths().contains(each)).toList(),
+          keysFailure == null ? prefixes : List.of());
     }
     requireComplete(rest, keysFailure);
     if (lost.isEmpty() && !wasUser) {
@@ -77,24 +87,39 @@ final class AccessRemoval {
   }
 
   /** Takes back only these subtrees and prefixes. */
-  void takeBack(ConclaveClient session, List<String> paths, List<String> prefixes) {
-    paths.stream()
+  void takeBack(ConclaveClient session, FormerGrants grants) {
+    grants.paths().stream()
         .filter(new Withdrawal(target, session, name, null, dryRun)::at)
         .forEach(this::report);
-    for (String prefix : prefixes) {
+    if (grants.prefixes().isEmpty()) {
+      return;
+    }
+    KeyUsers users = new KeyUsers(KeyClient.of(target));
+    for (String prefix : grants.prefixesInForce(users, client)) {
       if (!dryRun) {
-        new KeyUsers(KeyClient.of(target)).takeBack(name, KeyText.prefix(prefix));
+        users.takeBack(name, KeyText.prefix(prefix));
       }
       print(loses() + "the keys that begin with " + prefix + ".");
     }
   }
 
-  private void passOnKeys() {
+  /** Version 0.4.0 has recorded a successor only as another holder of the same grants. */
+  void renewSharedGrants(ConclaveClient session, List<Issued> clients) throws LaunchException {
+    for (Issued other : dryRun ? List.<Issued>of() : clients) {
+      for (String path : other.isRevoked() ? List.<String>of() : other.paths()) {
+        if (lost.contains(path)) {
+          new SubtreeAccess(session.blocking(), other.name()).grant(path);
+        }
+      }
+    }
+  }
+
+  private void passOnKeys(List<String> prefixes) {
     if (successor == null) {
       return;
     }
     KeyUsers users = new KeyUsers(KeyClient.of(target));
-    for (String prefix : client.prefixes()) {
+    for (String prefix : prefixes) {
       if (!dryRun) {
         users.grant(successor, KeyText.prefix(prefix));
       }

@@ -65,7 +65,7 @@ final class CertAuthorityCommand extends FolderCommand {
     if (wanted == null) {
       return report(folder, members) ? ExitCode.DONE : ExitCode.REFUSED;
     }
-    if (wanted != Step.TRUST && latest.orElseThrow() != wanted) {
+    if (latest.isPresent() && latest.orElseThrow() != wanted) {
       List<String> obstacles = obstacles(latest.orElseThrow(), folder, members);
       if (!obstacles.isEmpty()) {
         warn("Not ready for the step \"%s\":".formatted(wanted.word()));

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,21 +51,20 @@ final class CertRenewCommand extends FolderCommand {
       throw new CommandFailure(ExitCode.USAGE, "Give names, --all or --within.");
     }
     OperatorFolder folder = OperatorFolder.open(directory);
-    List<Issued> chosen = new ArrayList<>();
+    Instant limit = within == null ? Instant.MAX : Instant.now().plus(within);
     for (String name : names) {
-      chosen.add(folder.require(name));
+      folder.require(name);
     }
-    if (names.isEmpty()) {
-      Instant limit = within == null ? Instant.MAX : Instant.now().plus(within);
-      folder.issued().stream()
-          .filter(each -> !each.isRevoked() && each.expiry().isBefore(limit))
-          .forEach(chosen::add);
-      if (chosen.stream().anyMatch(each -> each.kind() == Issued.Kind.MEMBER)) {
-        CurrentMembers members = CurrentMembers.ask(folder, connection);
-        chosen = members.inUse(chosen, directoryOption());
-        if (!dryRun) {
-          members.record(folder);
-        }
+    Predicate<Issued> isDue = each -> !each.isRevoked() && each.expiry().isBefore(limit);
+    List<Issued> chosen = List.of();
+    if (folder.issued().stream().anyMatch(isDue)) {
+      CurrentMembers members = CurrentMembers.ask(folder, connection);
+      chosen =
+          names.isEmpty()
+              ? members.inUse(folder.issued().stream().filter(isDue).toList(), directoryOption())
+              : members.named(folder, names);
+      if (!dryRun) {
+        members.record(folder);
       }
     }
     for (Issued old : chosen) {

@@ -8,8 +8,10 @@ import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.FolderWithdrawals;
+import conclave.launch.secure.FormerGrants;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
+import conclave.launch.secure.SuperDigests;
 import conclave.protocol.security.Withdrawals;
 import conclave.protocol.security.Withdrawals.Entry;
 import conclave.server.auth.CertificateMarks;
@@ -129,13 +131,13 @@ final class CertRevokeCommand extends FolderCommand {
     Entry earlier = recorded.list().certificates().get(FolderWithdrawals.namesOf(issued).get(0));
     String heir = next != null ? next.name() : earlier == null ? "" : earlier.successor();
     if (offline) {
-      record(folder, issued, new Entry(issued.generation() + 1, false, heir));
+      record(
+          folder,
+          issued,
+          new Entry(recorded.nextGeneration(issued, Withdrawals.NONE), false, heir));
       return explainOffline(recorded);
     }
-    // An older copy of the directory may not know the latest key of the name.
-    Entry entry =
-        new Entry(
-            Math.max(issued.generation() + 1, nextGeneration(folder, issued, false)), false, heir);
+    Entry entry = new Entry(recorded.nextGeneration(issued, stored(folder)), false, heir);
     ListChange change =
         new ListChange(target(folder), folder, recorded.entries(issued, entry), false);
     change.requireQuorum(
@@ -147,7 +149,11 @@ final class CertRevokeCommand extends FolderCommand {
       return isEnforced ? ExitCode.DONE : ExitCode.REFUSED;
     }
     try (ConclaveClient session = TargetOptions.connect(target(folder))) {
-      new AccessRemoval(target(folder), issued, next, dryRun).run(folder, session);
+      Issued holder =
+          next == null || dryRun
+              ? next
+              : folder.recordAccess(next, issued.paths(), issued.prefixes());
+      new AccessRemoval(target(folder), issued, holder, dryRun).run(folder, session);
     }
     return ExitCode.DONE;
   }
@@ -161,35 +167,18 @@ final class CertRevokeCommand extends FolderCommand {
     }
   }
 
-  /**
-   * Returns the first generation that the ensemble doesn't know to be issued.
-   *
-   * @param isForNewKey whether the result must also be one that it doesn't refuse
-   */
-  private int nextGeneration(OperatorFolder folder, Issued issued, boolean isForNewKey)
-      throws CommandFailure {
+  private Withdrawals stored(OperatorFolder folder) throws CommandFailure {
     try (ConclaveClient session = TargetOptions.connect(target(folder))) {
-      Entry stored =
-          new StoredWithdrawals(session)
-              .read()
-              .certificates()
-              .get(FolderWithdrawals.namesOf(issued).get(0));
-      return stored == null
-          ? 0
-          : stored.firstValid() + (stored.isReplaced() || isForNewKey ? 1 : 0);
+      return new StoredWithdrawals(session).read();
     }
   }
 
   private int replaceKey(OperatorFolder folder, Issued issued) throws CommandFailure, IOException {
     FolderWithdrawals recorded = new FolderWithdrawals(folder);
-    int generation =
-        Math.max(
-                issued.generation(),
-                recorded.list().firstValid(FolderWithdrawals.namesOf(issued).get(0)))
-            + 1;
+    int generation = recorded.nextGeneration(issued, offline ? Withdrawals.NONE : stored(folder));
     Target target = target(folder);
     if (!offline) {
-      generation = Math.max(generation, nextGeneration(folder, issued, true));
+
       new ListChange(target, folder, Withdrawals.NONE, false).requireEnforcement();
     }
     if (generation > CertificateMarks.MAX_GENERATION) {
@@ -209,6 +198,16 @@ final class CertRevokeCommand extends FolderCommand {
       return ExitCode.DONE;
     }
     if (OperatorFolder.isAdministrator(issued)) {
+      for (SuperDigests.OfMember member :
+          offline ? List.<SuperDigests.OfMember>of() : SuperDigests.ask(target)) {
+        if (member.digest().isEmpty()) {
+          warn(
+              member.address()
+                  + " hasn't named its superDigest. If that was set by hand, its password works until the restart.");
+        } else {
+          recorded.add(Withdrawals.ofPassword(member.digest()));
+        }
+      }
       print(
           "The new password in %s works on each member after a restart with this line:"
               .formatted(folder.passwordFile()));
@@ -246,17 +245,30 @@ final class CertRevokeCommand extends FolderCommand {
     return isEnforced ? ExitCode.DONE : ExitCode.REFUSED;
   }
 
-  private int applyAll(OperatorFolder folder) throws CommandFailure, IOException {
+  private int applyAll(OperatorFolder folder) throws CommandFailure, LaunchException, IOException {
     Withdrawals list = new FolderWithdrawals(folder).list();
     Target target = target(folder);
     ListChange change = new ListChange(target, folder, list, exactly);
     change.requireQuorum("Give the members their latest keys, or start those that are down.");
     boolean isEnforced = change.write(dryRun);
     try (ConclaveClient session = TargetOptions.connect(target)) {
-      for (Issued issued : folder.issued()) {
-        if (issued.isRevoked() && issued.kind() == Issued.Kind.CLIENT) {
-          new AccessRemoval(target, issued, heirOf(issued, folder, list), dryRun)
-              .run(folder, session);
+      Withdrawals later = new StoredWithdrawals(session).read().beyond(list);
+      List<Issued> clients =
+          folder.issued().stream().filter(each -> each.kind() == Issued.Kind.CLIENT).toList();
+      for (Issued former : clients) {
+        // Another copy of the folder may have revived the name.
+        Entry entry = later.certificates().get(former.name());
+        if (former.isRevoked() && (entry == null || !entry.isReplaced())) {
+          AccessRemoval removal =
+              new AccessRemoval(target, former, heirOf(former, folder, list), dryRun);
+          removal.run(folder, session);
+          removal.renewSharedGrants(session, clients);
+        }
+      }
+      for (Issued valid : folder.issued()) {
+        if (!valid.isRevoked()) {
+          new AccessRemoval(target, valid, null, dryRun)
+              .takeBack(session, FormerGrants.of(folder, valid));
         }
       }
     }
@@ -287,11 +299,12 @@ final class CertRevokeCommand extends FolderCommand {
           "%s has only the subtrees %s and the prefixes %s."
               .formatted(issued.name(), issued.paths(), issued.prefixes()));
     }
+    FormerGrants grants = new FormerGrants(paths, prefixes);
     try (ConclaveClient session = TargetOptions.connect(target(folder))) {
-      new AccessRemoval(target(folder), issued, null, dryRun).takeBack(session, paths, prefixes);
+      new AccessRemoval(target(folder), issued, null, dryRun).takeBack(session, grants);
     }
     if (!dryRun) {
-      folder.forgetAccess(issued, paths, prefixes);
+      grants.takeFrom(folder, issued);
     }
     return ExitCode.DONE;
   }
@@ -318,8 +331,17 @@ final class CertRevokeCommand extends FolderCommand {
         issued.kind() == Issued.Kind.BACKUP ? recorded.sharingBackups(issued) : List.of();
     if (!others.isEmpty()) {
       warn(
-          "If 0.4.0 has issued its client.pem, that can still list the members, because %s have the same name. Renew these, and run \"conclave cert revoke --apply\"."
+          "If 0.4.0 has issued its client.pem, that can still list the members, because %s have the same name. Renew these, copy their files, and run \"conclave cert revoke --apply\"."
               .formatted(others));
+    } else if (issued.kind() == Issued.Kind.BACKUP
+        && recorded.folder().issued().stream()
+            .anyMatch(
+                each ->
+                    each.kind() == Issued.Kind.BACKUP
+                        && !each.isRevoked()
+                        && !each.name().equals(issued.name()))) {
+      warn(
+          "Every client.pem that 0.4.0 has issued for a backup is refused. If another backup still has one, copy its renewed files now.");
     }
   }
 

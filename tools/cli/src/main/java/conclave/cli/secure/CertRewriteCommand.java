@@ -8,6 +8,8 @@ import conclave.launch.secure.EnsembleDescription;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -47,13 +49,18 @@ final class CertRewriteCommand extends FolderCommand {
           "--alt-name and --data-dir need --all. For one member, use \"conclave cert member\".");
     }
     OperatorFolder folder = OperatorFolder.open(directory);
-    List<Issued> named = new ArrayList<>();
     for (String name : names) {
-      named.add(folder.require(name));
       OperatorFolder.requireValid(folder.require(name));
     }
     CurrentMembers members = CurrentMembers.ask(folder, connection);
-    List<Issued> chosen = all ? members.inUse(folder.issued(), directoryOption()) : named;
+
+    List<Issued> chosen =
+        all ? members.inUse(folder.issued(), directoryOption()) : members.named(folder, names);
+    List<Issued> elsewhere =
+        chosen.stream()
+            .filter(
+                each -> !Files.exists(folder.keyFile(each)) && each.expiry().isAfter(Instant.now()))
+            .toList();
     EnsembleDescription ensemble =
         members.ensemble().withShared(extras.over(members.ensemble().shared()));
     folder.writeMembers(
@@ -64,6 +71,9 @@ final class CertRewriteCommand extends FolderCommand {
       if (each.kind() != Issued.Kind.MEMBER) {
         folder.writeClient(each, members.servers(), lifetime.get());
       }
+    }
+    for (Issued each : elsewhere) {
+      folder.keepExpiry(each);
     }
     printWritten(folder);
     return ExitCode.DONE;

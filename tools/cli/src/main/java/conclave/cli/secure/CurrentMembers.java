@@ -5,17 +5,22 @@ import static conclave.cli.secure.FolderCommand.warn;
 
 import conclave.admin.MemberChanges;
 import conclave.admin.connection.Target;
+import conclave.admin.security.StoredWithdrawals;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
+import conclave.launch.LaunchException;
 import conclave.launch.secure.EnsembleDescription;
 import conclave.launch.secure.EnsembleDescription.Standing;
+import conclave.launch.secure.FolderWithdrawals;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.Site;
 import conclave.protocol.EnsembleMember;
+import conclave.protocol.security.Withdrawals;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -25,10 +30,22 @@ import java.util.stream.Collectors;
  *
  * @param isConfirmed whether the ensemble has answered
  * @param servers the connection string for new profiles
+ * @param withdrawals the ensemble's list; empty without its answer
  */
-record CurrentMembers(EnsembleDescription ensemble, boolean isConfirmed, String servers) {
-  /** Asks the ensemble, and warns if it doesn't answer. Writes nothing. */
+record CurrentMembers(
+    EnsembleDescription ensemble, boolean isConfirmed, String servers, Withdrawals withdrawals) {
+  private record Answer(Collection<EnsembleMember> members, Withdrawals withdrawals) {}
+
+  /** Asks the ensemble, and warns if it doesn't answer. Writes only the ensemble's withdrawals. */
   static CurrentMembers ask(OperatorFolder folder, TargetOptions connection) throws IOException {
+    CurrentMembers members = find(folder, connection);
+    // Otherwise an outdated copy of the folder would issue keys that the ensemble refuses.
+    new FolderWithdrawals(folder).learn(members.withdrawals());
+    return members;
+  }
+
+  private static CurrentMembers find(OperatorFolder folder, TargetOptions connection)
+      throws IOException {
     EnsembleDescription known = folder.description();
     String chosen = "";
     try {
@@ -40,25 +57,29 @@ record CurrentMembers(EnsembleDescription ensemble, boolean isConfirmed, String 
               && !TargetOptions.listed(target).isEmpty()
               && TargetOptions.listed(target).stream().allMatch(known::isClientPort);
       chosen = followsMembers ? "" : target.servers();
-      Collection<EnsembleMember> members = followsMembers ? askKnown(target, known) : askAt(target);
-      return of(members.isEmpty() ? known : known.withMembers(members), !members.isEmpty(), chosen);
+      Answer answer = followsMembers ? askKnown(target, known) : askAt(target);
+      Collection<EnsembleMember> members = answer.members();
+      return of(
+          members.isEmpty() ? known : known.withMembers(members),
+          !members.isEmpty(),
+          chosen,
+          answer.withdrawals());
     } catch (CommandFailure e) {
       warnOfSilence(known, e.text().replaceFirst(" Start a server .*", ""));
     } catch (ConclaveException e) {
       warnOfSilence(known, e.getMessage() + ".");
     }
-    return of(known, false, chosen);
+    return of(known, false, chosen, Withdrawals.NONE);
   }
 
   private static CurrentMembers of(
-      EnsembleDescription ensemble, boolean isConfirmed, String chosen) {
+      EnsembleDescription ensemble, boolean isConfirmed, String chosen, Withdrawals withdrawals) {
     return new CurrentMembers(
-        ensemble, isConfirmed, chosen.isEmpty() ? ensemble.servers() : chosen);
+        ensemble, isConfirmed, chosen.isEmpty() ? ensemble.servers() : chosen, withdrawals);
   }
 
   /** Joining servers may have replaced all members that the folder knows. */
-  private static Collection<EnsembleMember> askKnown(Target target, EnsembleDescription known)
-      throws CommandFailure {
+  private static Answer askKnown(Target target, EnsembleDescription known) throws CommandFailure {
     try {
       return askAt(target.at(known.servers()));
     } catch (CommandFailure e) {
@@ -74,9 +95,11 @@ record CurrentMembers(EnsembleDescription ensemble, boolean isConfirmed, String 
     }
   }
 
-  private static Collection<EnsembleMember> askAt(Target target) throws CommandFailure {
+  private static Answer askAt(Target target) throws CommandFailure {
     try (ConclaveClient client = TargetOptions.connect(target)) {
-      return new MemberChanges(client, target, step -> {}).config().members().values();
+      return new Answer(
+          new MemberChanges(client, target, step -> {}).config().members().values(),
+          new StoredWithdrawals(client).readIfPermitted());
     }
   }
 
@@ -88,6 +111,25 @@ record CurrentMembers(EnsembleDescription ensemble, boolean isConfirmed, String 
                     ? "none"
                     : known.present().stream().map(Site::name).collect(Collectors.joining(", ")),
                 reason));
+  }
+
+  /** Returns the certificates with these names. Fails if the ensemble refuses all of a name. */
+  List<Issued> named(OperatorFolder folder, List<String> names)
+      throws LaunchException, IOException {
+    List<Issued> named = new ArrayList<>();
+    for (String name : names) {
+      Issued issued = folder.require(name);
+      OperatorFolder.requireValid(hasEnded(issued) ? issued.revoked() : issued);
+      named.add(issued);
+    }
+    return named;
+  }
+
+  /** Whether another copy of the folder has withdrawn the name. */
+  private boolean hasEnded(Issued issued) {
+    Withdrawals.Entry entry =
+        withdrawals.certificates().get(FolderWithdrawals.namesOf(issued).get(0));
+    return entry != null && !entry.isReplaced() && entry.firstValid() > issued.generation();
   }
 
   /** Stores the ensemble's answer in the folder. */
@@ -105,6 +147,7 @@ record CurrentMembers(EnsembleDescription ensemble, boolean isConfirmed, String 
   /** Whether the certificate is neither withdrawn nor for a host outside the ensemble. */
   boolean isInUse(Issued issued) {
     return !issued.isRevoked()
+        && !hasEnded(issued)
         && !ensemble.has(issued.name(), Standing.REMOVED)
         && !(isConfirmed && ensemble.has(issued.name(), Standing.JOINING));
   }
@@ -112,7 +155,9 @@ record CurrentMembers(EnsembleDescription ensemble, boolean isConfirmed, String 
   /** Returns the certificates in use, and says what to do about those of other hosts. */
   List<Issued> inUse(List<Issued> all, String directoryOption) {
     for (Issued each : all) {
-      if (!each.isRevoked() && !isInUse(each)) {
+      if (!each.isRevoked() && hasEnded(each)) {
+        warn("%s is left out, because the ensemble has withdrawn it.".formatted(each.name()));
+      } else if (!each.isRevoked() && !isInUse(each)) {
         warn(
             "%s is left out, because it isn't a member. %s"
                 .formatted(each.name(), advice(each, directoryOption)));

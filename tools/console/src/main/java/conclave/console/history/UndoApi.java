@@ -22,6 +22,7 @@ import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.web.Tokens;
 import conclave.console.znodes.VisitorSession;
+import conclave.console.znodes.WithdrawalCheck;
 import conclave.console.znodes.ZnodeJson;
 import conclave.history.Archive;
 import conclave.history.Changes;
@@ -44,7 +45,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Plans and executes an undo. With {@code If-Match}, it writes only the plan that was shown. */
-public record UndoApi(Past past, Visitors visitors) {
+public record UndoApi(Past past, Visitors visitors, WithdrawalCheck withdrawals) {
   /**
    * @param version identifies what the step replaces and what it writes
    * @param details more members of its JSON
@@ -87,7 +88,7 @@ public record UndoApi(Past past, Visitors visitors) {
     return PastSubtree.of(state, call.path(), call.memory());
   }
 
-  private static Plan plan(Call call, Archive archive, VisitorSession session, List<String> notes)
+  private Plan plan(Call call, Archive archive, VisitorSession session, List<String> notes)
       throws HistoryException {
     String top = call.path();
     GuardedClient client = session.guarded();
@@ -102,6 +103,7 @@ public record UndoApi(Past past, Visitors visitors) {
     }
     try {
       requirePermission(archive, client, top, plan);
+      withdrawals.require(call, plan, notes::add);
       return plan;
     } catch (HistoryException | RuntimeException e) {
       plan.close();

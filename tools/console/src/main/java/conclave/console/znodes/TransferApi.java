@@ -17,14 +17,18 @@ import conclave.console.web.Router;
 import conclave.http.Page;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.StreamSupport;
 
 /** Exports and imports subtrees, in the format of the shell's {@code export}. */
 public final class TransferApi {
   private final Visitors visitors;
+  private final WithdrawalCheck withdrawals;
 
-  public TransferApi(Visitors visitors) {
+  public TransferApi(Visitors visitors, WithdrawalCheck withdrawals) {
     this.visitors = visitors;
+    this.withdrawals = withdrawals;
   }
 
   public void addTo(Router router) {
@@ -60,6 +64,8 @@ public final class TransferApi {
       if (job.conflicts() > 0) {
         throw Problem.of(ErrorCode.NODE_EXISTS, job.firstConflict());
       }
+      List<String> notes = new ArrayList<>();
+      withdrawals.require(call, job.plan(), notes::add);
       Findings incomplete = write(job);
       int overwritten = policy == Existing.OVERWRITE ? job.existing() : 0;
       return Replies.object(
@@ -69,6 +75,8 @@ public final class TransferApi {
           overwritten,
           "skipped",
           job.existing() - overwritten,
+          "notes",
+          notes,
           "incomplete",
           StreamSupport.stream(incomplete.spliterator(), false)
               .limit(Limits.PAGE_ITEMS)

@@ -222,7 +222,8 @@ record Authority(PrivateKey key, X509Certificate certificate) {
       throws GeneralSecurityException, IOException {
     return new JcaX509v3CertificateBuilder(
             issuer,
-            CertificateMarks.serialNumber(generation, new BigInteger(127, RANDOM).setBit(127)),
+            CertificateMarks.serialNumber(
+                generation, new BigInteger(CertificateMarks.RANDOM_BITS, RANDOM)),
             Date.from(now.minus(BACKDATING)),
             Date.from(end),
             subject,

@@ -7,10 +7,14 @@ import conclave.protocol.security.Withdrawals.Entry;
 import conclave.server.auth.CertificateMarks;
 import conclave.server.auth.Identities;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What the operator has withdrawn. It follows from the issued certificates, so it covers the
@@ -20,9 +24,11 @@ public record FolderWithdrawals(OperatorFolder folder) {
   /** The name that all backups of 0.4.0 have as clients. */
   private static final String SHARED_BY_BACKUPS = "Backup";
 
+  private static final Instant FIRST_GENERATION = Instant.parse("2026-01-01T00:00:00Z");
+
   /** Returns the file that a member reads as {@code conclave.withdrawn}. */
   public Path file() {
-    return folder.register().directory().resolve("withdrawn.txt");
+    return folder.register().withdrawalsFile();
   }
 
   public Withdrawals list() throws IOException {
@@ -33,9 +39,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
         derived = derived.with(entries(issued, new Entry(firstValid, !issued.isRevoked(), "")));
       }
     }
-    return Files.exists(file())
-        ? derived.with(Withdrawals.parse(Files.readString(file())))
-        : derived;
+    return derived.with(folder.register().withdrawals());
   }
 
   /** Returns the entries for all certificates in a folder; a backup has two. */
@@ -69,6 +73,29 @@ public record FolderWithdrawals(OperatorFolder folder) {
       }
     }
     return names;
+  }
+
+  /**
+   * Returns the first generation that a withdrawal leaves valid. It follows the clock, so that it
+   * is also above those that another copy of this folder has issued.
+   */
+  public int nextGeneration(Issued issued, Withdrawals ofEnsemble) throws IOException {
+    String name = namesOf(issued).get(0);
+    int known = Math.max(issued.generation(), list().with(ofEnsemble).firstValid(name));
+    long seconds = Duration.between(FIRST_GENERATION, Instant.now()).toSeconds();
+    return (int) Math.max(known + 1L, Math.min(seconds, CertificateMarks.MAX_GENERATION / 2));
+  }
+
+  /** Takes over the keys that another copy of this folder has replaced. */
+  public void learn(Withdrawals ofEnsemble) throws IOException {
+    SortedMap<String, Entry> replaced = new TreeMap<>(ofEnsemble.beyond(list()).certificates());
+    replaced
+        .values()
+        .removeIf(
+            each -> !each.isReplaced() || each.firstValid() > CertificateMarks.MAX_GENERATION);
+    if (!replaced.isEmpty()) {
+      add(new Withdrawals(replaced, new TreeSet<>()));
+    }
   }
 
   public void add(Withdrawals more) throws IOException {

@@ -39,7 +39,7 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
     return new Authorities(register);
   }
 
-  /** Writes new keys, and the trusted certificates if they are missing. */
+  /** Writes new keys, and the trusted certificates. */
   Issued issue(Issued wanted, Duration lifetime) throws IOException {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     if (wanted.kind() == Kind.BACKUP) {
@@ -55,9 +55,7 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
     files.replace(
         keyFile(wanted),
         authority.issue(wanted.name(), wanted, wanted.hosts(), now, lifetime).both());
-    for (Map.Entry<String, Kind> trust : trustFiles(wanted)) {
-      files.writeIfAbsent(file(wanted, trust.getKey()), authorities().trusted(trust.getValue()));
-    }
+    writeTrust(wanted);
     Instant end = authority.certificate().getNotAfter().toInstant();
     Issued issued = wanted.expiringAt(Collections.min(List.of(now.plus(lifetime), end)));
     register.save(issued);
@@ -82,7 +80,6 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
 
   /** Writes the trusted certificates, and new keys unless the folder has the wanted ones. */
   Issued writeCertificates(Issued wanted, Duration lifetime) throws IOException {
-    writeTrust(wanted);
     Path key = keyFile(wanted);
     if (!Files.exists(key)) {
       return issue(wanted, lifetime);
@@ -93,9 +90,11 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
       files.warn(
           "%s was edited, so it stays. To replace it, move it away and repeat this command."
               .formatted(key));
-      return wanted;
+    } else if (!isCurrent(present.get(), wanted)) {
+      return issue(wanted, lifetime);
     }
-    return isCurrent(present.get(), wanted) ? wanted : issue(wanted, lifetime);
+    writeTrust(wanted);
+    return wanted;
   }
 
   private boolean isCurrent(X509Certificate present, Issued wanted) throws IOException {

@@ -10,7 +10,7 @@ import java.util.List;
  * @param hosts the names that it serves under; none for a client
  * @param paths the subtrees of a client
  * @param prefixes the keys of a client
- * @param generation how often a lost key was replaced; certificates of earlier ones are withdrawn
+ * @param generation rises with each withdrawal; certificates of earlier ones are withdrawn
  * @param isOnlyForMetrics whether it is a client that may only read {@code /metrics}
  */
 public record Issued(
@@ -76,7 +76,7 @@ public record Issued(
         isOnlyForMetrics);
   }
 
-  Issued revoked() {
+  public Issued revoked() {
     return new Issued(
         name, kind, serverId, hosts, expiry, paths, prefixes, true, generation, isOnlyForMetrics);
   }

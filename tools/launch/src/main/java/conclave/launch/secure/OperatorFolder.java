@@ -285,24 +285,17 @@ public final class OperatorFolder {
   /** Records access that has been granted. */
   public Issued recordAccess(Issued client, List<String> paths, List<String> prefixes)
       throws IOException {
-    Issued more = client.with(union(client.paths(), paths), union(client.prefixes(), prefixes));
+    Issued more =
+        client.with(
+            FormerGrants.both(client.paths(), paths),
+            FormerGrants.both(client.prefixes(), prefixes));
     register.save(more);
     return more;
   }
 
-  private static List<String> union(List<String> first, List<String> second) {
-    List<String> all = new ArrayList<>(first);
-    all.addAll(second);
-    return all.stream().distinct().toList();
-  }
-
-  /** Records access that has been taken back. */
-  public void forgetAccess(Issued client, List<String> paths, List<String> prefixes)
-      throws IOException {
-    register.save(
-        client.with(
-            client.paths().stream().filter(each -> !paths.contains(each)).toList(),
-            client.prefixes().stream().filter(each -> !prefixes.contains(each)).toList()));
+  /** Keeps the expiry of a key that is still in use elsewhere, although it has a successor here. */
+  public void keepExpiry(Issued earlier) throws IOException {
+    register.save(register.find(earlier.name()).orElseThrow().expiringAt(earlier.expiry()));
   }
 
   public static boolean isAdministrator(Issued issued) {
@@ -324,7 +317,11 @@ public final class OperatorFolder {
 
   /** Issues the successor of a lost key, also for a name that was withdrawn. */
   public Issued replace(Issued issued, int generation, Duration lifetime) throws IOException {
-    return writer.issue(issued.ofGeneration(generation), lifetime);
+    Issued holder =
+        issued.isRevoked() && issued.kind() == Kind.CLIENT
+            ? new FormerGrants(issued.paths(), issued.prefixes()).takeFrom(this, issued)
+            : issued;
+    return writer.issue(holder.ofGeneration(generation), lifetime);
   }
 
   /** Replaces a key and its certificate. The old ones stay valid until they expire. */

@@ -1,7 +1,9 @@
 package conclave.launch.secure;
 
 import conclave.admin.files.PrivateFiles;
+import conclave.protocol.security.Withdrawals;
 import conclave.recipes.json.Json;
+import conclave.server.auth.CertificateMarks;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -161,14 +163,38 @@ record Register(Path directory) {
   /** Returns all certificates, by name. */
   List<Issued> all() throws IOException {
     List<Issued> all = new ArrayList<>();
+    Withdrawals withdrawals = withdrawals();
     Path issued = directory.resolve("issued");
     try (Stream<Path> files = Files.exists(issued) ? Files.list(issued) : Stream.of()) {
       for (Path file : files.filter(each -> each.toString().endsWith(SUFFIX)).sorted().toList()) {
         String name = String.valueOf(file.getFileName());
-        all.add(read(file, json -> issued(name.substring(0, name.lastIndexOf('.')), json)));
+        Issued stored = read(file, json -> issued(name.substring(0, name.lastIndexOf('.')), json));
+        all.add(caughtUp(stored, withdrawals));
       }
     }
     return all;
+  }
+
+  /** Version 0.4.0 drops the generation, and another copy of the folder may have raised it. */
+  private static Issued caughtUp(Issued issued, Withdrawals withdrawals) {
+    Withdrawals.Entry entry =
+        withdrawals.certificates().get(CertificateMarks.commonName(issued.name()));
+    return entry != null
+            && entry.isReplaced()
+            && !issued.isRevoked()
+            && entry.firstValid() > issued.generation()
+        ? issued.ofGeneration(entry.firstValid())
+        : issued;
+  }
+
+  Path withdrawalsFile() {
+    return directory.resolve("withdrawn.txt");
+  }
+
+  Withdrawals withdrawals() throws IOException {
+    return Files.exists(withdrawalsFile())
+        ? Withdrawals.parse(Files.readString(withdrawalsFile()))
+        : Withdrawals.NONE;
   }
 
   private static Issued issued(String name, Map<?, ?> json) {

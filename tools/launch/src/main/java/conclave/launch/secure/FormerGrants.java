@@ -1,0 +1,68 @@
+package conclave.launch.secure;
+
+import conclave.admin.files.PrivateFiles;
+import conclave.admin.keys.KeyText;
+import conclave.admin.keys.KeyUsers;
+import conclave.recipes.json.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The subtrees and prefixes that were taken from a valid application. An undo or a restore can
+ * bring them back, so the operator's folder remembers them.
+ */
+public record FormerGrants(List<String> paths, List<String> prefixes) {
+  private static Path file(OperatorFolder folder, Issued application) {
+    return folder.register().directory().resolve("former/" + application.name() + ".json");
+  }
+
+  /** Leaves out what the application has been given again. */
+  public static FormerGrants of(OperatorFolder folder, Issued application) throws IOException {
+    Path file = file(folder, application);
+    return !Files.exists(file)
+        ? new FormerGrants(List.of(), List.of())
+        : Register.read(
+            file,
+            json ->
+                new FormerGrants(
+                    without(Register.texts(json, "paths"), application.paths()),
+                    without(Register.texts(json, "prefixes"), application.prefixes())));
+  }
+
+  /** Moves these grants from the application's record into its former ones. */
+  public Issued takeFrom(OperatorFolder folder, Issued application) throws IOException {
+    FormerGrants earlier = of(folder, application);
+    PrivateFiles.replace(
+        file(folder, application),
+        Json.line(
+                Json.object(
+                    "paths",
+                    both(earlier.paths, paths),
+                    "prefixes",
+                    both(earlier.prefixes, prefixes)))
+            + "\n");
+    Issued rest =
+        application.with(
+            without(application.paths(), paths), without(application.prefixes(), prefixes));
+    folder.register().save(rest);
+    return rest;
+  }
+
+  /** Returns the prefixes for which etcd's user has a permission. Blocks. */
+  public List<String> prefixesInForce(KeyUsers users, Issued application) {
+    return prefixes.stream()
+        .filter(each -> users.readableRanges(application.name()).contains(KeyText.prefix(each)))
+        .toList();
+  }
+
+  private static List<String> without(List<String> all, List<String> others) {
+    return all.stream().filter(each -> !others.contains(each)).toList();
+  }
+
+  static List<String> both(List<String> first, List<String> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
+}

@@ -1,0 +1,42 @@
+package conclave.launch.secure;
+
+import conclave.admin.EnsembleReport;
+import conclave.admin.connection.HttpEndpoint;
+import conclave.admin.connection.Queries;
+import conclave.admin.connection.Target;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
+import java.io.IOException;
+import java.util.List;
+
+/** Asks the members for their {@code superDigest}, which an operator may have set by hand. */
+public final class SuperDigests {
+  private static final int ANSWER_WITHIN_MS = 3_000;
+
+  /**
+   * @param digest empty if the member has none, or hasn't answered
+   */
+  public record OfMember(String address, String digest) {}
+
+  private SuperDigests() {}
+
+  /** Needs the super user. Blocks. */
+  public static List<OfMember> ask(Target target) {
+    return ask(target, EnsembleReport.ask(target, ANSWER_WITHIN_MS));
+  }
+
+  static List<OfMember> ask(Target target, EnsembleReport ensemble) {
+    StateQuery query = new StateQuery(target, ANSWER_WITHIN_MS);
+    return Queries.askAll(
+        ensemble.servers(), member -> new OfMember(member.address(), digestOf(query, member)));
+  }
+
+  private static String digestOf(StateQuery query, MemberStatus member) {
+    HttpEndpoint lists = query.lists(member);
+    try {
+      return lists == null ? "" : query.command(lists, "certificates").text("super_digest");
+    } catch (IOException unreachable) {
+      return "";
+    }
+  }
+}
