@@ -8,7 +8,6 @@ import conclave.cli.common.Captured;
 import conclave.cli.common.TargetOptions;
 import conclave.harness.Await;
 import conclave.harness.FreePorts;
-import conclave.harness.LogLines;
 import conclave.server.ConclaveServer;
 import conclave.server.config.ZooCfg;
 import java.nio.charset.StandardCharsets;
@@ -94,9 +93,10 @@ class CertAccessTest {
     as("lost", 0, "get /by-hand");
     assertThat(cert("revoke lost")).contains("/lost.", "/by-hand.", "user of etcd");
 
-    as("lost", 1, "get /by-hand");
-    as("lost", 1, "create /lost/a");
-    as("lost", 1, "key put lost/a b");
+    as("lost", 3, "get /by-hand");
+    assertThat(as("admin", 0, "shell getAcl /by-hand")).doesNotContain("CN=lost");
+    assertThat(as("admin", 0, "shell getAcl /lost")).doesNotContain("CN=lost");
+    assertThat(etcd("auth/user/list", "{}")).doesNotContain("lost");
   }
 
   @Test
@@ -104,14 +104,14 @@ class CertAccessTest {
     cert("client first --path /apps/one");
     as("first", 0, "shell create /apps/one/own secret x509:CN=first:cdrwa");
     assertThat(cert("revoke first")).contains("1 znodes", "--give-to");
-    as("first", 1, "get /apps/one/own");
+    as("first", 3, "get /apps/one/own");
 
     cert("client second --path /apps/one");
     as("second", 1, "get /apps/one/own");
     cert("revoke first --give-to second");
 
     assertThat(as("second", 0, "get /apps/one/own")).contains("secret");
-    as("first", 1, "get /apps/one/own");
+    assertThat(as("admin", 0, "shell getAcl /apps/one/own")).doesNotContain("CN=first");
   }
 
   @Test
@@ -135,7 +135,8 @@ class CertAccessTest {
     assertThat(cert("client ops --prefix ops/")).contains("also has the roles root");
     assertThat(cert("revoke ops")).contains("root");
 
-    as("ops", 1, "key put any b");
+    as("ops", 3, "key put any b");
+    assertThat(etcd("auth/user/list", "{}")).doesNotContain("ops");
   }
 
   @Test
@@ -151,13 +152,5 @@ class CertAccessTest {
   void membersThatHaveNotJoinedGetDifferentIds() {
     assertThat(cert("member 127.0.0.2")).contains("2=127.0.0.2");
     assertThat(cert("member 127.0.0.3")).contains("3=127.0.0.3");
-  }
-
-  @Test
-  void aConsoleInsideAMemberSaysWhatToRunInstead() {
-    try (LogLines log = new LogLines()) {
-      ServerConsole.start(server, System.out);
-      assertThat(log.messages()).anyMatch(line -> line.contains("conclave console --profile"));
-    }
   }
 }

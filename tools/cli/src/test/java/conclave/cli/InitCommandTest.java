@@ -77,7 +77,7 @@ class InitCommandTest {
           cert client a --path /zookeeper/x | belongs to the administrator
           cert member a:2281                | without a port
           cert member 127.0.0.256           | is no host
-          cert revoke admin                 | Only an application's
+          cert revoke admin                 | Add --replace
           cert member 127.0.0.1 --id 2      | is server 1
           cert member 127.0.0.2 --id 255    | from 1 to 254
           cert member 127.0.0.2 127.0.0.3   | Give one host

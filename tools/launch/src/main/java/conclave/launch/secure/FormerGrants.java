@@ -3,10 +3,12 @@ package conclave.launch.secure;
 import conclave.admin.files.PrivateFiles;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
+import conclave.keyspace.KeyRange;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -53,9 +55,14 @@ public record FormerGrants(List<String> paths, List<String> prefixes) {
 
   /** Returns the prefixes for which etcd's user has a permission. Blocks. */
   public List<String> prefixesInForce(KeyUsers users, Issued application) {
+    List<KeyRange> granted = users.readableRanges(application.name());
     return prefixes.stream()
-        .filter(each -> users.readableRanges(application.name()).contains(KeyText.prefix(each)))
+        .filter(prefix -> granted.stream().anyMatch(range -> isSame(range, KeyText.prefix(prefix))))
         .toList();
+  }
+
+  private static boolean isSame(KeyRange one, KeyRange other) {
+    return Arrays.equals(one.key(), other.key()) && Arrays.equals(one.end(), other.end());
   }
 
   private static List<String> without(List<String> all, List<String> others) {
