@@ -5,6 +5,8 @@ import static conclave.cli.secure.FolderCommand.warn;
 
 import conclave.admin.MemberChanges;
 import conclave.admin.connection.Target;
+import conclave.admin.member.MemberStatus;
+import conclave.admin.member.StateQuery;
 import conclave.admin.security.StoredWithdrawals;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.TargetOptions;
@@ -19,6 +21,7 @@ import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.Site;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.security.Withdrawals;
+import conclave.protocol.status.MemberState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,17 +33,32 @@ import java.util.stream.Collectors;
  *
  * @param isConfirmed whether the ensemble has answered
  * @param servers the connection string for new profiles
- * @param withdrawals the ensemble's list; empty without its answer
+ * @param answer has no members if the ensemble hasn't answered
  */
 record CurrentMembers(
-    EnsembleDescription ensemble, boolean isConfirmed, String servers, Withdrawals withdrawals) {
-  private record Answer(Collection<EnsembleMember> members, Withdrawals withdrawals) {}
+    EnsembleDescription ensemble, boolean isConfirmed, String servers, Answer answer) {
+  private static final int ANSWER_WITHIN_MS = 3_000;
 
-  /** Asks the ensemble, and warns if it doesn't answer. Writes only the ensemble's withdrawals. */
+  /**
+   * @param states of the serving members that know {@code protect.sessions}
+   */
+  record Answer(
+      Collection<EnsembleMember> members, Withdrawals withdrawals, List<MemberState> states) {
+    static final Answer NONE = new Answer(List.of(), Withdrawals.NONE, List.of());
+  }
+
+  /**
+   * Asks the ensemble, and warns if it doesn't answer. Stores only what new keys and files need.
+   */
   static CurrentMembers ask(OperatorFolder folder, TargetOptions connection) throws IOException {
     CurrentMembers members = find(folder, connection);
     // Otherwise an outdated copy of the folder would issue keys that the ensemble refuses.
-    new FolderWithdrawals(folder).learn(members.withdrawals());
+    new FolderWithdrawals(folder).learn(members.answer.withdrawals());
+    List<MemberState> states = members.answer.states();
+    if (!states.isEmpty()) {
+      folder.protectSessions(
+          states.stream().anyMatch(state -> state.protects(MemberState.Protected.SESSIONS)));
+    }
     return members;
   }
 
@@ -63,19 +81,19 @@ record CurrentMembers(
           members.isEmpty() ? known : known.withMembers(members),
           !members.isEmpty(),
           chosen,
-          answer.withdrawals());
+          answer);
     } catch (CommandFailure e) {
       warnOfSilence(known, e.text().replaceFirst(" Start a server .*", ""));
     } catch (ConclaveException e) {
       warnOfSilence(known, e.getMessage() + ".");
     }
-    return of(known, false, chosen, Withdrawals.NONE);
+    return of(known, false, chosen, Answer.NONE);
   }
 
   private static CurrentMembers of(
-      EnsembleDescription ensemble, boolean isConfirmed, String chosen, Withdrawals withdrawals) {
+      EnsembleDescription ensemble, boolean isConfirmed, String chosen, Answer answer) {
     return new CurrentMembers(
-        ensemble, isConfirmed, chosen.isEmpty() ? ensemble.servers() : chosen, withdrawals);
+        ensemble, isConfirmed, chosen.isEmpty() ? ensemble.servers() : chosen, answer);
   }
 
   /** Joining servers may have replaced all members that the folder knows. */
@@ -99,7 +117,13 @@ record CurrentMembers(
     try (ConclaveClient client = TargetOptions.connect(target)) {
       return new Answer(
           new MemberChanges(client, target, step -> {}).config().members().values(),
-          new StoredWithdrawals(client).readIfPermitted());
+          new StoredWithdrawals(client).readIfPermitted(),
+          new StateQuery(target, ANSWER_WITHIN_MS)
+              .askAll(target.listed()).stream()
+                  .filter(MemberStatus::isServing)
+                  .map(MemberStatus::state)
+                  .filter(state -> state.enforcement() != MemberState.Enforcement.NONE)
+                  .toList());
     }
   }
 
@@ -128,7 +152,7 @@ record CurrentMembers(
   /** Whether another copy of the folder has withdrawn the name. */
   private boolean hasEnded(Issued issued) {
     Withdrawals.Entry entry =
-        withdrawals.certificates().get(FolderWithdrawals.namesOf(issued).get(0));
+        answer.withdrawals().certificates().get(FolderWithdrawals.namesOf(issued).get(0));
     return entry != null && !entry.isReplaced() && entry.firstValid() > issued.generation();
   }
 

@@ -154,6 +154,14 @@ public final class OperatorFolder {
     }
   }
 
+  /** Decides whether a member's new {@code zoo.cfg} has {@code protect.sessions}. */
+  public void protectSessions(boolean isWanted) throws IOException {
+    Register.Settings settings = register.settings();
+    if (settings.protectsSessions() != isWanted) {
+      register.save(new Register.Settings(settings.ports(), settings.superDigest(), isWanted));
+    }
+  }
+
   public AuthorityChange authorityChange() {
     return new AuthorityChange(writer);
   }

@@ -36,7 +36,7 @@ record Register(Path directory) {
   /**
    * What a later member's configuration has in common with the first ones.
    *
-   * @param protectsSessions false for an ensemble from version 0.4.0, whose operator decides that
+   * @param protectsSessions true after {@code init}; later it follows the running members
    */
   record Settings(Site.Ports ports, String superDigest, boolean protectsSessions) {}
 
