@@ -44,11 +44,12 @@ find_pid_file() {
       exit 1
     fi
     ZOOPIDFILE=$data/zookeeper_server.pid
-    # A server that version 0.4.0 has started has its file at the line's bare text.
-    local earlier
-    earlier=$(LC_ALL=C sed -n 's/[[:space:]]*$//; s/^[[:space:]]*dataDir[[:space:]]*[=:[:space:]][[:space:]]*//p' "$config" |
-      tail -n 1)/zookeeper_server.pid
-    [ -e "$ZOOPIDFILE" ] || [ ! -f "$earlier" ] || ZOOPIDFILE=$earlier
+    # Version 0.4.0 may have started the server, and written the file elsewhere.
+    local earlier=$bare_data/zookeeper_server.pid
+    if [ -n "$bare_data" ] && [ ! -e "$ZOOPIDFILE" ] && [ -f "$earlier" ]; then
+      ZOOPIDFILE=$earlier read_pid
+      [ -z "$pid" ] || ZOOPIDFILE=$earlier
+    fi
   fi
 }
 
