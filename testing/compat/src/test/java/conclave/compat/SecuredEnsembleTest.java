@@ -215,6 +215,8 @@ class SecuredEnsembleTest {
     ZKClientConfig config =
         new ZKClientConfig(Path.of(advised("new ZKClientConfig").split("\"")[1]));
     try (ZooKeeper java = new ZooKeeper(servers, 30_000, event -> {}, config)) {
+      // Another test may have removed a listed member, and a failed attempt fails waiting requests.
+      Await.until("it is connected", 60_000, () -> java.getState().isConnected());
       java.create(
           "/java",
           "from Java".getBytes(UTF_8),
