@@ -143,6 +143,23 @@ final class ManualEnsemble implements AutoCloseable {
     }
   }
 
+  /** Writes {@code failover.yaml} for solr, whose node "one" has its controller at this port. */
+  void writeFailoverFile(int controllerPort) throws Exception {
+    Files.writeString(
+        home.resolve("failover.yaml"),
+        """
+        ensemble: %s
+        parent: /solr/failover
+        nodes:
+          one: {address: 127.0.0.1:1, controller: 127.0.0.1:%d}
+          two: {address: 127.0.0.1:2, controller: 127.0.0.1:%d}
+        health: {command: "true"}
+        hooks: {becomeActive: {command: "true"}, becomeStandby: {command: "true"}}
+        fencing: [{graceful: {timeout: 3s}}]
+        """
+            .formatted(target("admin.profile").servers(), controllerPort, FreePorts.next()));
+  }
+
   /** Returns the target of a profile in the directory. */
   Target target(String profile) throws Exception {
     return TargetOptions.ofProfile(home.resolve(profile), null);

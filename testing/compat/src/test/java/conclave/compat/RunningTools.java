@@ -28,20 +28,7 @@ final class RunningTools {
 
   void restart() throws Exception {
     stop();
-    Files.writeString(
-        ensemble.home.resolve("failover.yaml"),
-        """
-        ensemble: %s
-        parent: /solr/failover
-        nodes:
-          one: {address: 127.0.0.1:1, controller: 127.0.0.1:%d}
-          two: {address: 127.0.0.1:2, controller: 127.0.0.1:%d}
-        health: {command: "true"}
-        hooks: {becomeActive: {command: "true"}, becomeStandby: {command: "true"}}
-        fencing: [{graceful: {timeout: 3s}}]
-        """
-            .formatted(
-                ensemble.target("admin.profile").servers(), controllerPort, FreePorts.next()));
+    ensemble.writeFailoverFile(controllerPort);
     for (String line :
         List.of(
             ManualEnsemble.line("security/certificates.md", "backup follow")

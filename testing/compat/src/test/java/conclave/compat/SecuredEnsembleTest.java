@@ -330,20 +330,7 @@ class SecuredEnsembleTest {
   @Test
   @Tag("slow")
   void aFailoverControllerWorksInItsApplicationsSubtree() throws Exception {
-    Files.writeString(
-        ensemble.home.resolve("failover.yaml"),
-        """
-        ensemble: %s
-        parent: /solr/failover
-        nodes:
-          one: {address: 127.0.0.1:1, controller: 127.0.0.1:%d}
-          two: {address: 127.0.0.1:2, controller: 127.0.0.1:%d}
-        health: {command: "true"}
-        hooks: {becomeActive: {command: "true"}, becomeStandby: {command: "true"}}
-        fencing: [{graceful: {timeout: 3s}}]
-        """
-            .formatted(
-                ensemble.target("admin.profile").servers(), FreePorts.next(), FreePorts.next()));
+    ensemble.writeFailoverFile(FreePorts.next());
     try (ChildProcess controller =
         ensemble.start(
             "conclave failover --profile solr/client.profile --node one failover.yaml")) {

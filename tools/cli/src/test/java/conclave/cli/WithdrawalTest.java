@@ -12,6 +12,7 @@ import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.console.Console;
 import conclave.harness.Await;
+import conclave.harness.FreePorts;
 import conclave.harness.LogLines;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.ConnectResponse;
@@ -32,6 +33,7 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -464,6 +466,32 @@ class WithdrawalTest {
       plan.setRequestProperty("Authorization", "Basic " + login);
 
       assertThat(plan.getInputStream()).asString(UTF_8).contains("kafka is withdrawn");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aMembersConsoleRefusesWithdrawnKeysAndThatForMetrics() throws Throwable {
+    int number = FreePorts.next();
+    String lines = "console.port=" + number + "\nconsole.ssl=true\nconsole.needClientAuth=true\n";
+    ensemble.restart(() -> Files.writeString(ensemble.config(), lines, StandardOpenOption.APPEND));
+    cert(0, "client kafka");
+    cert(0, "client prometheus --metrics");
+    Files.copy(profile("kafka"), profile("prometheus"));
+    try (Console console = ServerConsole.open(ensemble.servers.get(0))) {
+      try (HttpEndpoint.Response page = port("kafka", number).get("/", 60_000)) {
+        assertThat(page.status()).isEqualTo(200);
+      }
+
+      cert(0, "revoke kafka");
+
+      for (String name : List.of("kafka", "prometheus")) {
+        HttpEndpoint refusing = port(name, number);
+        assertThatThrownBy(() -> refusing.get("/", 60_000))
+            .as(name)
+            .isInstanceOf(IOException.class);
+      }
+      port("admin", number).get("/", 60_000).close();
     }
   }
 
