@@ -4,7 +4,6 @@ import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
-import conclave.server.config.EtcdUrl;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
 import conclave.server.config.ZooCfg;
@@ -46,7 +45,9 @@ public final class EtcdStart {
     requireOneOf("log-level", LOG_LEVELS.keySet());
     requireOneOf("log-format", Set.of("json", "console"));
     requireOneOf("initial-cluster-state", Set.of("new", "existing"));
-    translation.addBasics(directory);
+    settings.set(Settings.ETCD_NAME, arguments.text("name"), "name");
+    directory.addTo(settings);
+    translation.addBasics();
     arguments.check();
   }
 
@@ -78,7 +79,7 @@ public final class EtcdStart {
   public String configText() throws LaunchException {
     translation.addRest();
     Place place = directory.storedPlace();
-    place = place == null ? initialCluster().newPlace() : place;
+    place = place == null ? InitialCluster.forStart(arguments).newPlace() : place;
     validated(place);
     place.addTo(settings);
     return "# The file myid in dataDir contains " + place.id() + ".\n" + settings.text();
@@ -109,7 +110,7 @@ public final class EtcdStart {
   }
 
   private Place join(boolean isExisting) throws LaunchException {
-    InitialCluster cluster = initialCluster();
+    InitialCluster cluster = InitialCluster.forStart(arguments);
     return new Joining(cluster, isExisting)
         .find(validated(cluster.newPlace()).ensemble().security());
   }
@@ -171,15 +172,6 @@ public final class EtcdStart {
         write(place);
       }
     };
-  }
-
-  private InitialCluster initialCluster() throws LaunchException {
-    InitialCluster cluster = InitialCluster.read(arguments);
-    boolean listensWithTls = arguments.urls("listen-peer-urls").stream().anyMatch(EtcdUrl::tls);
-    if (cluster.own().tls() != listensWithTls) {
-      arguments.refuse("listen-peer-urls", "use the scheme of this member's URL " + cluster.own());
-    }
-    return cluster;
   }
 
   private void checkNotOfEtcd() throws LaunchException {

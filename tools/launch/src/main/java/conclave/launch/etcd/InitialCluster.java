@@ -27,6 +27,16 @@ record InitialCluster(List<EtcdUrl> urls, EtcdUrl own, String token) {
   private static final String CLUSTER = "initial-cluster";
   private static final String ADVERTISE = "initial-advertise-peer-urls";
 
+  /** Also compares this member's URL with the ports that it listens on. */
+  static InitialCluster forStart(Arguments arguments) throws LaunchException {
+    InitialCluster cluster = read(arguments);
+    boolean listensWithTls = arguments.urls("listen-peer-urls").stream().anyMatch(EtcdUrl::tls);
+    if (cluster.own().tls() != listensWithTls) {
+      arguments.refuse("listen-peer-urls", "use the scheme of this member's URL " + cluster.own());
+    }
+    return cluster;
+  }
+
   static InitialCluster read(Arguments arguments) throws LaunchException {
     List<EtcdUrl> advertised = arguments.urls(ADVERTISE);
     if (advertised.size() > 1) {

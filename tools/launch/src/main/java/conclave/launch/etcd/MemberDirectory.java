@@ -37,6 +37,13 @@ record MemberDirectory(Path path, Path logPath) {
     return new MemberDirectory(path, Objects.requireNonNullElse(arguments.path("wal-dir"), path));
   }
 
+  void addTo(ConfigLines settings) {
+    settings.set(Settings.DATA_DIR, path, "data-dir");
+    if (!logPath.equals(path)) {
+      settings.set(Settings.DATA_LOG_DIR, logPath, "wal-dir");
+    }
+  }
+
   Path configFile() {
     return path.resolve("zoo.cfg");
   }

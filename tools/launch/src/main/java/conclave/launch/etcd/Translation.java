@@ -28,12 +28,7 @@ final class Translation {
   }
 
   /** Adds what a member needs before its first start, which translates all other flags. */
-  void addBasics(MemberDirectory directory) {
-    settings.set(Settings.ETCD_NAME, arguments.text("name"), "name");
-    settings.set(Settings.DATA_DIR, directory.path(), "data-dir");
-    if (!directory.logPath().equals(directory.path())) {
-      settings.set(Settings.DATA_LOG_DIR, directory.logPath(), "wal-dir");
-    }
+  void addBasics() {
     settings.set(Settings.PATHS_RELATIVE_TO_FILE, true);
     settings.set(Settings.STANDALONE_ENABLED, false);
     settings.set(Settings.RECONFIG_ENABLED, true);
