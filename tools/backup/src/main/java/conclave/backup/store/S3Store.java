@@ -35,12 +35,16 @@ public final class S3Store implements ObjectStore {
   /** Ends an upload that the store has stopped reading; sockets have no timeout for writes. */
   private static final long SLOWEST_BYTES_PER_SECOND = 100_000;
 
+  /** A well-formed tag that no object has. */
+  private static final String WRONG_TAG = '"' + "0".repeat(32) + '"';
+
   private final S3Clients clients;
   private final S3Settings settings;
   private final String bucket;
   private final String prefix;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile boolean hasConditionalWrites = true;
+  private volatile boolean hasTriedWrongTag;
 
   /** Some stores never match a tag in quotes, so each mismatch switches the form. */
   private volatile boolean quotesTags = true;
@@ -141,6 +145,10 @@ public final class S3Store implements ObjectStore {
 
   @Override
   public boolean replace(String name, @Nullable Version expected, byte[] bytes) throws IOException {
+    if (expected != null && hasConditionalWrites && !hasTriedWrongTag && tryWrongTag(name, bytes)) {
+      warnOnce("ignores If-Match, so concurrent writers can lose each other's backups");
+      return true;
+    }
     boolean isConditional = hasConditionalWrites;
     boolean isQuoted = quotesTags;
     PutObjectRequest.Builder request = upload(name, Md5Utils.md5AsBase64(bytes), bytes.length);
@@ -163,12 +171,37 @@ public final class S3Store implements ObjectStore {
       quotesTags = !isQuoted;
       return false;
     }
-    if (!isConditional && !hasWarned.getAndSet(true)) {
-      LOG.warn(
-          "{} has no conditional writes. Run only one of create, follow and prune at a time.",
-          this);
+    if (!isConditional) {
+      warnOnce("has no conditional writes");
     }
     return true;
+  }
+
+  /**
+   * Sends a write with a condition that must fail, and returns whether the store has accepted it.
+   * Such a store would have accepted the write with any tag, so the trial adds no risk and no file.
+   */
+  private boolean tryWrongTag(String name, byte[] bytes) throws IOException {
+    PutObjectRequest request =
+        upload(name, Md5Utils.md5AsBase64(bytes), bytes.length).ifMatch(WRONG_TAG).build();
+    boolean isAccepted = true;
+    try {
+      clients.call(s3 -> s3.putObject(request, RequestBody.fromBytes(bytes)));
+    } catch (SdkException | UncheckedIOException e) {
+      S3Failure failure = S3Failure.of(e);
+      if (!failure.isFailedCondition() && !failure.isNotImplemented()) {
+        throw failure.ofWrite(this, name);
+      }
+      isAccepted = false;
+    }
+    hasTriedWrongTag = true;
+    return isAccepted;
+  }
+
+  private void warnOnce(String defect) {
+    if (!hasWarned.getAndSet(true)) {
+      LOG.warn("{} {}. Run only one of create, follow and prune at a time.", this, defect);
+    }
   }
 
   @Override

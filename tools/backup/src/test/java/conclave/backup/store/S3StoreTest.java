@@ -108,6 +108,25 @@ class S3StoreTest {
     assertThat(store.replace("index", OLD, DATA)).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStoreThatIgnoresIfMatchCausesOneWarning(boolean ignores) throws IOException {
+    List<String> tags = new CopyOnWriteArrayList<>();
+    status =
+        headers -> {
+          tags.add(headers.getFirst("If-Match"));
+          return ignores || OLD.tag().equals(headers.getFirst("If-Match")) ? 200 : 412;
+        };
+    try (LogLines log = new LogLines(S3Store.class)) {
+      assertThat(store.replace("index", OLD, DATA)).isTrue();
+      assertThat(store.replace("index", OLD, DATA)).isTrue();
+      assertThat(log.warnings())
+          .hasSize(ignores ? 1 : 0)
+          .allMatch(line -> line.getFormattedMessage().contains("ignores If-Match"));
+    }
+    assertThat(tags).hasSize(ignores ? 2 : 3).endsWith(OLD.tag());
+  }
+
   @Test
   void aRefusalIsNeitherAMissingFileNorASuccess() {
     status = headers -> 403;
