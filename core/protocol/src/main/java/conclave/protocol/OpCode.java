@@ -53,7 +53,8 @@ public enum OpCode {
   TRY_REMOVE(505, Kind.WRITE, Sent.ALONE_OR_IN_MULTI, Effect.NONE),
   LIST_WITH_DATA(506, Kind.READ, Sent.ALONE_OR_IN_MULTI, Effect.MAY_SET_WATCH),
   LIST_RECURSIVE(507, Kind.READ, Sent.ALONE_OR_IN_MULTI, Effect.NONE),
-  GET_CHILDREN_PAGE(800, Kind.READ, Sent.ALONE, Effect.MAY_SET_WATCH);
+  GET_CHILDREN_PAGE(800, Kind.READ, Sent.ALONE, Effect.MAY_SET_WATCH),
+  GET_OWNER(801, Kind.POINT_READ, Sent.ALONE, Effect.NONE);
 
   /** How a server processes the operation. */
   private enum Kind {
@@ -117,8 +118,8 @@ public enum OpCode {
   }
 
   /**
-   * Whether ZooKeeper lacks the operation: 500 to 507 are ClickHouse Keeper's, 800 is Conclave's.
-   * An extension is never the type of a transaction.
+   * Whether ZooKeeper lacks the operation: 500 to 507 are ClickHouse Keeper's, those from 800
+   * Conclave's. An extension is never the type of a transaction.
    */
   public boolean isExtension() {
     return code >= FILTERED_LIST.code;

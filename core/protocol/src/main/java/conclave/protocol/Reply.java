@@ -229,6 +229,14 @@ public sealed interface Reply {
     }
   }
 
+  /** A znode's {@link EphemeralOwner}. */
+  record OfOwner(long owner) implements Reply {
+    @Override
+    public void write(JuteWriter out) {
+      out.writeLong(owner);
+    }
+  }
+
   /** Reads the body of a reply to {@code op}. */
   static Reply read(OpCode op, JuteReader in) {
     return switch (op) {
@@ -241,6 +249,7 @@ public sealed interface Reply {
       case GET_CHILDREN, GET_EPHEMERALS, LIST_RECURSIVE ->
           new OfNames(in.readVector(JuteReader::readString));
       case LIST_WITH_DATA -> OfChildren.read(in);
+      case GET_OWNER -> new OfOwner(in.readLong());
       case GET_CHILDREN_PAGE -> OfPage.read(in);
       case GET_CHILDREN2, FILTERED_LIST ->
           new OfNamesAndStat(in.readVector(JuteReader::readString), Stat.read(in));

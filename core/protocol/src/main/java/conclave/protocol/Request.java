@@ -248,6 +248,19 @@ public sealed interface Request {
     }
   }
 
+  /** Reads a znode's {@link EphemeralOwner}, which a stat hides for containers and TTLs. */
+  record GetOwner(String path) implements OfPath {
+    @Override
+    public OpCode op() {
+      return OpCode.GET_OWNER;
+    }
+
+    @Override
+    public void write(JuteWriter out) {
+      out.writeString(path);
+    }
+  }
+
   record WhoAmI() implements Request {
     @Override
     public OpCode op() {
@@ -696,6 +709,7 @@ public sealed interface Request {
       case CHECK_STAT -> new CheckStat(in.readString(), in.readInt(), Stat.read(in));
       case TRY_REMOVE -> new TryRemove(in.readString(), in.readInt());
       case LIST_RECURSIVE -> new ListRecursive(in.readString(), in.readInt());
+      case GET_OWNER -> new GetOwner(in.readString());
       case GET_CHILDREN_PAGE ->
           new GetChildrenPage(
               in.readString(), in.readBool(), in.readString(), in.readInt(), in.readBool());

@@ -54,6 +54,7 @@ class OpCodeTest {
       LIST_WITH_DATA          506 alone multiRead read repeatable watchFlag
       LIST_RECURSIVE          507 alone multiRead read repeatable
       GET_CHILDREN_PAGE       800 alone read repeatable watchFlag
+      GET_OWNER               801 alone read point repeatable
       """;
 
   private static final List<Map.Entry<String, Predicate<OpCode>>> FACTS =

@@ -54,6 +54,7 @@ final class Reader {
       case GET_DATA -> getData(((Request.GetData) request).path(), caller, out);
       case GET_CHILDREN, GET_CHILDREN2 -> getChildren((Request.GetChildren) request, caller, out);
       case GET_ACL -> getAcl(((Request.GetAcl) request).path(), caller, out);
+      case GET_OWNER -> getOwner(((Request.GetOwner) request).path(), caller, out);
       case GET_ALL_CHILDREN_NUMBER ->
           getAllChildrenNumber(((Request.GetAllChildrenNumber) request).path(), caller, out);
       default -> {
@@ -117,7 +118,7 @@ final class Reader {
     }
     return switch (request.op()) {
       case EXISTS, GET_DATA -> captureZnode((Request.OfPath) request, caller, out);
-      case GET_ACL, GET_ALL_CHILDREN_NUMBER -> read(request, caller, out.literal());
+      case GET_ACL, GET_OWNER, GET_ALL_CHILDREN_NUMBER -> read(request, caller, out.literal());
       case GET_CHILDREN,
           GET_CHILDREN2,
           FILTERED_LIST,
@@ -240,6 +241,15 @@ final class Reader {
       return ErrorCode.NO_AUTH;
     }
     out.writeInt(node.descendants());
+    return ErrorCode.OK;
+  }
+
+  private ErrorCode getOwner(String path, Caller caller, JuteWriter out) {
+    Znode node = tree.findShown(path);
+    if (node == null || !permits(node, Acl.READ, caller)) {
+      return node == null ? ErrorCode.NO_NODE : ErrorCode.NO_AUTH;
+    }
+    out.writeLong(Content.owner(node.content));
     return ErrorCode.OK;
   }
 

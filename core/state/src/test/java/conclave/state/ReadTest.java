@@ -75,6 +75,7 @@ class ReadTest {
     assertThat(h.read(new Request.GetChildren(OpCode.GET_CHILDREN, "/closed", false)))
         .isEqualTo(NO_AUTH);
     assertThat(h.read(new Request.GetAcl("/closed"))).isEqualTo(NO_AUTH);
+    assertThat(h.read(new Request.GetOwner("/closed"))).isEqualTo(NO_AUTH);
     assertThat(h.read(new Request.GetAllChildrenNumber("/closed"))).isEqualTo(NO_AUTH);
   }
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -560,6 +561,19 @@ public final class ConclaveClient implements AutoCloseable {
         Reply.OfNumber::number);
   }
 
+  /**
+   * Reads a znode's {@link conclave.protocol.EphemeralOwner}. Unlike a stat, it shows whether the
+   * znode is a container or has a TTL. The result is empty unless the server is Conclave 0.5.0 or
+   * later.
+   */
+  public CompletableFuture<Outcome<OptionalLong>> getOwner(String path) {
+    return ask(
+        new Request.GetOwner(onServer(path)),
+        Reply.class,
+        reply ->
+            reply instanceof Reply.OfOwner of ? OptionalLong.of(of.owner()) : OptionalLong.empty());
+  }
+
   /** The paths of this session's ephemeral znodes that begin with {@code prefix}. */
   public CompletableFuture<List<String>> getEphemerals(String prefix) {
     return ask(
@@ -588,6 +602,17 @@ public final class ConclaveClient implements AutoCloseable {
   public CompletableFuture<Void> sync(String path) {
     return ask(new Request.Sync(onServer(path)), Reply.OfPath.class, reply -> path)
         .thenAccept(Outcome::orThrow);
+  }
+
+  /** Waits like {@link #sync}, and returns the zxid of the server's last transaction. */
+  public CompletableFuture<Long> currentZxid() {
+    Request request = new Request.Sync(onServer("/"));
+    return submit(
+        request,
+        answer ->
+            body(request, answer, Reply.OfPath.class)
+                .map(reply -> answer.header().zxid())
+                .orThrow());
   }
 
   /** Creates a transaction. It sends nothing until it is committed. */

@@ -412,6 +412,9 @@ final class Session implements ServerSearch.Owner {
    * caller recognises it by the type of the reply.
    */
   private static Request substituteFor(Request extension) {
+    if (extension instanceof Request.GetOwner get) {
+      return new Request.Exists(get.path(), false);
+    }
     return extension instanceof Request.OfPath list
         ? new Request.GetChildren(OpCode.GET_CHILDREN2, list.path(), list.watch())
         : new Request.Sync(Paths.ROOT);

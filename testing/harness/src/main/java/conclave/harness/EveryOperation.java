@@ -30,6 +30,7 @@ public final class EveryOperation {
       case CHECK_NOT_EXISTS -> new Request.CheckNotExists(path, -1);
       case EXISTS -> new Request.Exists(path, false);
       case GET_DATA -> new Request.GetData(path, false);
+      case GET_OWNER -> new Request.GetOwner(path);
       case GET_ACL -> new Request.GetAcl(path);
       case GET_ALL_CHILDREN_NUMBER -> new Request.GetAllChildrenNumber(path);
       case GET_CHILDREN, GET_CHILDREN2 -> new Request.GetChildren(op, path, false);

@@ -75,6 +75,7 @@ final class EveryRead {
       case LIST_RECURSIVE -> new Request.ListRecursive(PARENT, -1);
       case GET_CHILDREN_PAGE ->
           new Request.GetChildrenPage(PARENT, false, "", Integer.MAX_VALUE, true);
+      case GET_OWNER -> new Request.GetOwner(PARENT);
       case GET_ALL_CHILDREN_NUMBER -> new Request.GetAllChildrenNumber("/");
       case GET_EPHEMERALS -> new Request.GetEphemerals("/");
       case CHECK_WATCHES -> new Request.Watches(op, PARENT, 3);

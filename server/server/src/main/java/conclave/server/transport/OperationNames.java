@@ -11,7 +11,7 @@ final class OperationNames {
       case NOTIFICATION -> "NOTI";
       case CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL, CREATE_IF_NOT_EXISTS -> "CREA";
       case DELETE, DELETE_CONTAINER, TRY_REMOVE, REMOVE_RECURSIVE -> "DELE";
-      case EXISTS -> "EXIS";
+      case EXISTS, GET_OWNER -> "EXIS";
       case GET_DATA -> "GETD";
       case SET_DATA -> "SETD";
       case GET_ACL -> "GETA";
