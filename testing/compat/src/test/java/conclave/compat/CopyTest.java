@@ -130,7 +130,12 @@ final class CopyTest {
       assertThat(copy(0, ours.connectString(), theirs.connectString(), "/app"))
           .contains("setQuota");
       assertThat(copy(0, theirs.connectString(), ours.connectString(), "/app", "/bak"))
-          .contains("setQuota");
+          .contains("setQuota", "doesn't reveal its containers")
+          .doesNotContain("source changed");
+      String alias = theirs.connectString().replace("127.0.0.1", "localhost");
+      assertThat(copy(2, theirs.connectString(), alias, "/app")).contains("onto itself");
+      assertThat(copy(1, ours.connectString(), theirs.connectString(), "/app", "--keep-kinds"))
+          .contains("Conclave 0.5.0 or later at the destination");
       assertThat(next(theirs.connectString(), "/app/empty")).isEqualTo("0000003000");
       assertThat(next(ours.connectString(), "/bak/empty")).isEqualTo("0000003000");
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.admin.connection.Target;
 import conclave.admin.subtree.Copy;
 import conclave.admin.subtree.DirectSession;
+import conclave.admin.subtree.Kinds;
 import conclave.admin.subtree.Place;
 import conclave.admin.subtree.TreeSession;
 import conclave.cli.common.Captured;
@@ -178,6 +179,96 @@ class CopyCommandTest {
     assertThat(captured.err()).contains("/missing does not exist");
   }
 
+  @Test
+  void anotherNameOfTheSourceIsRefused() {
+    FROM.client.ensurePath("/only/copy").join();
+    String alias = "localhost:" + FROM.server.server().clientPort();
+    for (String words :
+        List.of(
+            "/only --to %s", "/only -n --to %s", "/ --to %s", "/only/copy /copy --to %s/only")) {
+      assertThat(FROM.run(captured, 2, ANONYMOUS, ("copy " + words.formatted(alias)).split(" ")))
+          .isEmpty();
+      assertThat(captured.err()).contains("the same ensemble");
+    }
+  }
+
+  @Test
+  void planAndResultNameFallingTokensAndVersions() {
+    FROM.queue("/moved/lock", 1, 1);
+    FROM.client.ensurePath("/moved/metadata").join();
+    FROM.client.setData("/moved/metadata", null).join();
+    long ahead = zxid(TO) + 50;
+    do {
+      FROM.queue("/moved/lock", 10, 10);
+    } while (zxid(FROM) < ahead);
+    assertThat(copy(0, "/moved").split("changes written"))
+        .hasSize(2)
+        .allSatisfy(
+            part ->
+                assertThat(part)
+                    .contains("Fencing tokens fall", "/moved/lock: ", "conclave restore")
+                    .contains("ClickHouse", "/moved/metadata: version 1 becomes 0"));
+    assertThat(Json.parseObject(copy(0, "/moved", "--json")).get("consequences").toString())
+        .contains("kind=fencingTokens", "kind=versions", "path=/moved/metadata");
+    assertThat(FROM.run(captured, 0, ANONYMOUS, "copy", "/moved", "/moved-within"))
+        .doesNotContain("Fencing");
+  }
+
+  private void createKinds(String top) {
+    FROM.client.ensurePath(top).join();
+    FROM.client.create(top + "/box", null, CreateMode.CONTAINER).join().orThrow();
+    FROM.client.ensurePath(top + "/box/item").join();
+    FROM.run(captured, 0, ANONYMOUS, "shell", "create", "-t", "3600000", top + "/timed");
+  }
+
+  @Test
+  void kindsAreNamedOrKept() {
+    createKinds("/kinds");
+    assertThat(copy(0, "/kinds"))
+        .contains("/kinds/box: a container at the source", "TTL of 3600000 ms", "--keep-kinds");
+    assertThat(copy(1, "/kinds", "--keep-kinds")).contains("skip /kinds/box", "INCOMPLETE");
+
+    assertThat(copy(0, "/kinds", "/kept", "--keep-kinds")).doesNotContain("Warning: Kinds");
+    assertThat(TO.run(captured, 0, ANONYMOUS, "copy", "/kept", "/again", "--dry-run"))
+        .contains("/again/box: a container", "/again/timed: a znode with a TTL of 3600000 ms");
+  }
+
+  @Test
+  void aDestinationWithoutTtlsIsRefusedBeforeTheFirstWrite() {
+    createKinds("/timers");
+    try (TestServer other = TestServer.start("extendedTypesEnabled=false");
+        ConclaveClient client = ConclaveClient.connect(other.connectString()).join()) {
+      FROM.run(
+          captured, 1, ANONYMOUS, "copy", "/timers", "--keep-kinds", "--to", other.connectString());
+      assertThat(captured.err()).contains("extendedTypesEnabled=true");
+      assertThat(client.exists("/timers").join()).isEmpty();
+    }
+  }
+
+  @Test
+  void aCopyAfterTheSwitchWarnsOfTheDestinationsClients() {
+    FROM.queue("/switched/consumed", 3, 0);
+    FROM.queue("/switched/filled", 2, 0);
+    copy(0, "/switched");
+    FROM.client.setData("/switched", new byte[] {1}).join();
+    FROM.client.delete("/switched/filled/i-0000000000").join();
+    FROM.enqueue("/switched/consumed");
+    assertThat(copy(0, "/switched", "-y")).doesNotContain("live clients");
+
+    TO.client.create("/switched/member", null, CreateMode.EPHEMERAL).join();
+    TO.client.setData("/switched", new byte[] {2}).join();
+    TO.client.delete("/switched/consumed/i-0000000000").join();
+    TO.enqueue("/switched/filled");
+    assertThat(copy(0, "/switched", "--dry-run"))
+        .contains(
+            "live clients",
+            "/switched/member: an ephemeral of session 0x"
+                + Long.toHexString(TO.client.sessionId()),
+            "/switched: its data is newer",
+            "/switched/consumed/i-0000000000: it was deleted",
+            "/switched/filled: children were created");
+  }
+
   /** Keeper's cversion also counts the changes of children's data. */
   @Test
   void aCounterIsRaisedAlthoughKeepersStatExceedsIt() {
@@ -197,7 +288,9 @@ class CopyCommandTest {
                           : method.invoke(direct, arguments));
       try (Copy copy =
           new Copy(
-              new Place(session(FROM), "/keeper-queue"), new Place(inflated, "/keeper-queue"))) {
+              new Place(session(FROM), "/keeper-queue"),
+              new Place(inflated, "/keeper-queue"),
+              Kinds.MAKE_PERSISTENT)) {
         copy.write(100);
         assertThat(copy.steps()).isZero();
       }

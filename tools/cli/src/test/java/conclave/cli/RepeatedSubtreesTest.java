@@ -10,6 +10,7 @@ import conclave.admin.subtree.Copy;
 import conclave.admin.subtree.DirectSession;
 import conclave.admin.subtree.ExportContent;
 import conclave.admin.subtree.Import;
+import conclave.admin.subtree.Kinds;
 import conclave.admin.subtree.Place;
 import conclave.admin.subtree.TreeSession;
 import conclave.cli.common.Captured;
@@ -147,7 +148,8 @@ class RepeatedSubtreesTest {
 
   private void write(String job, TreeSession session, Path file, String to) throws IOException {
     if (job.equals("copy")) {
-      try (Copy copy = new Copy(new Place(session, TOP), new Place(session, to))) {
+      try (Copy copy =
+          new Copy(new Place(session, TOP), new Place(session, to), Kinds.MAKE_PERSISTENT)) {
         copy.write(100);
       }
     } else {

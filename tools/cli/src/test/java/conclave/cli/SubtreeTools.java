@@ -39,6 +39,7 @@ final class SubtreeTools implements AutoCloseable {
 
   final TestServer server =
       TestServer.start(
+          "extendedTypesEnabled=true",
           "enforceQuota=true",
           "DigestAuthenticationProvider.superDigest=" + Identities.digest("SHA1", SUPER));
 

@@ -1,8 +1,9 @@
 package conclave.admin.subtree;
 
-import conclave.protocol.Paths;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +13,27 @@ public final class Comparison implements AutoCloseable {
   private final Place destination;
   private final Findings omitted;
   private final Plan plan;
+  private final Kinds kinds;
+  private final Consequences consequences;
+  private final LiveClients liveClients;
+  private final List<Warning> warnings;
+  private final boolean hasKinds;
+  private final @Nullable String changedPath;
   private int znodes;
 
   /** The top of the subtree that is being left alone. */
   private @Nullable String skipped;
 
-  Comparison(Place source, Place destination) {
+  Comparison(Place source, Place destination, Kinds kinds) {
+    this.kinds = kinds;
     this.source = source;
     this.destination = destination;
     this.omitted = new Findings(source.session().memory());
-    Futures.await(source.session().client().sync(Paths.ROOT));
-    Futures.await(destination.session().client().sync(Paths.ROOT));
-    try (ZnodeReader originals = ZnodeReader.of(source.session(), source.top());
-        ZnodeReader copies = ZnodeReader.ifPresent(destination.session(), destination.top())) {
+    this.consequences = new Consequences(source, destination);
+    this.liveClients = new LiveClients(destination.session());
+    try (ZnodeReader originals = ZnodeReader.of(source.session(), source.top()).withKinds();
+        ZnodeReader copies =
+            ZnodeReader.ifPresent(destination.session(), destination.top()).withKinds()) {
       Pairs.Source wanted = originals::next;
       plan =
           Planner.plan(
@@ -35,13 +44,20 @@ public final class Comparison implements AutoCloseable {
                       wanted.moved(source.top(), destination.top()),
                       copies::next,
                       (path, original, copy) -> compare(planner, path, original, copy)));
+      hasKinds = originals.hasKinds();
+      changedPath = originals.changedPath();
     }
+    warnings = consequences.finish();
   }
 
   private void compare(
       Planner planner, String path, @Nullable Znode original, @Nullable Znode copy) {
     if (skipped != null && TreePaths.contains(skipped, path)) {
       return;
+    }
+    liveClients.addCopy(copy);
+    if (original != null && original.hasData()) {
+      consequences.addZxids(original);
     }
     String obstacle = obstacle(planner, path, original, copy);
     if (obstacle != null) {
@@ -55,20 +71,49 @@ public final class Comparison implements AutoCloseable {
         planner.delete(copy);
       }
     } else if (copy == null) {
-      znodes++;
-      if (path.equals(destination.top())) {
-        planner.createAncestors(original.acl());
-      }
-      planner.create(original);
+      create(planner, original);
     } else {
-      znodes++;
-      if (copy.counter() > original.counter() && !destination.session().isKeeper()) {
-        omitted.add(
-            path,
-            "its counter for sequential names is %s, and can't be lowered to %s"
-                .formatted(copy.counter(), original.counter()));
-      }
-      planner.update(original, copy, actions(original, copy));
+      update(planner, original, copy);
+    }
+  }
+
+  private void create(Planner planner, Znode original) {
+    znodes++;
+    if (original.path().equals(destination.top())) {
+      planner.createAncestors(original.acl());
+    }
+    Znode copy = kinds.applyTo(original);
+    planner.create(copy);
+    compareKinds(planner, original, copy);
+    consequences.addVersion(original, null, false);
+    liveClients.addMissing(original.path());
+  }
+
+  private void update(Planner planner, Znode original, Znode copy) {
+    znodes++;
+    if (copy.counter() > original.counter() && !destination.session().isKeeper()) {
+      omitted.add(
+          copy.path(),
+          "its counter for sequential names is %s, and can't be lowered to %s"
+              .formatted(copy.counter(), original.counter()));
+    }
+    Set<Action> actions = actions(original, copy);
+    planner.update(original, copy, actions);
+    compareKinds(planner, original, copy);
+    consequences.addVersion(original, copy, actions.contains(Action.SET_DATA));
+    liveClients.addPair(original, copy, actions.contains(Action.SET_DATA));
+  }
+
+  /** No request changes the kind of an existing znode. */
+  private void compareKinds(Planner planner, Znode original, Znode copy) {
+    if (original.owner() == copy.owner()) {
+      return;
+    }
+    if (kinds == Kinds.KEEP) {
+      planner.skip(
+          copy.path(), Kinds.difference(original, copy) + "; delete it there, and repeat the copy");
+    } else if (original.owner() != 0) {
+      consequences.addKind(original, copy);
     }
   }
 
@@ -126,6 +171,26 @@ public final class Comparison implements AutoCloseable {
     return omitted;
   }
 
+  /** What an application finds changed at the destination once the plan is written. */
+  public List<Warning> consequences() {
+    return warnings;
+  }
+
+  /** A warning if the plan writes znodes while clients seem to use the destination. */
+  public Optional<Warning> liveClients() {
+    return plan.steps() == 0 ? Optional.empty() : liveClients.warning();
+  }
+
+  /** Whether the source has revealed its containers and TTLs. */
+  boolean hasKinds() {
+    return hasKinds;
+  }
+
+  /** A znode of the source that changed during the comparison, or null. */
+  public @Nullable String changedPath() {
+    return changedPath;
+  }
+
   /** The number of the source's znodes that were compared. */
   public int znodes() {
     return znodes;
@@ -135,5 +200,7 @@ public final class Comparison implements AutoCloseable {
   public void close() {
     plan.close();
     omitted.close();
+    consequences.close();
+    liveClients.close();
   }
 }

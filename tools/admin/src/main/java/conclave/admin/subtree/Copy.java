@@ -1,7 +1,6 @@
 package conclave.admin.subtree;
 
 import conclave.protocol.Paths;
-import conclave.protocol.Stat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Copy implements AutoCloseable {
   private final Place source;
   private final Place destination;
+  private final Kinds kinds;
   private final Findings problems;
   private Comparison comparison;
   private QuotaCopy quotas;
@@ -22,12 +22,17 @@ public final class Copy implements AutoCloseable {
   private int written;
 
   /** Reads both sides, and makes the plan. */
-  public Copy(Place source, Place destination) {
+  public Copy(Place source, Place destination, Kinds kinds) {
+    this.kinds = kinds;
     this.source = source;
     this.destination = destination;
     refuseWrongPlaces();
+    if (kinds == Kinds.KEEP) {
+      Kinds.requireVisible(source.session(), "source");
+      Kinds.requireVisible(destination.session(), "destination");
+    }
     problems = new Findings(destination.session().memory());
-    comparison = new Comparison(source, destination);
+    comparison = compare();
     quotas = new QuotaCopy(source, destination);
   }
 
@@ -39,31 +44,31 @@ public final class Copy implements AutoCloseable {
           SubtreeException.Kind.INVALID,
           "/zookeeper belongs to the servers. Quotas are copied with their znodes.");
     }
-    if (!from.equals(to)
-        && (TreePaths.contains(from, to) || TreePaths.contains(to, from))
-        && hasSameTop()) {
+    if (Overlap.exists(source, destination)) {
       throw new SubtreeException(
           SubtreeException.Kind.INVALID,
-          from + " and " + to + " are in the same ensemble, and one contains the other.");
+          from.equals(to)
+              ? "Nothing was copied: source and destination are the same ensemble, so %s would be copied onto itself. Check the destination's servers."
+                  .formatted(from)
+              : from + " and " + to + " are in the same ensemble, and one contains the other.");
     }
   }
 
-  /** Whether the source's top is also a znode of the destination's ensemble. */
-  private boolean hasSameTop() {
-    Stat here = statOfTop(source.session());
-    Stat there = statOfTop(destination.session());
-    if (here == null || there == null) {
-      return false;
+  private Comparison compare() {
+    Comparison next = new Comparison(source, destination, kinds);
+    try {
+      if (kinds == Kinds.KEEP) {
+        if (!next.hasKinds()) {
+          // The session has moved to an older member.
+          throw Kinds.hidden("source");
+        }
+        Kinds.requireTtls(destination, next.plan());
+      }
+      return next;
+    } catch (RuntimeException e) {
+      next.close();
+      throw e;
     }
-    // Every root has the same beginning.
-    return here.czxid() == 0
-        ? here.equals(there)
-        : here.czxid() == there.czxid() && here.ctimeMs() == there.ctimeMs();
-  }
-
-  private @Nullable Stat statOfTop(TreeSession session) {
-    Futures.await(session.client().sync(Paths.ROOT));
-    return Futures.await(session.find(source.top())).map(Znode::stat).orElse(null);
   }
 
   /** The latest comparison: before {@link #write} the plan, and then what still differs. */
@@ -91,7 +96,12 @@ public final class Copy implements AutoCloseable {
   public List<String> notes() {
     List<String> notes = new ArrayList<>();
     notes.add(
-        "Not copied: ephemerals, zxids, times, versions, TTLs, and whether a znode is a container.");
+        kinds == Kinds.KEEP
+            ? "Not copied: ephemerals, zxids, times and versions. Each TTL begins again."
+            : "Not copied: ephemerals, zxids, times, versions, TTLs, and whether a znode is a container.");
+    if (!comparison.hasKinds() && !source.session().isKeeper()) {
+      notes.add("The source doesn't reveal its containers and TTLs, so the plan can't name them.");
+    }
     if (source.session().isKeeper()) {
       notes.add(
           "Keeper reveals only upper bounds of its counters, so sequence numbers may skip ahead.");
@@ -123,7 +133,7 @@ public final class Copy implements AutoCloseable {
     written = writer.written() + quotas.count() - (problems.count() - before);
     comparison.close();
     quotas.close();
-    comparison = new Comparison(source, destination);
+    comparison = compare();
     quotas = new QuotaCopy(source, destination);
   }
 

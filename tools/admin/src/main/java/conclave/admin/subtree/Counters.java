@@ -10,7 +10,6 @@ import conclave.protocol.Stat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.CompletionException;
 
 /**
  * Raises the counters for sequential names, as docs/internals/decisions/sequence-counters.md
@@ -18,9 +17,6 @@ import java.util.concurrent.CompletionException;
  */
 final class Counters {
   private static final String PROBE = "conclave-probe-";
-
-  /** No znode reaches this version in practice. */
-  private static final int NO_VERSION = -2;
 
   private Counters() {}
 
@@ -35,21 +31,8 @@ final class Counters {
    * bound. This transaction always fails, and its error shows whether the number is the next one.
    */
   private static boolean isNext(TreeSession session, String path, int number) {
-    String prefix = Paths.child(path, PROBE);
-    try {
-      Futures.await(
-          session.commit(
-              List.of(
-                  probe(path),
-                  new Write.Check(
-                      prefix + String.format(Locale.ROOT, "%010d", number), NO_VERSION))));
-      throw new IllegalStateException("a new znode has the version " + NO_VERSION);
-    } catch (CompletionException e) {
-      if (session.refusal(e) == null) {
-        throw e;
-      }
-      return session.refusal(e) == ErrorCode.BAD_VERSION;
-    }
+    String expected = Paths.child(path, PROBE) + String.format(Locale.ROOT, "%010d", number);
+    return Trial.errorOf(session, List.of(probe(path)), expected) == ErrorCode.BAD_VERSION;
   }
 
   private static Write probe(String parent) {

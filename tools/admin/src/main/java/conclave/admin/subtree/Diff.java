@@ -29,8 +29,10 @@ public final class Diff implements Iterable<Diff.Difference>, AutoCloseable {
 
   /**
    * @param unreadable receives the paths of the znodes that count as missing for that reason
+   * @return a znode that changed during the comparison, or null
    */
-  public void compare(TreeSession session, String left, String right, Consumer<String> unreadable) {
+  public @Nullable String compare(
+      TreeSession session, String left, String right, Consumer<String> unreadable) {
     try (ZnodeReader lefts = ZnodeReader.ofAll(session, left);
         ZnodeReader rights = ZnodeReader.ofAll(session, right)) {
       Pairs.join(
@@ -41,6 +43,7 @@ public final class Diff implements Iterable<Diff.Difference>, AutoCloseable {
               differences.add(path, new Difference(path, first, second));
             }
           });
+      return lefts.changedPath() == null ? rights.changedPath() : lefts.changedPath();
     }
   }
 

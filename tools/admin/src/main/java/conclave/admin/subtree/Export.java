@@ -2,19 +2,20 @@ package conclave.admin.subtree;
 
 import conclave.protocol.Paths;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of an export.
  *
  * @param ephemerals the number of znodes that were left out for this reason
+ * @param changedPath a znode that changed during the export; null if the export shows one moment
  */
-public record Export(long znodes, long ephemerals) {
+public record Export(long znodes, long ephemerals, @Nullable String changedPath) {
   /** JSON passes through so many copies of a znode's size. */
   private static final int JSON_COPIES = 5;
 
   /**
-   * Exports a subtree. Container and TTL znodes become persistent, because clients can't
-   * distinguish them.
+   * Exports a subtree. Container and TTL znodes become persistent.
    *
    * @param lines receives the file
    * @param unreadable receives the paths of the znodes that are left out for this reason, among
@@ -25,6 +26,7 @@ public record Export(long znodes, long ephemerals) {
       TreeSession session, String top, Consumer<String> lines, Consumer<String> unreadable) {
     long znodes = 0;
     long ephemerals = 0;
+    String changedPath;
     // A line is written when the next one is known, because the last znode has no comma.
     String held = ExportFormat.head(top);
     try (ZnodeReader reader = ZnodeReader.of(session, top)) {
@@ -39,6 +41,7 @@ public record Export(long znodes, long ephemerals) {
           held = line(session, znode.at(TreePaths.relative(top, znode.path())));
         }
       }
+      changedPath = reader.changedPath();
     }
     if (session.isServersOwn(top, Paths.KEYS)
         && Futures.await(session.find(Paths.KEYS)).isPresent()) {
@@ -46,7 +49,7 @@ public record Export(long znodes, long ephemerals) {
     }
     lines.accept(held);
     lines.accept(ExportFormat.END);
-    return new Export(znodes, ephemerals);
+    return new Export(znodes, ephemerals, changedPath);
   }
 
   private static String line(TreeSession session, Znode znode) {

@@ -11,4 +11,9 @@ public record Place(TreeSession session, String top) {
   String map(String path, Place other) {
     return TreePaths.absolute(other.top, TreePaths.relative(top, path));
   }
+
+  /** Returns the zxid of the ensemble's last transaction. */
+  long currentZxid() {
+    return Futures.await(session.client().currentZxid());
+  }
 }

@@ -106,7 +106,11 @@ public final class TreeWalk<T> implements AutoCloseable {
         if (error != ErrorCode.NO_NODE && error != ErrorCode.NO_AUTH) {
           throw e;
         }
-        return error == ErrorCode.NO_AUTH ? unreadable() : null;
+        if (error == ErrorCode.NO_AUTH) {
+          return unreadable();
+        }
+        changedParent = Paths.parent(path);
+        return null;
       } finally {
         share.remove(bytes);
       }
@@ -148,6 +152,7 @@ public final class TreeWalk<T> implements AutoCloseable {
   /** The last visit, until its children are listed or skipped. */
   private @Nullable Visit<T> unlisted;
 
+  private @Nullable String changedParent;
   private long visited;
   private long found = 1;
 
@@ -251,7 +256,17 @@ public final class TreeWalk<T> implements AutoCloseable {
       return 0;
     }
     levels.push(new Level(parent.path(), sortedNames(session, parent.firstPage(), "")));
-    return levels.element().names.count();
+    int count = levels.element().names.count();
+    ChildPage first = parent.firstPage();
+    if (first != null && first.hasMore() && count != first.stat().numChildren()) {
+      changedParent = parent.path();
+    }
+    return count;
+  }
+
+  /** Returns a znode whose visited children differ from those that its stat counts, or null. */
+  @Nullable String changedParent() {
+    return changedParent;
   }
 
   /** Leaves out the descendants of the znode that was visited last. */

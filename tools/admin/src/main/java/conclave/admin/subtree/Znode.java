@@ -50,6 +50,15 @@ public record Znode(
     return EphemeralOwner.isSession(owner, true);
   }
 
+  /** The last change of its data or of its list of children; 0 if it is unknown. */
+  long lastZxid() {
+    return stat == null ? 0 : Math.max(stat.mzxid(), stat.pzxid());
+  }
+
+  Znode withOwner(long otherOwner) {
+    return new Znode(path, hasData, data, acl, counter, otherOwner, stat);
+  }
+
   Znode at(String otherPath) {
     return new Znode(otherPath, hasData, data, acl, counter, owner, stat);
   }

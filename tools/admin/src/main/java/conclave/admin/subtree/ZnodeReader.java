@@ -1,9 +1,13 @@
 package conclave.admin.subtree;
 
+import conclave.client.Outcome;
 import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
+import conclave.protocol.Stat;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +18,11 @@ public final class ZnodeReader implements AutoCloseable {
   private final TreeWalk<Znode> walk;
   private final Predicate<String> isOmitted;
   private final boolean mayBeMissing;
+  private final long startZxid;
+  private @Nullable String changedPath;
+
+  /** Also used by the client's thread. */
+  private volatile boolean readsKinds;
 
   /**
    * @param isOmitted selects znodes that are left out with their descendants
@@ -23,22 +32,55 @@ public final class ZnodeReader implements AutoCloseable {
     this.session = session;
     this.isOmitted = isOmitted;
     this.mayBeMissing = mayBeMissing;
-    this.walk =
-        new TreeWalk<>(
-            session,
-            top,
-            (path, children) ->
-                session
-                    .node(path)
-                    .thenCombine(
-                        session.acl(path),
-                        (node, acl) ->
-                            Znode.of(
-                                path,
-                                node.data(),
-                                acl,
-                                node.stat(),
-                                node.stat().ephemeralOwner())));
+    this.walk = new TreeWalk<>(session, top, (path, children) -> read(path));
+    this.startZxid = Futures.await(session.client().currentZxid());
+  }
+
+  private CompletableFuture<Znode> read(String path) {
+    CompletableFuture<Znode> znode =
+        session
+            .node(path)
+            .thenCombine(
+                session.acl(path),
+                (node, acl) ->
+                    Znode.of(path, node.data(), acl, node.stat(), node.stat().ephemeralOwner()));
+    return readsKinds ? znode.thenCombine(session.client().getOwner(path), this::withOwner) : znode;
+  }
+
+  private Znode withOwner(Znode znode, Outcome<OptionalLong> reply) {
+    OptionalLong owner = reply.orThrow();
+    if (owner.isEmpty()) {
+      readsKinds = false;
+    }
+    return znode.withOwner(owner.orElse(znode.owner()));
+  }
+
+  /** Also asks which znodes are containers or have a TTL. Call it before {@link #next}. */
+  ZnodeReader withKinds() {
+    readsKinds = true;
+    return this;
+  }
+
+  /** Whether the servers have revealed the kinds of all znodes so far. */
+  boolean hasKinds() {
+    return readsKinds;
+  }
+
+  /**
+   * Returns a znode that has changed since the reader was created. If there is none, the znodes so
+   * far are those of that moment; only a change of an ACL leaves no zxid.
+   */
+  @Nullable String changedPath() {
+    return changedPath == null ? walk.changedParent() : changedPath;
+  }
+
+  private void noteChange(Znode znode) {
+    Stat stat = znode.stat();
+    if (changedPath == null && stat != null) {
+      // The data of ephemerals is never exported or copied.
+      long zxid = znode.isEphemeral() ? stat.czxid() : znode.lastZxid();
+      changedPath = zxid > startZxid ? znode.path() : null;
+    }
   }
 
   /** Reads every znode of a subtree that must exist. */
@@ -70,9 +112,11 @@ public final class ZnodeReader implements AutoCloseable {
       return null;
     }
     Znode znode = visit.value();
-    return znode == null || standsForKeys(znode)
-        ? Znode.withoutData(visit.path(), List.of(), null)
-        : znode;
+    if (znode == null || standsForKeys(znode)) {
+      return Znode.withoutData(visit.path(), List.of(), null);
+    }
+    noteChange(znode);
+    return znode;
   }
 
   private TreeWalk.@Nullable Visit<Znode> visit() {

@@ -4,6 +4,7 @@ import conclave.admin.subtree.Action;
 import conclave.admin.subtree.Change;
 import conclave.admin.subtree.Findings;
 import conclave.admin.subtree.Plan;
+import conclave.admin.subtree.Warning;
 import conclave.recipes.json.Json;
 import java.io.PrintStream;
 import java.util.function.Function;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlanOutput implements AutoCloseable {
   private static final int SHOWN_PER_ACTION = 20;
+  private static final int SHOWN_PER_WARNING = 5;
 
   private final PrintStream out = System.out;
   private final boolean isJson;
@@ -38,6 +40,10 @@ public final class PlanOutput implements AutoCloseable {
     return (change.currentAcl().isEmpty() ? "(unreadable)" : AclText.text(change.currentAcl()))
         + " -> "
         + AclText.text(change.wanted().acl());
+  }
+
+  public boolean isJson() {
+    return isJson;
   }
 
   public void print(String line) {
@@ -111,6 +117,33 @@ public final class PlanOutput implements AutoCloseable {
         .forEach(step -> item("  " + action + " " + text.apply(step), json.apply(step)));
     if (shown < count) {
       print("  %s %s more; --dry-run lists all".formatted(action, count - shown));
+    }
+  }
+
+  /** Prints a warning with its znodes, or adds it to the array. */
+  public void warn(Warning warning) {
+    print("Warning: " + warning.text());
+    if (isJson) {
+      out.printf(
+          "%s{\"kind\":%s,\"text\":%s,\"advice\":%s,\"znodes\":[",
+          beforeItem,
+          Json.line(warning.kind()),
+          Json.line(warning.text()),
+          Json.line(warning.advice()));
+      beforeItem = "";
+    }
+    int count = warning.znodes().count();
+    int shown = isJson || listsAll ? count : Math.min(count, SHOWN_PER_WARNING);
+    StreamSupport.stream(warning.znodes().spliterator(), false)
+        .limit(shown)
+        .forEach(each -> item("    " + each.path() + ": " + each.reason(), each.toJson()));
+    if (shown < count) {
+      print("    and %s more; --dry-run lists all".formatted(count - shown));
+    }
+    print("  " + warning.advice());
+    if (isJson) {
+      out.print("]}");
+      beforeItem = ",";
     }
   }
 

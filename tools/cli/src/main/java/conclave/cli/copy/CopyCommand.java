@@ -3,6 +3,7 @@ package conclave.cli.copy;
 import conclave.admin.connection.Target;
 import conclave.admin.subtree.Copy;
 import conclave.admin.subtree.DirectSession;
+import conclave.admin.subtree.Kinds;
 import conclave.admin.subtree.Place;
 import conclave.admin.subtree.PlanWriter;
 import conclave.cli.common.CommandFailure;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
         "Makes the destination equal to the source in znodes, data, ACLs, quotas and sequence "
             + "counters. Shows the plan, and asks before it overwrites or deletes. Writes only what "
             + "differs, so it can be repeated. At the end it compares both sides; the exit code is 1 "
-            + "if they differ.",
+            + "if they differ. Versions and fencing tokens aren't kept; the plan names the znodes.",
     footer = {
       "  conclave copy /app --server old:2181 --to new:2181",
       "  conclave copy /app /app-backup --dry-run",
@@ -92,6 +93,12 @@ public final class CopyCommand implements Callable<Integer> {
               + ".")
   int counterSteps = PlanWriter.MOST_COUNTER_STEPS;
 
+  @Option(
+      names = "--keep-kinds",
+      description =
+          "Keep containers and TTLs. Both sides need Conclave 0.5.0. Default: they become persistent.")
+  boolean keepsKinds;
+
   @Mixin SessionOptions source = new SessionOptions();
 
   private final Progress progress = Progress.onTerminal();
@@ -100,6 +107,7 @@ public final class CopyCommand implements Callable<Integer> {
   public Integer call() throws CommandFailure {
     String destinationPath = newPath == null ? path : newPath;
     checkArguments(destinationPath);
+    Kinds kinds = keepsKinds ? Kinds.KEEP : Kinds.MAKE_PERSISTENT;
     Target from = source.target();
     Target into =
         toProfile != null
@@ -107,7 +115,8 @@ public final class CopyCommand implements Callable<Integer> {
             : to != null ? from.at(to) : from;
     try (ConclaveClient reader = TargetOptions.connect(withoutChroot(from));
         ConclaveClient writer = TargetOptions.connect(withoutChroot(into), "--to");
-        Copy copy = new Copy(place(from, reader, path), place(into, writer, destinationPath));
+        Copy copy =
+            new Copy(place(from, reader, path), place(into, writer, destinationPath), kinds);
         PlanOutput out = new PlanOutput(json, dryRun)) {
       progress.clear();
       PlanCheck.keepsWithdrawals(copy.comparison().plan(), into);

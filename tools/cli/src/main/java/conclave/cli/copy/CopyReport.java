@@ -17,6 +17,9 @@ record CopyReport(Copy copy, PlanOutput out) {
     out.put("total", copy.steps());
     out.begin("notes");
     copy.notes().forEach(note -> out.item(note, note));
+    out.begin("warnings");
+    copy.comparison().consequences().forEach(out::warn);
+    copy.comparison().liveClients().ifPresent(out::warn);
   }
 
   private void showSteps() {
@@ -44,6 +47,17 @@ record CopyReport(Copy copy, PlanOutput out) {
     copy.problems().forEach(each -> each.forEach(found -> out.skip(found.path(), found.reason())));
     if (dryRun) {
       return !copy.hasProblems();
+    }
+    out.begin("consequences");
+    if (hasWritten || out.isJson()) {
+      copy.comparison().consequences().forEach(out::warn);
+    }
+    String changedPath = copy.comparison().changedPath();
+    out.put("sourceChanged", changedPath != null);
+    if (changedPath != null) {
+      out.print(
+          "Warning: the source changed while it was read, for example at %s. Stop its writers, and repeat the copy."
+              .formatted(changedPath));
     }
     out.begin("remaining");
     if (copy.steps() > 0) {

@@ -19,6 +19,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.StreamSupport;
 
 /** Exports and imports subtrees, in the format of the shell's {@code export}. */
@@ -38,17 +39,19 @@ public final class TransferApi {
 
   private Page export(Call call) {
     ExportFile file = new ExportFile(call.memory());
-    Export.write(
-        VisitorSession.of(visitors, call),
-        call.path(),
-        file::add,
-        unreadable -> {
-          if (!unreadable.equals(Paths.KEYS)) {
-            throw Kind.FORBIDDEN.because(
-                "The export would be incomplete: you may not read " + unreadable + ".");
-          }
-        });
-    return file.finish();
+    Export export =
+        Export.write(
+            VisitorSession.of(visitors, call),
+            call.path(),
+            file::add,
+            unreadable -> {
+              if (!unreadable.equals(Paths.KEYS)) {
+                throw Kind.FORBIDDEN.because(
+                    "The export would be incomplete: you may not read " + unreadable + ".");
+              }
+            });
+    return file.finish()
+        .withHeaders(export.changedPath() == null ? Map.of() : Map.of("Conclave-Changed", "true"));
   }
 
   private Page importAll(Call call) {

@@ -44,10 +44,12 @@ public final class DiffCommand implements ShellCommand {
         shell,
         session -> {
           try (Diff diff = new Diff(session.memory())) {
-            diff.compare(session, left, right, path -> Trees.skipped(shell, path));
+            String changedPath =
+                diff.compare(session, left, right, path -> Trees.skipped(shell, path));
             for (Diff.Difference each : diff) {
               print(shell, each.path(), each.left(), each.right(), data);
             }
+            Trees.warnIfChanged(shell, changedPath);
             shell.exitCode(diff.isEmpty() ? ExitCode.DONE : ExitCode.REFUSED);
           }
         });

@@ -60,7 +60,9 @@ public final class ExportCommand implements ShellCommand {
   }
 
   private Export export(Shell shell, TreeSession session, Consumer<String> lines) {
-    return Export.write(session, top, lines, path -> Trees.skipped(shell, path));
+    Export export = Export.write(session, top, lines, path -> Trees.skipped(shell, path));
+    Trees.warnIfChanged(shell, export.changedPath());
+    return export;
   }
 
   private static String summary(Export export, String where) {

@@ -19,6 +19,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Runs work on subtrees in the shell's session, with the shell's messages and progress bar. */
 public final class Trees {
@@ -116,5 +117,16 @@ public final class Trees {
 
   public static boolean standsForKeys(Shell shell, String path) {
     return (ConnectString.parse(shell.servers()).chroot() + path).equals(Paths.KEYS);
+  }
+
+  /** Warns that a result mixes several moments. The exit code stays. */
+  static void warnIfChanged(Shell shell, @Nullable String changedPath) {
+    if (changedPath != null) {
+      shell.tell(
+          ("Warning: the tree changed while it was read, for example at %s. The result mixes several"
+                  + " moments, and may lack znodes. To get one moment, stop the writers, or run"
+                  + " `conclave backup create`, restore that into a spare server, and read there.")
+              .formatted(changedPath));
+    }
   }
 }

@@ -1,0 +1,77 @@
+package conclave.admin.subtree;
+
+import static java.util.Objects.requireNonNull;
+
+import conclave.protocol.Paths;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the signs that clients already use the destination of a copy. */
+final class LiveClients implements AutoCloseable {
+  private final Findings signs;
+
+  /** Keeper reveals only upper bounds of its counters. */
+  private final boolean hasCounters;
+
+  /** The current znode's ancestors whose copies have had all children of their originals. */
+  private final Deque<String> filledParents = new ArrayDeque<>();
+
+  LiveClients(TreeSession destination) {
+    this.signs = new Findings(destination.memory());
+    this.hasCounters = !destination.isKeeper();
+  }
+
+  /** Notes any znode of the destination. */
+  void addCopy(@Nullable Znode copy) {
+    if (copy != null && copy.isEphemeral()) {
+      signs.add(copy.path(), "an ephemeral of session 0x" + Long.toHexString(copy.owner()));
+    }
+  }
+
+  /** Notes a znode that both sides have. */
+  void addPair(Znode original, Znode copy, boolean hasOtherData) {
+    String path = copy.path();
+    if (hasOtherData
+        && requireNonNull(copy.stat()).mtimeMs() >= requireNonNull(original.stat()).mtimeMs()) {
+      signs.add(path, "its data is newer than at the source");
+    } else if (hasCounters && copy.counter() > original.counter()) {
+      signs.add(path, "children were created at the destination");
+    }
+    leaveFinishedParents(path);
+    if (hasCounters && copy.counter() >= original.counter()) {
+      filledParents.push(path);
+    }
+  }
+
+  /** Notes a znode that only the source has. */
+  void addMissing(String path) {
+    leaveFinishedParents(path);
+    if (Paths.parent(path).equals(filledParents.peek())) {
+      signs.add(path, "it was deleted at the destination, or never copied");
+    }
+  }
+
+  private void leaveFinishedParents(String path) {
+    while (!filledParents.isEmpty() && !TreePaths.contains(filledParents.element(), path)) {
+      filledParents.pop();
+    }
+  }
+
+  Optional<Warning> warning() {
+    return signs.count() == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Warning(
+                "liveClients",
+                "The destination seems to have live clients. This copy would UNDO their changes.",
+                "If the application has already switched to the destination, don't copy again.",
+                signs));
+  }
+
+  @Override
+  public void close() {
+    signs.close();
+  }
+}

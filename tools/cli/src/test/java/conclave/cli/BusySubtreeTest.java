@@ -1,0 +1,75 @@
+package conclave.cli;
+
+import static conclave.cli.SubtreeTools.ANONYMOUS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.admin.connection.Target;
+import conclave.admin.subtree.DirectSession;
+import conclave.admin.subtree.Export;
+import conclave.cli.common.Captured;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Commands that read a subtree while clients change it. */
+@Tag("full")
+@Timeout(300)
+class BusySubtreeTest {
+  private static final String CHANGED = "changed while it was read";
+  private static final int ATTEMPTS = 100;
+
+  @AutoClose private static final SubtreeTools TOOLS = new SubtreeTools();
+  @RegisterExtension final Captured captured = new Captured();
+
+  @Test
+  void anExportOfABusyQueueWarnsAndSucceeds() {
+    TOOLS.queue("/busy", 200, 0);
+    TOOLS.queue("/quiet", 200, 0);
+    AtomicBoolean isBusy = new AtomicBoolean(true);
+    CompletableFuture<?> consumer =
+        CompletableFuture.runAsync(
+            () -> {
+              while (isBusy.get()) {
+                TOOLS.client.delete("/busy/i-%010d".formatted(TOOLS.enqueue("/busy") - 200)).join();
+              }
+            });
+    try {
+      TOOLS.run(captured, 0, ANONYMOUS, "shell", "export", "/quiet");
+      assertThat(captured.err()).doesNotContain(CHANGED);
+      assertThat(warningOf(0, "shell", "export", "/busy")).contains(CHANGED, "backup create");
+      assertThat(captured.out()).doesNotContain(CHANGED);
+      assertThat(warningOf(1, "shell", "diff", "/quiet", "/busy")).contains(CHANGED);
+    } finally {
+      isBusy.set(false);
+      consumer.join();
+    }
+  }
+
+  @Test
+  void aChildThatIsDeletedAfterItsParentWasReadIsNoticed() {
+    TOOLS.queue("/draining", 300, 0);
+    DirectSession session =
+        DirectSession.of(
+            Target.of(TOOLS.server.connectString()), TOOLS.client, DirectSession.Meter.NONE);
+    Export export =
+        Export.write(
+            session,
+            "/draining",
+            line -> TOOLS.client.delete("/draining/i-0000000299"),
+            path -> {});
+    assertThat(export.changedPath()).isEqualTo("/draining");
+  }
+
+  /** On a slow machine, a command may fit between two writes. */
+  private String warningOf(int exitCode, String... words) {
+    captured.reset();
+    for (int i = 0; i < ATTEMPTS && !captured.err().contains(CHANGED); i++) {
+      TOOLS.run(captured, exitCode, ANONYMOUS, words);
+    }
+    return captured.err();
+  }
+}
