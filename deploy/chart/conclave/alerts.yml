@@ -105,6 +105,16 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} has the alarm NOSPACE."
+      - alert: SequenceCounterHigh
+        expr: high_sequence_counter >= 1073741824 < 2147483647
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has a sequence counter beyond half of its range. Recreate the znode that its log names."
+      - alert: SequenceCounterOverflow
+        expr: high_sequence_counter >= 2147483647
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has an overflowed sequence counter, so a lock can have several holders. Recreate the znode that its log names."
       - alert: DiskNearlyFull
         expr: data_dir_free_bytes < 0.1 * data_dir_total_bytes or log_dir_free_bytes < 0.1 * log_dir_total_bytes
         for: 5m

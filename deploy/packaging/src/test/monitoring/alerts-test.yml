@@ -21,6 +21,9 @@ tests:
       - {series: 'applied_counter{job="weak", instance="1"}', values: 0+9000x30}
       - {series: 'applied_counter{job="weak", instance="2"}', values: 0+0x30}
       - {series: 'unsynced_write_age_ms{job="weak", instance="2"}', values: 0+60000x30}
+      - {series: 'high_sequence_counter{job="good", instance="1"}', values: 0+0x30}
+      - {series: 'high_sequence_counter{job="weak", instance="1"}', values: 1073741824+1x30}
+      - {series: 'high_sequence_counter{job="leaderless", instance="1"}', values: 2147483640+1x30}
       - {series: 'cut_off{job="weak", instance="2"}', values: 1+0x30}
       - {series: 'dropped_log_lines{job="weak", instance="2"}', values: 0+1x30}
       - {series: 'log_dir_free_bytes{job="weak", instance="2"}', values: 5+0x30}
@@ -45,6 +48,8 @@ tests:
           - {labels: '{alertname="QuorumAtRisk", job="weak"}', value: 1}
           - {labels: '{alertname="MemberLagging", job="weak"}', value: 1}
           - {labels: '{alertname="DiskNearlyFull", job="weak"}', value: 1}
+          - {labels: '{alertname="SequenceCounterHigh", job="weak"}', value: 1}
+          - {labels: '{alertname="SequenceCounterOverflow", job="leaderless"}', value: 1}
           - {labels: '{alertname="DiskHangs", job="weak"}', value: 1}
           - {labels: '{alertname="MemberCutOff", job="weak"}', value: 1}
           - {labels: '{alertname="LogBlocked", job="weak"}', value: 1}

@@ -608,6 +608,11 @@ public final class StateMachine {
     return tree.acls.size();
   }
 
+  /** The highest sequence counters that have used half of their range, in descending order. */
+  public List<HighCounter> highCounters(int limit) {
+    return tree.highCounters(limit, config.authSchemes());
+  }
+
   public int containerCount() {
     return tree.containers().size();
   }

@@ -34,6 +34,7 @@ final class Tree {
   private final LongMap<Ephemerals> ephemerals = new LongMap<>();
   private final ZnodeSet containers = new ZnodeSet();
   private final ZnodeSet ttls = new ZnodeSet();
+  private final ZnodeSet highCounters = new ZnodeSet();
   private Znode root;
   private int ephemeralCount;
   private long dataSize;
@@ -211,6 +212,38 @@ final class Tree {
     return ttls;
   }
 
+  /**
+   * Returns the highest of the counters that have used half of their range, in descending order.
+   */
+  List<HighCounter> highCounters(int limit, AuthSchemes schemes) {
+    return Arrays.stream(highCounters.toArray())
+        .sorted((one, other) -> Integer.compareUnsigned(other.creates(), one.creates()))
+        .limit(limit)
+        .map(
+            node ->
+                new HighCounter(
+                    node.path(), Integer.toUnsignedLong(node.creates()), isPublic(node, schemes)))
+        .toList();
+  }
+
+  private boolean isPublic(Znode node, AuthSchemes schemes) {
+    for (Znode up = node.parent; up != null; up = up.parent) {
+      if (!AclRules.permits(acl(up), Acl.READ, List.of(), schemes)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Keeps {@link #highCounters} current. A znode that isn't in the tree has the counter 0. */
+  private void trackCounter(Znode node, int before, int after) {
+    if (HighCounter.isHigh(after) && !HighCounter.isHigh(before)) {
+      highCounters.add(node);
+    } else if (HighCounter.isHigh(before) && !HighCounter.isHigh(after)) {
+      highCounters.remove(node);
+    }
+  }
+
   int ephemeralCount() {
     return ephemeralCount;
   }
@@ -335,6 +368,7 @@ final class Tree {
     beforeChange(parent);
     long before = digestOf(path, parent);
     Branch branch = branchOf(parent);
+    trackCounter(parent, branch.creates, creates);
     branch.creates = creates;
     branch.pzxid = pzxid;
     digest += digestOf(path, parent) - before;
@@ -396,6 +430,7 @@ final class Tree {
   }
 
   private void register(Znode node, int pathChars) {
+    trackCounter(node, 0, node.creates());
     dataSize += pathChars + Math.max(0, Content.dataLength(node.content));
     long owner = Content.owner(node.content);
     if (owner == 0) {
@@ -419,6 +454,7 @@ final class Tree {
   }
 
   private void unregister(String path, Znode node) {
+    trackCounter(node, node.creates(), 0);
     dataSize -= path.length() + Math.max(0, Content.dataLength(node.content));
     digest -= digestOf(path, node);
     long owner = Content.owner(node.content);
@@ -444,6 +480,7 @@ final class Tree {
   }
 
   private void countRoot() {
+    trackCounter(root, 0, root.creates());
     dataSize += Math.max(0, Content.dataLength(root.content));
     digest += digestOf(Paths.ROOT, root);
   }
@@ -468,6 +505,7 @@ final class Tree {
     ephemerals.clear();
     containers.clear();
     ttls.clear();
+    highCounters.clear();
     digester.forgetAll();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Request;
+import conclave.protocol.SequenceCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,5 +161,17 @@ class SnapshotTest {
     assertThat(told).hasToString("7 42");
     assertThat(state.digestMismatches()).isEqualTo(1);
     assertThat(state.hasLastDigestDiffered()).isTrue();
+  }
+
+  @Example
+  void highCountersAreFoundInASnapshot() {
+    Harness h = new Harness();
+    h.create("/lock");
+    h.create("/lock/" + SequenceCounter.nameThatRaisesTo(2_000_000_000));
+    h.create("/" + SequenceCounter.nameThatRaisesTo(1_500_000_000));
+    assertThat(Images.reload(h.state, StateConfig.DEFAULT).highCounters(5))
+        .containsExactly(
+            new HighCounter("/lock", 2_000_000_000, true),
+            new HighCounter("/", 1_500_000_000, true));
   }
 }

@@ -12,6 +12,7 @@ import conclave.server.admin.ClientCertificate;
 import conclave.server.admin.DiskForecast;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.HungDisk;
+import conclave.server.admin.SequenceOverflow;
 import conclave.server.admin.ServerView;
 import conclave.server.admin.SlowedTenants;
 import conclave.server.auth.ClientTls;
@@ -271,6 +272,8 @@ public final class ConclaveServer implements AutoCloseable {
           () -> snapshots.betweenSnapshots(status::checkDisks));
     }
     loops.every(HungDisk.PERIOD, "Check for a hung disk", new HungDisk(status)::check);
+    loops.every(
+        SequenceOverflow.PERIOD, "Check of sequence counters", new SequenceOverflow(status)::check);
     SlowedTenants slowed = new SlowedTenants(status::tenants, status.metrics().activity());
     loops.every(SlowedTenants.PERIOD, "Check for slowed clients", slowed::check);
   }

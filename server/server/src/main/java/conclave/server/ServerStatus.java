@@ -32,6 +32,7 @@ import conclave.server.loop.SharedTree;
 import conclave.server.quorum.LearnerTraffic;
 import conclave.server.quorum.QuorumNetwork;
 import conclave.server.transport.IoLoops;
+import conclave.state.HighCounter;
 import conclave.state.Lineage;
 import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
@@ -63,6 +64,7 @@ final class ServerStatus implements ServerView {
   private static final int MIN_SNAPSHOT_TICKS = 10;
 
   private static final int REPORTED_SUBTREES = 20;
+  private static final int REPORTED_COUNTERS = 10;
 
   private final ServerConfig config;
 
@@ -505,6 +507,16 @@ final class ServerStatus implements ServerView {
   @Override
   public int ephemeralsCount() {
     return tree.look(StateMachine::ephemeralCount);
+  }
+
+  @Override
+  public List<HighCounter> highCounters() {
+    return tree.look(state -> state.highCounters(REPORTED_COUNTERS));
+  }
+
+  @Override
+  public boolean lacksZnode(String path) {
+    return tree.look(state -> !state.isReleased() && state.stat(path) == null);
   }
 
   @Override

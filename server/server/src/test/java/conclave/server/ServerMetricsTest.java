@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -110,6 +112,37 @@ class ServerMetricsTest {
       assertThat(values)
           .containsEntry("zk_cnt_dbinittime", "1")
           .containsEntry("zk_sum_startup_txns_loaded", "0");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void deletedNamespacesMakeRoomForNewOnes() throws IOException {
+    try (RawClient client = RawClient.connect(server.clientPort())) {
+      for (int i = 0; i < 1000; i++) {
+        String path = "/job" + i;
+        create(client, path, 0);
+        read(client, OpCode.GET_DATA, path, false);
+        client.request(
+            3,
+            OpCode.DELETE.code(),
+            writer -> {
+              writer.writeString(path);
+              writer.writeInt(-1);
+            });
+      }
+      for (String path : List.of("/job999", "/kafka")) {
+        create(client, path, 0);
+        read(client, OpCode.GET_DATA, path, false);
+      }
+      read(client, OpCode.GET_DATA, "/gone", false);
+      assertThat(mntr().keySet())
+          .filteredOn(name -> name.matches("zk_cnt_(job|kafka).*_per_namespace"))
+          .containsExactlyInAnyOrder(
+              "zk_cnt_job999_read_per_namespace",
+              "zk_cnt_job999_write_per_namespace",
+              "zk_cnt_kafka_read_per_namespace",
+              "zk_cnt_kafka_write_per_namespace");
     }
   }
 

@@ -70,6 +70,8 @@ final class Diagnosis {
     checkIds();
     checkOutsiders();
     checkAlarm();
+    checkCounters(Code.COUNTER_OVERFLOW, Level.CRITICAL);
+    checkCounters(Code.HIGH_COUNTER, Level.WARNING);
     checkClientCertificates();
     for (MemberStatus server : report.servers()) {
       checkService(server);
@@ -281,6 +283,14 @@ final class Diagnosis {
           null,
           "the alarm NOSPACE refuses puts of etcd's clients; free space, then run `etcdctl alarm disarm`");
     }
+  }
+
+  /** All members have the same counters, so each has one finding. */
+  private void checkCounters(Code code, Level level) {
+    report.servers().stream()
+        .flatMap(each -> each.state().texts(code).stream())
+        .distinct()
+        .forEach(text -> add(level, Kind.SEQUENCE, null, text));
   }
 
   private void checkCertificate(MemberStatus server) {

@@ -34,7 +34,8 @@ public record Verdict(@Nullable Long mayFail, List<Finding> findings) {
     FILES,
     CERTIFICATE,
     SECURITY,
-    UNCHECKED
+    UNCHECKED,
+    SEQUENCE
   }
 
   /**

@@ -28,7 +28,11 @@ public record Problem(Code code, String text) {
     /** About its data, such as files that were moved aside. */
     WARNING("Warning"),
     /** A port is open although other ports need a login. */
-    OPEN_PORT("Open port");
+    OPEN_PORT("Open port"),
+    /** A znode's counter for sequential names has reached the end of its range. */
+    COUNTER_OVERFLOW("Counter overflow"),
+    /** A znode's counter for sequential names has used half of its range. */
+    HIGH_COUNTER("High counter");
 
     final String label;
 

@@ -12,7 +12,7 @@ public final class Names {
 
   private Names() {}
 
-  static String shortened(String name) {
+  public static String shortened(String name) {
     if (name.length() <= MAX_LENGTH) {
       return name;
     }

@@ -198,6 +198,10 @@ public enum Gauge implements ServerMetric {
       now -> LogQueue.droppedLines()),
   AUDIT_QUEUE_FULL(
       Topic.SERVER, "1 while writes wait for the audit log", now -> LogQueue.isAuditFull() ? 1 : 0),
+  HIGH_SEQUENCE_COUNTER(
+      Topic.SERVER,
+      "the highest counter for sequential names; 0 while all are below half of their range",
+      server(SequenceOverflow::highest)),
   PURGE_INTERVAL_HOURS(
       Topic.SERVER,
       "autopurge.purgeInterval; 0 if the server keeps all files",

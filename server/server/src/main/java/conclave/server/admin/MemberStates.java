@@ -103,6 +103,7 @@ final class MemberStates {
     }
     view.warnings().forEach(each -> add(Code.WARNING, each));
     view.openPorts().forEach(each -> add(Code.OPEN_PORT, each));
+    problems.addAll(SequenceOverflow.problems(view));
   }
 
   private void add(Code code, String text) {

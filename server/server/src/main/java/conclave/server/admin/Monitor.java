@@ -88,7 +88,20 @@ public final class Monitor {
     Stream.of(counters).filter(isWanted).forEach(each -> sink.gauge(each, metrics.read(each)));
   }
 
+  /**
+   * A deletion removes its namespace at once. This finds the rest: a read that was counted after
+   * the deletion, and znodes that a leader's snapshot lacks.
+   */
+  private void removeDeletedNamespaces() {
+    Stream.of(NamespaceMetric.values())
+        .flatMap(metrics::namespaces)
+        .distinct()
+        .filter(name -> view.lacksZnode("/" + name))
+        .forEach(metrics::removeNamespace);
+  }
+
   private void namespaces() {
+    removeDeletedNamespaces();
     NamespaceMetric quota = NamespaceMetric.QUOTA_EXCEEDED_ERROR_PER_NAMESPACE;
     sink.counters(quota, metrics.read(quota));
     for (NamespaceMetric metric :

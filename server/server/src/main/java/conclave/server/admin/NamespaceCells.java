@@ -18,11 +18,14 @@ final class NamespaceCells {
   private String lastName = "";
   private @Nullable SummaryCells lastCells;
 
+  /** Set after a removal by any thread, which may have removed {@link #lastCells}. */
+  private volatile boolean isLastStale;
+
   void record(String path, long value) {
     SummaryCells cells = lastCells;
     // Most requests have the same namespace as the previous one, which needs no look-up and no new
     // string.
-    if (cells == null || !isFirstElement(lastName, path)) {
+    if (cells == null || isLastStale || !isFirstElement(lastName, path)) {
       cells = find(path);
     }
     if (cells != null) {
@@ -31,6 +34,10 @@ final class NamespaceCells {
   }
 
   private @Nullable SummaryCells find(String path) {
+    if (isLastStale) {
+      isLastStale = false;
+      lastCells = null;
+    }
     int end = path.indexOf('/', 1);
     String name = path.length() < 2 ? "" : path.substring(1, end < 0 ? path.length() : end);
     if (name.isEmpty() || name.length() > Subtrees.MAX_NAME_LENGTH) {
@@ -52,6 +59,13 @@ final class NamespaceCells {
   private static boolean isFirstElement(String name, String path) {
     int end = 1 + name.length();
     return path.startsWith(name, 1) && (path.length() == end || path.charAt(end) == '/');
+  }
+
+  /** Removes a namespace. Any thread. */
+  void remove(String name) {
+    if (byName.remove(name) != null) {
+      isLastStale = true;
+    }
   }
 
   void clear() {

@@ -95,6 +95,20 @@ public final class Recorder {
     namespaces[metric.ordinal()].record(path, bytes);
   }
 
+  /** Removes a namespace from the metrics of all threads, if the deleted znode was its top. */
+  public void znodeDeleted(String path) {
+    if (path.indexOf('/', 1) < 0) {
+      metrics.removeNamespace(path.substring(1));
+    }
+  }
+
+  /** Any thread. */
+  void removeNamespace(String name) {
+    for (NamespaceCells cells : namespaces) {
+      cells.remove(name);
+    }
+  }
+
   /** Performs a reset that another thread has requested, so that only this thread writes. */
   private void followReset() {
     int wanted = metrics.generation();

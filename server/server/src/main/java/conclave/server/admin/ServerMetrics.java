@@ -96,6 +96,12 @@ public final class ServerMetrics {
         .distinct();
   }
 
+  void removeNamespace(String name) {
+    for (Recorder recorder : recorders) {
+      recorder.removeNamespace(name);
+    }
+  }
+
   /** The summaries by namespace, sorted by name. */
   public SortedMap<String, SummaryValues> read(NamespaceMetric metric) {
     SortedMap<String, SummaryValues.Builder> totals = new TreeMap<>();

@@ -9,6 +9,7 @@ import conclave.replica.identity.Conflict;
 import conclave.replica.members.Wait;
 import conclave.server.config.ServerConfig;
 import conclave.server.exposure.Finding;
+import conclave.state.HighCounter;
 import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;
@@ -248,6 +249,16 @@ public interface ServerView {
   long approximateDataSizeBytes();
 
   int ephemeralsCount();
+
+  /** The highest sequence counters that have used half of their range, in descending order. */
+  default List<HighCounter> highCounters() {
+    return List.of();
+  }
+
+  /** Whether a znode is known to be missing. */
+  default boolean lacksZnode(String path) {
+    return false;
+  }
 
   int globalSessionCount();
 

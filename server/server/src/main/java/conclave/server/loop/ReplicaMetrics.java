@@ -77,6 +77,9 @@ final class ReplicaMetrics {
       wrote(set.path(), set.data());
     } else if (txn instanceof Txn.Delete delete) {
       wrote(delete.path(), null);
+      recorder.znodeDeleted(delete.path());
+    } else if (txn instanceof Txn.CloseSession close && close.paths() != null) {
+      close.paths().forEach(recorder::znodeDeleted);
     } else if (txn instanceof Txn.Multi multi) {
       multi.txns().forEach(this::wrote);
     }

@@ -47,6 +47,7 @@ class MonitorTest {
                 "dropped_log_lines",
                 "audit_queue_full",
                 "purge_interval_hours",
+                "high_sequence_counter",
                 "memory_bytes",
                 "max_memory_bytes",
                 "unread_bytes",
