@@ -2,6 +2,7 @@ package conclave.keyspace;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -413,6 +414,16 @@ public final class Keyspace {
    */
   public long totalHistoryBytes() {
     return history.totalBytes();
+  }
+
+  /**
+   * Passes keys that each stand for an equal part of the newest history. The keys of one revision
+   * share its memory evenly.
+   *
+   * @param lastBytes how much of the history is meant, at most
+   */
+  public void sampleHistory(long lastBytes, int samples, Consumer<byte[]> keys) {
+    history.sample(lastBytes, samples, keys);
   }
 
   /**

@@ -1,6 +1,7 @@
 package conclave.keyspace;
 
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,21 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
   /** The estimated memory that would be free without this history. */
   long sizeBytes() {
     return entries.size() == 0 ? 0 : totalBytes - entries.get(0).bytesBefore;
+  }
+
+  /** See {@link Keyspace#sampleHistory}. */
+  void sample(long lastBytes, int samples, Consumer<byte[]> keys) {
+    long bytes = Math.min(lastBytes, sizeBytes());
+    for (int i = 0; i < samples && bytes > 0; i++) {
+      // Equal steps could meet the same key in each round of a writer.
+      double jitter = (i * (i * 0.6180339887)) % 1;
+      long offset = totalBytes - bytes + (long) ((i + jitter) * bytes / samples);
+      List<Event> events =
+          entries.get(entries.indexOf(entry -> entry.bytesBefore <= offset ? 1 : -1) - 1).events;
+      if (!events.isEmpty()) {
+        keys.accept(events.get((int) (jitter * events.size())).kv().key());
+      }
+    }
   }
 
   long lastRevisionBytes() {

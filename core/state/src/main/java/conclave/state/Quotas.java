@@ -203,6 +203,17 @@ final class Quotas {
   /** All quotas, summed by the first segment of their paths. */
   SortedMap<String, QuotaUse> byNamespace() {
     SortedMap<String, QuotaUse> all = new TreeMap<>();
+    byPath()
+        .forEach(
+            (path, use) -> {
+              int end = path.indexOf('/', 1);
+              all.merge(path.substring(1, end < 0 ? path.length() : end), use, QuotaUse::plus);
+            });
+    return all;
+  }
+
+  SortedMap<String, QuotaUse> byPath() {
+    SortedMap<String, QuotaUse> all = new TreeMap<>();
     for (String prefix : limited) {
       Znode limitsNode = tree.find(path(prefix, LIMITS));
       Znode statsNode = tree.find(path(prefix, STATS));
@@ -215,8 +226,7 @@ final class Quotas {
                 limits.byteHardLimit() > -1 ? limits.byteHardLimit() : limits.bytes(),
                 stats.count(),
                 stats.bytes());
-        int end = prefix.indexOf('/', 1);
-        all.merge(prefix.substring(1, end < 0 ? prefix.length() : end), use, QuotaUse::plus);
+        all.put(prefix, use);
       }
     }
     return all;

@@ -345,6 +345,10 @@ public final class StateMachine {
     return quotas.byNamespace();
   }
 
+  public SortedMap<String, QuotaUse> quotasByPath() {
+    return quotas.byPath();
+  }
+
   /**
    * What clients may use, by {@code scheme:id}, {@code /path} or {@code default}. The map is
    * replaced when a quota changes. Any thread.

@@ -1,7 +1,9 @@
 package conclave.state;
 
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,16 @@ public final class Subtrees {
         + (name.length() <= MAX_NAME_LENGTH
             ? name
             : name.substring(0, MAX_NAME_LENGTH) + "..." + Integer.toHexString(top.hash));
+  }
+
+  /** Returns the mean length of some of the children's names; any thread. */
+  public double meanNameLength() {
+    return Arrays.stream(slots)
+        .filter(Objects::nonNull)
+        .limit(100)
+        .mapToInt(child -> child.name().length())
+        .average()
+        .orElse(0);
   }
 
   /** Returns the subtrees that occupy the most memory, the largest first; any thread. */

@@ -122,7 +122,7 @@ final class EtcdPort implements AutoCloseable {
                   config.limits().clientMemory().requestBytes(),
                   EtcdSecurity.of(config, identities, audit),
                   words::newHandler,
-                  new EtcdCallProbe(status.metrics()),
+                  new EtcdCallProbe(status.metrics(), settings),
                   routes -> {
                     if (settings.member() != null) {
                       pages.addToEtcdPort(routes);

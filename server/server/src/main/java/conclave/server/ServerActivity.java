@@ -26,7 +26,16 @@ final class ServerActivity implements AutoCloseable {
         new Pauses(
             ServerActivity::collectionMs, ms -> recorder.record(Summary.JVM_PAUSE_TIME_MS, ms));
     ActivityLog log = new ActivityLog(view.metrics().activity(), pauses, System::nanoTime);
-    this.thread = new ActivityThread(log, new DataSizes(access.tree())::survey);
+    DataCensus census = new DataCensus(access.tree());
+    NearLimits limits = new NearLimits(view, access.tree(), loops);
+    this.thread =
+        new ActivityThread(
+            log,
+            new DataSizes(access.tree())::survey,
+            sizes -> {
+              limits.check(sizes);
+              return census.rows(sizes);
+            });
     this.pages = new ActivityPages(log, view, access, loops::origins);
   }
 

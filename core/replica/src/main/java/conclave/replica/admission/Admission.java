@@ -81,6 +81,10 @@ public final class Admission {
     return port;
   }
 
+  public List<ConnectionCount> ports() {
+    return List.copyOf(ports);
+  }
+
   /**
    * Counts a new TLS handshake, even if it is refused. Returns why it is refused, or null.
    * Handshakes are limited because they are the most expensive operation for unauthenticated

@@ -2,6 +2,7 @@ package conclave.replica.admission;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +39,13 @@ public final class ConnectionCount {
     byAddress.computeIfPresent(address, (key, count) -> count == 1 ? null : count - 1);
   }
 
+  /** The address with the most connections, and their number. */
+  public synchronized Optional<Map.Entry<Object, Integer>> fullestAddress() {
+    return byAddress.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::copyOf);
+  }
+
   /** The current number of connections. */
-  int connections() {
+  public int connections() {
     return inAll;
   }
 }

@@ -1,5 +1,6 @@
 package conclave.replica.session;
 
+import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.protocol.security.SessionBinding;
@@ -88,6 +89,12 @@ public interface ClientLink {
 
   /** The reply to a read was sent, or its first piece. */
   default void served(Request read, long receivedNanos) {}
+
+  /** A request was answered with an error, and wasn't executed. */
+  default void refused(Request request, ErrorCode error) {}
+
+  /** The handshake for a new or an existing session was answered. */
+  default void greeted(boolean isNew, boolean isGranted) {}
 
   /** A write has an outcome, also if the client has disconnected meanwhile. */
   default void completed(Submission submission) {}

@@ -187,6 +187,16 @@ public class ClientSession implements Client, Waiter {
     return requests.requestBytes();
   }
 
+  /** The session's ephemerals, as of {@link #updateTenant}. */
+  public int ephemeralCount() {
+    return tenancy.ephemerals();
+  }
+
+  /** The number of paths that the client watches. */
+  public int watchedPaths() {
+    return hasWatches ? loop.look(tree -> loop.watches().size(this)) : 0;
+  }
+
   // --- from the client
 
   /** Whether the next frame may be passed on; otherwise {@link ClientLink#resume} follows. */
@@ -563,7 +573,7 @@ public class ClientSession implements Client, Waiter {
 
   private void closeAfterInput() {
     hasInputEnded = false;
-    long watches = hasWatches ? loop.look(tree -> loop.watches().size(this)) : 0;
+    long watches = watchedPaths();
     loop.charge(this, SessionLoop.CONNECTION_BYTES + SessionLoop.WATCH_BYTES * watches);
     link.closeAfterClient();
   }

@@ -22,6 +22,7 @@ final class Handshake {
   private @Nullable ConnectRequest postponed;
   private SessionBinding binding = SessionBinding.NONE;
   private int timeoutMs;
+  private boolean isNew;
   private boolean readOnly;
   private boolean reportsReadOnly;
 
@@ -98,7 +99,8 @@ final class Handshake {
     reportsReadOnly = request.readOnly() != null;
 
     binding = link.sessionBinding();
-    if (request.sessionId() == 0) {
+    isNew = request.sessionId() == 0;
+    if (isNew) {
       session.connecting(binding.newId(loop.newSessionId(), session.ids()));
       session.requests().submit(0, new Request.CreateSession(timeoutMs), 0, loop.nowNanos());
     } else if (binding.permits(request.sessionId(), request.passwd(), session.ids())) {
@@ -143,6 +145,7 @@ final class Handshake {
             reportsReadOnly ? readOnly : null)
         .write(writer);
     session.endReply(writer);
+    link.greeted(isNew, granted);
     if (!granted) {
       link.closeAfterReplies();
     }

@@ -106,6 +106,7 @@ final class Reads {
         .link()
         .reportRefusal("a %s%s whose reply %s; %s".formatted(request.op(), path, why, advice));
     session.refuseRead(xid, error);
+    session.link().refused(request, error);
     return Result.REFUSED;
   }
 

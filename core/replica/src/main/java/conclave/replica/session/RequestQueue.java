@@ -194,6 +194,7 @@ final class RequestQueue {
           "too many ephemerals of client %s (quota: ephemerals=%s)"
               .formatted(session.tenantKey(), session.quota().ephemerals()));
       session.replyWithNewestZxid(xid, ErrorCode.BAD_ARGUMENTS);
+      link.refused(request, ErrorCode.BAD_ARGUMENTS);
       release(bytes);
     } else if (isWrite(request)) {
       submit(xid, request, bytes, receivedNanos);
@@ -365,6 +366,9 @@ final class RequestQueue {
     if (isRefused) {
       loop.count(SessionFigure.THROTTLED_REQUESTS, 1);
       session.replyWithNewestZxid(first.xid(), ErrorCode.THROTTLED_OP);
+      if (first.request() != null) {
+        link.refused(first.request(), ErrorCode.THROTTLED_OP);
+      }
       release(first.bytes());
     } else {
       process(first.xid(), first.request(), first.bytes(), first.receivedNanos());

@@ -118,6 +118,10 @@ final class Tenancy {
     }
   }
 
+  int ephemerals() {
+    return ephemerals;
+  }
+
   private void addEphemerals(int change) {
     ephemerals += change;
     tenant.addEphemerals(change);

@@ -100,6 +100,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     this.audit = methods.newAudit(method.path(), accounts.address());
     this.probe = new CallProbe(methods.observer(), this, methods.isTimed(method), startNanos);
     metrics.started.increment();
+    accounts.addCalls(1);
   }
 
   final MethodMetrics metrics() {
@@ -355,6 +356,11 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   }
 
   @Override
+  public final void count(String operation, byte[] key, String result) {
+    methods.observer().count(probe, operation, key, result);
+  }
+
+  @Override
   public final void markExecuted() {
     isExecuted = true;
     metrics.pendingWrites.increment();
@@ -517,6 +523,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     long nowNanos = System.nanoTime();
     metrics.countEnd(status, nowNanos - startNanos, isExecuted);
     probe.ended(status, nowNanos);
+    accounts.addCalls(-1);
     if (audit != null) {
       audit.ended(user, status);
     }

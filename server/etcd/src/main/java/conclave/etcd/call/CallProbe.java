@@ -1,16 +1,21 @@
 package conclave.etcd.call;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import conclave.etcd.host.CallObserver;
 import conclave.etcd.host.CallObserver.Access;
 import conclave.etcd.host.CallObserver.LeaseUse;
 import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.rpc.RpcMethod;
+import conclave.etcd.wire.CampaignRequest;
 import conclave.etcd.wire.DeleteRangeRequest;
 import conclave.etcd.wire.LeaseKeepAliveRequest;
+import conclave.etcd.wire.LockRequest;
 import conclave.etcd.wire.PutRequest;
 import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RequestOp;
 import conclave.etcd.wire.TxnRequest;
+import conclave.etcd.wire.UnlockRequest;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
@@ -44,6 +49,8 @@ final class CallProbe implements CallObserver.Ended {
   private @Nullable Message request;
   private long receivedNanos;
   private long bytes;
+  private String result = "";
+  private boolean isWrite;
   private boolean hasResumed;
   private long resumedNanos;
   private long unreadNanos;
@@ -55,13 +62,18 @@ final class CallProbe implements CallObserver.Ended {
     this.receivedNanos = startNanos;
   }
 
-  /** Whether the calls of a method count towards latency and traffic. */
+  /** Whether the calls of a method count towards the latency. */
   static boolean isTimed(String path) {
     return TIMED.matcher(path).matches();
   }
 
+  /** Whether the client sends many messages, which the handler counts. */
+  private boolean isDialogue() {
+    return call.method().kind() == RpcMethod.Kind.BIDI_STREAM;
+  }
+
   void received(Message message) {
-    if (isTimed) {
+    if (!isDialogue()) {
       request = message;
       bytes = message.getSerializedSize();
       receivedNanos = bytes > SMALL_BYTES ? System.nanoTime() : receivedNanos;
@@ -76,6 +88,14 @@ final class CallProbe implements CallObserver.Ended {
   }
 
   void executed(Request change, @Nullable Reply reply) {
+    isWrite = true;
+    if (isTimed && reply instanceof Reply.Txn done && !done.succeeded()) {
+      result = CallObserver.COMPARE_FAILED;
+    }
+    reportEffects(change, reply);
+  }
+
+  private void reportEffects(Request change, @Nullable Reply reply) {
     if (reply instanceof Reply.LeaseGrant grant) {
       observer.usedLease(this, grant.id(), LeaseUse.GRANT);
     } else if (change instanceof Request.LeaseRevoke revoke && reply instanceof Reply.Done) {
@@ -87,7 +107,7 @@ final class CallProbe implements CallObserver.Ended {
     } else if (change instanceof Request.Txn txn && reply instanceof Reply.Txn done) {
       List<Request.Operation> branch = done.succeeded() ? txn.success() : txn.failure();
       for (int i = 0; i < branch.size(); i++) {
-        executed(branch.get(i), done.replies().get(i));
+        reportEffects(branch.get(i), done.replies().get(i));
       }
     }
   }
@@ -105,13 +125,30 @@ final class CallProbe implements CallObserver.Ended {
   }
 
   void ended(GrpcStatus status, long nowNanos) {
-    if (request != null) {
-      observer.ended(this, nowNanos);
-      request = null;
+    if (!status.isOk()) {
+      result = resultOf(status);
     }
+    if (!isDialogue() || !result.isEmpty()) {
+      observer.ended(this, nowNanos);
+    }
+    request = null;
     if (!status.isOk() && LIMITS.contains(status)) {
       observer.reachedLimit(this, status.message());
     }
+  }
+
+  private String resultOf(GrpcStatus status) {
+    if (status.equals(GrpcStatus.CANCELLED)) {
+      return call.method().isStreaming() ? "" : CallObserver.CANCELLED;
+    }
+    if (status.message().startsWith("grpc: received message larger")
+        || status.equals(GrpcStatus.of(Refusal.REQUEST_TOO_LARGE))) {
+      return "larger than etcdMaxRequestBytes";
+    }
+    // A parser's message may quote a value or a password.
+    return status.message().startsWith("etcdserver: ")
+        ? status.message()
+        : "gRPC code=" + status.code();
   }
 
   @Override
@@ -137,7 +174,39 @@ final class CallProbe implements CallObserver.Ended {
 
   @Override
   public List<Access> accesses() {
-    return request == null ? List.of() : accessesOf(request).toList();
+    List<Access> accesses = request == null ? List.of() : accessesOf(request).toList();
+    return accesses.isEmpty()
+        ? List.of(new Access(method(), isWrite, lockName().toByteArray()))
+        : accesses;
+  }
+
+  private ByteString lockName() {
+    if (request instanceof LockRequest lock) {
+      return lock.getName();
+    } else if (request instanceof UnlockRequest unlock) {
+      return unlock.getKey();
+    }
+    return request instanceof CampaignRequest campaign ? campaign.getName() : ByteString.EMPTY;
+  }
+
+  @Override
+  public int methodHash() {
+    return call.method().path().hashCode();
+  }
+
+  @Override
+  public boolean isTimed() {
+    return isTimed && request != null;
+  }
+
+  @Override
+  public String result() {
+    return result;
+  }
+
+  @Override
+  public long requestBytes() {
+    return request == null ? 0 : request.getSerializedSize();
   }
 
   /** Of a transaction, the branch for success stands for both. */
@@ -163,7 +232,7 @@ final class CallProbe implements CallObserver.Ended {
 
   @Override
   public long bytes() {
-    return bytes;
+    return isDialogue() ? 0 : bytes;
   }
 
   @Override

@@ -288,8 +288,11 @@ public final class RpcMethods {
 
   /** Registers a connection. The caller closes the result. */
   public ClientAccounts newAccounts(EventExecutor eventLoop, InetAddress client) {
-    return new ClientAccounts(
-        admission.of(eventLoop), client, new Budget(options.maxWatchers(), watchers));
+    ClientAccounts accounts =
+        new ClientAccounts(
+            admission.of(eventLoop), client, new Budget(options.maxWatchers(), watchers), observer);
+    observer.opened(accounts, eventLoop);
+    return accounts;
   }
 
   public PortAdmission admission() {

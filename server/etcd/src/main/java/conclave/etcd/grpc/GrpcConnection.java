@@ -227,6 +227,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
     super.handlerAdded(context);
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     accounts = methods.newAccounts(eventLoop(), client.getAddress());
+    accounts.countConnection();
     windows.open();
   }
 

@@ -3,10 +3,17 @@ package conclave.etcd.host;
 import conclave.keyspace.KeyRange;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Receives what the calls do, without their values. Called on the event loop of each call. */
 public interface CallObserver {
   CallObserver NONE = new CallObserver() {};
+
+  /** The result of a transaction that has taken its branch for failure. */
+  String COMPARE_FAILED = "compare failed";
+
+  /** The result of a call that its client has given up. */
+  String CANCELLED = "canceled by the client";
 
   /** The client of a call. */
   interface Client {
@@ -18,17 +25,47 @@ public interface CallObserver {
     String tenant();
   }
 
+  /** A connection of gRPC, or one JSON call. Its user is the latest one. */
+  interface Connection extends Client {
+    long watcherCount();
+
+    /** Streams, and calls that wait, for example for a lock. */
+    long openCalls();
+  }
+
+  default void opened(Connection connection, ScheduledExecutorService eventLoop) {}
+
+  default void closed(Connection connection) {}
+
+  /**
+   * Counts a new connection, or a message in a stream.
+   *
+   * @param key empty for none
+   * @param result empty for success
+   */
+  default void count(Client client, String operation, byte[] key, String result) {}
+
   /** An operation on a key, or on a range that begins with it. */
   record Access(String operation, boolean isWrite, byte[] key) {}
 
-  /**
-   * A call for keys or leases that has ended. Valid only while it is passed. Times are monotonic.
-   */
+  /** A call that has ended. Valid only while it is passed. Times are monotonic. */
   interface Ended extends Client {
     /** For example {@code range}. */
     String method();
 
+    /** A number that most other methods don't have. */
+    int methodHash();
+
+    /** Whether it counts towards the latency. Other calls may wait by design. */
+    boolean isTimed();
+
+    /** Empty for success. */
+    String result();
+
+    /** At least one; its key is empty if the call has none. */
     List<Access> accesses();
+
+    long requestBytes();
 
     /** Of the request and the reply. */
     long bytes();

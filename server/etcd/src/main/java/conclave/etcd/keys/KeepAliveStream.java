@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepAliveStream implements CallHandler<LeaseKeepAliveRequest> {
   private static final int MAX_IN_FLIGHT = 1_000;
+  private static final byte[] NO_KEY = {};
 
   /** The estimated memory of a renewal in flight. */
   private static final long RENEWAL_BYTES = 500;
@@ -80,6 +81,7 @@ final class KeepAliveStream implements CallHandler<LeaseKeepAliveRequest> {
 
   private void onAnswer(Renewal renewal, Long ttlSeconds, @Nullable Throwable failure) {
     if (failure == null) {
+      replies.count("leaseKeepAlive", NO_KEY, ttlSeconds > 0 ? "" : Refusal.LEASE_NOT_FOUND.text());
       renewal.reply.setTTL(ttlSeconds);
       renewal.isDone = true;
       sendReplies();

@@ -77,6 +77,13 @@ public interface ReplyStream {
   /** Counts events of these keys towards the server's traffic. */
   default void sentEvents(List<byte[]> keys, long bytes) {}
 
+  /**
+   * Counts a message of a stream towards the server's traffic.
+   *
+   * @param result empty for success
+   */
+  default void count(String operation, byte[] key, String result) {}
+
   /** Sends the only message of a reply, and ends the call. */
   default void reply(Message reply) {
     send(reply);

@@ -114,12 +114,14 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
     String refusal = refusal(request, range);
     Budget budget = refusal == null ? take(range, request.getStartRevision() != 0) : null;
     if (budget == null) {
+      String reason =
+          refusal == null ? UnavailableException.Reason.TOO_MANY_REQUESTS.text() : refusal;
+      replies.count("createWatch", range.key(), reason);
       replies.send(
           response(revision, NO_WATCHER)
               .setCreated(true)
               .setCanceled(true)
-              .setCancelReason(
-                  refusal == null ? UnavailableException.Reason.TOO_MANY_REQUESTS.text() : refusal)
+              .setCancelReason(reason)
               .build());
       return;
     }
@@ -127,6 +129,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
     KeyWatcher watcher =
         new KeyWatcher(this, chooseId(request.getWatchId()), range, start, request);
     watcher.budget = budget;
+    replies.count("createWatch", range.key(), "");
     watchers.put(watcher.id, watcher);
     replies.send(response(revision, watcher.id).setCreated(true).build());
     if (watcher.hasProgress && progressTimer == null) {
@@ -287,6 +290,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
     EventBatch batch = keyspace.events(watcher.range, watcher.nextRevision, MAX_EVENTS);
     String denial = denial(keyspace, watcher.range);
     if (denial != null) {
+      replies.count("watch", watcher.range.key(), denial);
       remove(watcher);
       replies.send(
           response(keyspace.revision(), watcher.id)
@@ -294,6 +298,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
               .setCancelReason(denial)
               .build());
     } else if (batch == null) {
+      replies.count("watch", watcher.range.key(), Refusal.COMPACTED.text());
       remove(watcher);
       replies.send(
           response(0, watcher.id)

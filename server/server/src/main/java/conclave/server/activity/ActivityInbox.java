@@ -1,6 +1,7 @@
 package conclave.server.activity;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -66,7 +67,12 @@ public final class ActivityInbox {
   }
 
   public void sampled(Flow flow, Flow.Amount amount, long nowNanos) {
-    offerIfRoomy(log -> log.traffic.add(flow, amount, nowNanos));
+    offerIfRoomy(log -> log.add(flow, amount, nowNanos));
+  }
+
+  /** Replaces what the connections of one event loop hold. */
+  void held(Holdings<?> source, Map<Flow, Flow.Amount> rows) {
+    queue.offer(log -> log.levels.put(source, rows));
   }
 
   public void happened(Event event) {
@@ -91,7 +97,7 @@ public final class ActivityInbox {
   public void departed(Contact contact, boolean hasWritten) {
     Consumer<ActivityLog> entry =
         log -> log.endings(Api.ZNODES).seen(contact.client().session(), contact, hasWritten);
-    if (hasWritten) {
+    if (hasWritten || contact.state() == Contact.State.DROPPED) {
       queue.offer(entry);
     } else {
       offerIfRoomy(entry);

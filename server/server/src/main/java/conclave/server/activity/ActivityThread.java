@@ -1,9 +1,12 @@
 package conclave.server.activity;
 
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,13 +26,19 @@ public final class ActivityThread implements AutoCloseable {
 
   private final ActivityLog log;
   private final BiFunction<Api, SizeQuery, List<Size>> sizes;
+  private final Function<Map<Api, List<Size>>, Map<Flow, Flow.Amount>> census;
   private final Thread thread = new Thread(this::run, "conclave-activity");
   private volatile boolean isClosed;
 
   /**
    * @param sizes returns the sizes of all znodes or keys; none while this member has no data
+   * @param census returns the table's rows for the data with these sizes
    */
-  public ActivityThread(ActivityLog log, BiFunction<Api, SizeQuery, List<Size>> sizes) {
+  public ActivityThread(
+      ActivityLog log,
+      BiFunction<Api, SizeQuery, List<Size>> sizes,
+      Function<Map<Api, List<Size>>, Map<Flow, Flow.Amount>> census) {
+    this.census = census;
     this.log = log;
     this.sizes = sizes;
     thread.setDaemon(true);
@@ -58,12 +67,17 @@ public final class ActivityThread implements AutoCloseable {
   /** Returns when the next survey is due. */
   private long survey() {
     long items = 0;
+    Map<Api, List<Size>> all = new EnumMap<>(Api.class);
     for (Api api : Api.values()) {
       List<Size> found = sizes.apply(api, Growth.SURVEY);
       if (!found.isEmpty()) {
         log.surveyed(api, found);
+        all.put(api, found);
         items += found.get(0).count();
       }
+    }
+    if (all.containsKey(Api.ZNODES)) {
+      log.measured(census.apply(all));
     }
     return System.nanoTime() + Math.max(SURVEY_NANOS, items * NANOS_PER_ITEM);
   }

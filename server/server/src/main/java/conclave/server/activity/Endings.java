@@ -1,7 +1,10 @@
 package conclave.server.activity;
 
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +25,31 @@ final class Endings {
   private final Latest<Long, Contact> writers = new Latest<>(KEPT_WRITERS);
   private final Latest<Long, Contact> readers = new Latest<>(KEPT_READERS);
 
+  /** Clients whose sessions may still expire, by state. Those that closed theirs displace none. */
+  private final Map<Contact.State, Latest<Long, Contact>> awaited =
+      new EnumMap<>(Contact.State.class);
+
+  private final BiConsumer<Ending, Contact> onExpiry;
+
+  /**
+   * @param onExpiry receives each expiry whose client this member knows, unless it was only a timer
+   */
+  Endings(BiConsumer<Ending, Contact> onExpiry) {
+    this.onExpiry = onExpiry;
+  }
+
   void ended(Ending ending) {
     Contact contact = contact(ending.id());
-    keep(contact == null ? ending : ending.with(contact));
+    awaited.values().forEach(each -> each.remove(ending.id()));
+    keep(contact == null ? ending : explained(ending, contact));
+  }
+
+  private Ending explained(Ending ending, Contact contact) {
+    Ending known = ending.with(contact);
+    if (ending.contact() == null && known.isExpiry() && contact.state() != Contact.State.GRANTED) {
+      onExpiry.accept(known, contact);
+    }
+    return known;
   }
 
   private void keep(Ending ending) {
@@ -37,17 +62,29 @@ final class Endings {
    */
   void seen(long id, Contact contact, boolean hasWritten) {
     readers.remove(id);
+    awaited.values().forEach(each -> each.remove(id));
+    if (contact.state() != Contact.State.CLOSED) {
+      awaited
+          .computeIfAbsent(contact.state(), first -> new Latest<>(KEPT_READERS))
+          .put(id, contact);
+    }
     (hasWritten || writers.get(id) != null ? writers : readers).put(id, contact);
     Ending ending =
         endings.stream().map(each -> each.get(id)).filter(Objects::nonNull).findAny().orElse(null);
     // A client that returns after the end says nothing about its cause.
     if (ending != null && (ending.contact() == null || ending.api() == Api.ZNODES)) {
       endings.forEach(each -> each.remove(id));
-      keep(ending.with(contact));
+      keep(explained(ending, contact));
     }
   }
 
   @Nullable Contact contact(long id) {
+    for (Latest<Long, Contact> each : awaited.values()) {
+      Contact contact = each.get(id);
+      if (contact != null) {
+        return contact;
+      }
+    }
     Contact writer = writers.get(id);
     return writer == null ? readers.get(id) : writer;
   }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Something that has happened on this member, once or repeatedly.
  *
  * @param time from the beginning of the first occurrence to the end of the last
- * @param count occurrences; for a deletion, its znodes or keys
+ * @param count occurrences; for a deletion, its znodes or keys; 0 for a state that lasts
  * @param longestMs the longest occurrence; 0 if it has no duration
  * @param text the cause of an election or a pause, or what was refused
  * @param path empty except for a deletion

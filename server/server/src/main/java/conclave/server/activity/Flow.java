@@ -1,15 +1,51 @@
 package conclave.server.activity;
 
-/** The requests or events of one client, of one operation, for one path. */
-public record Flow(Origin client, Kind kind, String operation, String path) {
+/**
+ * The columns of a row in the {@link ActivityTable}.
+ *
+ * @param operation for a level, what is held or stored
+ * @param path a prefix ends in {@link Names#MORE}; empty for none
+ * @param result see {@link Results}
+ */
+public record Flow(Origin client, Kind kind, String operation, String path, String result) {
+  /** The operation of a connection that has no session, or that the server closes. */
+  public static final String CONNECTION = "connection";
+
   public enum Kind {
     READ,
     WRITE,
-    EVENT
+    EVENT,
+    /** What writes have added to the history of keys; the same on all members. */
+    HISTORY,
+    /** A level of this member's clients, such as their watches. */
+    HELD,
+    /** A level of the replicated data; the same on all members. */
+    STORED;
+
+    boolean isTraffic() {
+      return compareTo(EVENT) <= 0;
+    }
+
+    boolean isLevel() {
+      return this == HELD || this == STORED;
+    }
   }
 
   public Flow {
     path = Names.shortened(path);
+  }
+
+  public Flow(Origin client, Kind kind, String operation, String path) {
+    this(client, kind, operation, path, Results.OK);
+  }
+
+  Flow with(Origin otherClient, String otherPath) {
+    return new Flow(otherClient, kind, operation, otherPath, result);
+  }
+
+  /** Returns the row for all clients and paths. */
+  Flow total() {
+    return with(Origin.other(client.api()), "");
   }
 
   /**
@@ -20,6 +56,10 @@ public record Flow(Origin client, Kind kind, String operation, String path) {
    */
   public record Amount(double count, double bytes, int samples, boolean isExact) {
     private static final int RELIABLE_SAMPLES = 5;
+
+    public static Amount exactly(double count, double bytes) {
+      return new Amount(count, bytes, 1, true);
+    }
 
     /** Whether it says more about its prefix than about its own path. */
     public boolean isRough() {

@@ -73,30 +73,33 @@ public final class Growth {
     return surveys.get(surveys.size() - 1);
   }
 
-  List<Trend> trends() {
+  List<Trend> trends(long atNanos) {
     if (surveys.isEmpty()) {
       return List.of();
     }
-    Survey now = last();
+    Survey now = nearest(atNanos);
     List<Survey> earlier =
         WINDOWS.stream()
-            .map(
-                window ->
-                    Collections.min(
-                        surveys,
-                        Comparator.comparingLong(
-                            each -> Math.abs(now.atNanos() - window.toNanos() - each.atNanos()))))
+            .map(window -> nearest(now.atNanos() - window.toNanos()))
             .filter(each -> each.atNanos() != now.atNanos())
             .distinct()
             .toList();
     return now.sizes().values().stream()
-        .map(size -> new Trend(size, earlier.stream().map(then -> change(then, size)).toList()))
+        .map(
+            size ->
+                new Trend(
+                    size, earlier.stream().map(then -> change(then, now.atNanos(), size)).toList()))
         .toList();
   }
 
-  private Change change(Survey then, Size now) {
+  private Survey nearest(long nanos) {
+    return Collections.min(
+        surveys, Comparator.comparingLong(each -> Math.abs(nanos - each.atNanos())));
+  }
+
+  private static Change change(Survey then, long nowNanos, Size now) {
     Size before = then.earlierOf(now);
-    long seconds = Math.max(1, Math.round((last().atNanos() - then.atNanos()) / 1e9));
+    long seconds = Math.max(1, Math.round((nowNanos - then.atNanos()) / 1e9));
     return new Change(seconds, now.count() - before.count(), now.bytes() - before.bytes());
   }
 }

@@ -1,6 +1,7 @@
 package conclave.server.activity;
 
 import conclave.keyspace.KeyEscapes;
+import conclave.protocol.status.Prefixes;
 import java.util.Arrays;
 
 /** Bounds and escapes the paths, keys and user names that clients choose. */
@@ -8,7 +9,7 @@ public final class Names {
   static final int MAX_LENGTH = 200;
 
   /** Stands for the omitted end of a name. */
-  public static final String MORE = "…";
+  public static final String MORE = Prefixes.MORE;
 
   private Names() {}
 
@@ -39,7 +40,7 @@ public final class Names {
   }
 
   /** Replaces control characters, so that a name can't forge a log line. */
-  static String printable(String name) {
+  public static String printable(String name) {
     return name.replaceAll("\\p{Cc}", "?");
   }
 }

@@ -14,6 +14,32 @@ public record Origin(Api api, String address, String user, String tenant, long s
     tenant = Names.ofTenant(tenant);
   }
 
+  /** Stands for clients that are unknown, or too small for rows of their own. */
+  public static Origin other(Api api) {
+    return new Origin(api, "", "", "", 0);
+  }
+
+  public boolean isOther() {
+    return address.isEmpty();
+  }
+
+  /** Returns the same for all connections of a user on a host. */
+  Origin host() {
+    int colon = api == Api.KEYS || address.endsWith("]") ? -1 : address.lastIndexOf(':');
+    return new Origin(api, colon < 0 ? address : address.substring(0, colon), user, "", 0);
+  }
+
+  /** Returns what this client and another one have in common. */
+  Origin commonWith(Origin next) {
+    if (equals(next)) {
+      return this;
+    }
+    Origin host = host();
+    return host.equals(next.host())
+        ? new Origin(api, host.address, user, tenant.equals(next.tenant) ? tenant : "", 0)
+        : other(api);
+  }
+
   /** Returns the client as a log line names it. */
   public String describe() {
     return address + (user.isEmpty() ? "" : " (user " + Names.printable(user) + ")");

@@ -18,6 +18,7 @@ final class SlowRequests {
   private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
 
   private static final int KEPT = 200;
+  private static final int KEPT_OF_A_MINUTE = 10;
   private static final int KEPT_STALLS = 32;
   private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -43,12 +44,30 @@ final class SlowRequests {
         new SlowRequest(client, operation, path, total, SlowRequest.divide(total, all));
     latest.addFirst(request);
     if (latest.size() > KEPT) {
-      latest.removeLast();
+      latest.removeLastOccurrence(oldestOfFullestMinute());
     }
     if (loggedNanos.isEmpty() || total.untilNanos() - loggedNanos.getAsLong() >= LOG_NANOS) {
       loggedNanos = OptionalLong.of(total.untilNanos());
       LOG.info("Slow request: {}. `conclave top` lists the others.", request.describe());
     }
+  }
+
+  /** So a later stall leaves some requests of an earlier one. */
+  private SlowRequest oldestOfFullestMinute() {
+    SlowRequest oldest = latest.getLast();
+    long minute = 0;
+    int count = 0;
+    int most = KEPT_OF_A_MINUTE;
+    for (SlowRequest each : latest) {
+      long its = TimeUnit.NANOSECONDS.toMinutes(each.total().untilNanos());
+      count = its == minute ? count + 1 : 1;
+      minute = its;
+      if (count > most) {
+        most = count;
+        oldest = each;
+      }
+    }
+    return oldest;
   }
 
   /** The newest comes first. */

@@ -17,6 +17,10 @@ public record Span(long fromNanos, long untilNanos) {
     return nanos - fromNanos >= 0 && nanos - untilNanos < 0;
   }
 
+  boolean overlaps(Span other) {
+    return fromNanos - other.untilNanos <= 0 && other.fromNanos - untilNanos < 0;
+  }
+
   long millis() {
     return (untilNanos - fromNanos) / 1_000_000;
   }

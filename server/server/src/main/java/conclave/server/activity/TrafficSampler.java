@@ -3,15 +3,15 @@ package conclave.server.activity;
 import java.util.random.RandomGenerator;
 
 /**
- * Chooses the requests that stand for the traffic of one event loop: all of them on a quiet server,
- * and some hundred a second on a busy one. A request is chosen with a probability that grows with
- * its bytes, so a rare large reply isn't missed among many small ones. Not thread-safe.
+ * Chooses the requests that stand for one operation on one event loop: all of them on a quiet
+ * server, and about a hundred a second on a busy one. A request is chosen with a probability that
+ * grows with its bytes, so a rare large reply isn't missed among many small ones. Not thread-safe.
  */
 public final class TrafficSampler {
   /** A request counts as so many bytes beside its own. */
   static final int REQUEST_BYTES = 1024;
 
-  private static final int MAX_SAMPLES = 100;
+  private static final int MAX_SAMPLES = 60;
   private static final long PERIOD_NANOS = 250_000_000;
 
   private final RandomGenerator random;

@@ -60,6 +60,9 @@ public enum Counter implements ServerMetric {
   UNRECOVERABLE_ERROR_COUNT,
   UNSUCCESSFUL_HANDSHAKE(Topic.SESSIONS, "failed TLS handshakes"),
   SLOW_REQUESTS(Topic.REQUESTS, "requests and calls that took slowRequestMs or longer"),
+  FAILED_REQUESTS(
+      Topic.REQUESTS,
+      "failed requests, calls and connections; without ordinary answers such as NONODE"),
   WATCH_BYTES(Topic.REQUESTS, "bytes of watch events"),
 
   // Listed among the gauges, as in ZooKeeper.

@@ -7,9 +7,14 @@ import conclave.server.activity.Ending;
 import conclave.server.activity.Event;
 import conclave.server.activity.Flow;
 import conclave.server.activity.Growth;
+import conclave.server.activity.Names;
 import conclave.server.activity.Origin;
+import conclave.server.activity.Results;
 import conclave.server.activity.Size;
 import conclave.server.activity.SlowRequest;
+import conclave.server.activity.Span;
+import conclave.server.activity.TableView;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
 
-  Map<String, @Nullable Object> of(ActivityLog.Lists lists, Stream<Event> outage) {
+  /**
+   * @param hasPathless whether the traffic includes requests without a path, which the tools of
+   *     0.4.0 don't expect
+   */
+  Map<String, @Nullable Object> of(
+      ActivityLog.Lists lists, Stream<Event> outage, Span traffic, boolean hasPathless) {
     return Json.object(
         "time_ms", nowMs,
         "hidden",
@@ -37,7 +47,8 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
                 .map(this::of)
                 .toList(),
         "traffic",
-            lists.traffic().entrySet().stream()
+            lists.table().rates(traffic).entrySet().stream()
+                .filter(each -> hasPathless || !each.getKey().path().isEmpty())
                 .filter(each -> viewer.sees(each.getKey().client().api()))
                 .map(each -> of(each.getKey(), each.getValue()))
                 .toList(),
@@ -76,6 +87,16 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
   }
 
   private Object of(Flow flow, Flow.Amount rate) {
+    Map<String, @Nullable Object> members = columns(flow);
+    members.put("per_second", Math.round(1e6 * rate.count()) / 1e6);
+    members.put("bytes_per_second", Math.round(rate.bytes()));
+    members.put("rough", rate.isRough());
+    members.put("samples", rate.isExact() ? null : rate.samples());
+    members.put("folded", flow.path().equals(Names.MORE) || flow.path().endsWith("/" + Names.MORE));
+    return members;
+  }
+
+  private Map<String, @Nullable Object> columns(Flow flow) {
     Api api = flow.client().api();
     return Json.object(
         "api",
@@ -86,14 +107,51 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
         flow.operation(),
         "path",
         viewer.shown(api, flow.path()),
-        "per_second",
-        Math.round(1000 * rate.count()) / 1000.0,
-        "bytes_per_second",
-        Math.round(rate.bytes()),
-        "rough",
-        rate.isRough(),
+        "result",
+        flow.result(),
+        "failure",
+        Results.isFailure(flow.result()),
         "client",
         of(flow.client()));
+  }
+
+  /** Period i lasts from {@code bounds_ms[i]} to the next bound. */
+  Object of(TableView table, Span range) {
+    List<Span> times = table.times();
+    List<Object> rows = new ArrayList<>();
+    table
+        .series(range)
+        .forEach(
+            (flow, amounts) -> {
+              if (viewer.sees(flow.client().api())) {
+                Map<String, @Nullable Object> members = columns(flow);
+                members.put("amounts", changes(amounts, times.size()));
+                rows.add(members);
+              }
+            });
+    return Json.object(
+        "bounds_ms",
+        Stream.concat(Stream.of(times.get(0).fromNanos()), times.stream().map(Span::untilNanos))
+            .map(this::wallMs)
+            .toList(),
+        "rows",
+        rows);
+  }
+
+  /** Returns {@code PERIOD COUNT BYTES} for each period that differs from the one before it. */
+  private static String changes(Map<Integer, Flow.Amount> amounts, int periods) {
+    StringBuilder text = new StringBuilder();
+    String last = "0 0";
+    for (int i = 0; i < periods; i++) {
+      Flow.Amount amount = amounts.get(i);
+      String next =
+          amount == null ? "0 0" : Math.round(amount.count()) + " " + Math.round(amount.bytes());
+      if (!next.equals(last)) {
+        text.append(text.isEmpty() ? "" : " ").append(i).append(' ').append(next);
+      }
+      last = next;
+    }
+    return text.toString();
   }
 
   private Stream<Object> of(Api api, List<Growth.Trend> trends) {
@@ -167,17 +225,19 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
         "time_ms",
         wallMs(event.time().untilNanos()),
         "count",
-        event.count(),
+        Math.max(1, event.count()),
         "longest_ms",
         event.longestMs(),
         "text",
-        event.kind().isAboutMember() ? event.text() : viewer.shownText(event.text()),
+        event.kind().isAboutMember() || client != null && client.api() == Api.KEYS
+            ? event.text()
+            : viewer.shownText(event.text()),
         "api",
         client == null ? null : name(client.api()),
         "path",
         client == null ? null : viewer.shown(client.api(), event.path()),
         "client",
-        client == null ? null : of(client));
+        client == null || client.isOther() ? null : of(client));
   }
 
   Object of(Origin client) {
@@ -185,7 +245,7 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
     String tenant = client.tenant().contains("/") && !viewer.mayList("/") ? "" : client.tenant();
     return Json.object(
         "address",
-        client.address(),
+        client.isOther() ? "other" : client.address(),
         "user",
         client.user(),
         "tenant",

@@ -7,14 +7,17 @@ import conclave.http.PageThread;
 import conclave.http.RequestHead;
 import conclave.http.Routes;
 import conclave.keyspace.KeyEscapes;
+import conclave.keyspace.Keyspace;
 import conclave.protocol.Paths;
 import conclave.protocol.status.MemberState;
 import conclave.server.activity.ActivityLog;
 import conclave.server.activity.Api;
 import conclave.server.activity.Event;
+import conclave.server.activity.HistorySizes;
 import conclave.server.activity.Origin;
 import conclave.server.activity.Size;
 import conclave.server.activity.SizeQuery;
+import conclave.server.activity.Span;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
@@ -44,6 +47,9 @@ public final class ActivityPages implements AutoCloseable {
 
   private static final int MAX_SIZES = 10_000;
   private static final int MAX_DEPTH = 100;
+  private static final int RECENT_TRAFFIC_MS = 30_000;
+  private static final int RECENT_CAUSES_MS = 900_000;
+  private static final int MAX_AGE_MS = 999_999_999;
 
   private final PageThread thread = new PageThread(DaemonThreads.named("conclave-admin-activity"));
   private final ActivityLog log;
@@ -128,7 +134,7 @@ public final class ActivityPages implements AutoCloseable {
       throws BadRequest {
     ActivityJson json = new ActivityJson(viewer, System.nanoTime(), System.currentTimeMillis());
     return switch (name) {
-      case "activity" -> json.of(log.lists(), outage(json));
+      case "activity" -> activity(request.parameters(), json);
       case "events" ->
           Json.object(
               "time_ms",
@@ -159,6 +165,34 @@ public final class ActivityPages implements AutoCloseable {
       case SECURITY -> Json.object("text", FourLetterWords.security(view));
       default -> Diagnostics.of(view);
     };
+  }
+
+  /** A range is given by ages, because the client's clock may differ. */
+  private Map<String, @Nullable Object> activity(Map<String, String> parameters, ActivityJson json)
+      throws BadRequest {
+    Span range = range(parameters, RECENT_TRAFFIC_MS, json.nowNanos());
+    ActivityLog.Lists lists = log.lists(range.untilNanos());
+    boolean hasTable = parameters.containsKey("table");
+    Map<String, @Nullable Object> members = json.of(lists, outage(json), range, hasTable);
+    if (hasTable) {
+      members.put(
+          "table", json.of(lists.table(), range(parameters, RECENT_CAUSES_MS, json.nowNanos())));
+    }
+    return members;
+  }
+
+  private static Span range(Map<String, String> parameters, int usualMs, long nowNanos)
+      throws BadRequest {
+    int untilMs =
+        parameters.containsKey("until_ago_ms")
+            ? number(parameters, "until_ago_ms", 1, MAX_AGE_MS)
+            : 0;
+    int sinceMs =
+        number(parameters, "since_ago_ms", Math.min(MAX_AGE_MS, untilMs + usualMs), MAX_AGE_MS);
+    if (sinceMs < untilMs) {
+      throw new BadRequest(400, "since_ago_ms must not be less than until_ago_ms");
+    }
+    return new Span(nowNanos - sinceMs * 1_000_000L, nowNanos - untilMs * 1_000_000L);
   }
 
   /** An election is listed when it has ended, and as this event until then. */
@@ -193,18 +227,37 @@ public final class ActivityPages implements AutoCloseable {
       throw new BadRequest(
           403, "An ancestor of " + path + " is missing, or its ACL hides its children");
     }
-    List<Size> found =
+    List<?> found =
         prefix == null
-            ? sizes.ofZnodes(path, query, viewer::mayList)
-            : sizes.ofKeys(KeyEscapes.parse(prefix), query);
-    Api api = prefix == null ? Api.ZNODES : Api.KEYS;
+            ? sizes.ofZnodes(path, query, viewer::mayList).stream()
+                .map(size -> ActivityJson.of(Api.ZNODES, size))
+                .toList()
+            : sizesOfKeys(KeyEscapes.parse(prefix), query, parameters.containsKey("history"));
     return Json.object(
         "serving",
         view.isServing(),
         "history_bytes",
         prefix == null ? 0 : access.tree().keyspace().historyBytes(),
         "sizes",
-        found.stream().map(size -> ActivityJson.of(api, size)).toList());
+        found);
+  }
+
+  /**
+   * @param ranksHistory whether the history counts for the choice and the order of the rows
+   */
+  private List<?> sizesOfKeys(byte[] prefix, SizeQuery query, boolean ranksHistory) {
+    Keyspace keyspace = access.tree().keyspace();
+    Map<String, Long> history = HistorySizes.below(keyspace, prefix, query.depth());
+    List<Size> found = sizes.ofKeys(prefix, query);
+    return (ranksHistory ? HistorySizes.including(found, history, keyspace, query.limit()) : found)
+        .stream()
+            .map(
+                size -> {
+                  Map<String, @Nullable Object> members = ActivityJson.of(Api.KEYS, size);
+                  members.put("history_bytes", history.getOrDefault(size.path(), 0L));
+                  return members;
+                })
+            .toList();
   }
 
   private Map<String, @Nullable Object> authors(RequestHead request, ActivityJson json)

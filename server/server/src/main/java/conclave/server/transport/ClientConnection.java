@@ -3,6 +3,7 @@ package conclave.server.transport;
 import static java.util.Objects.requireNonNull;
 
 import conclave.protocol.BigEndian;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
@@ -40,6 +41,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The socket of one client: cuts its bytes into frames for the {@link ClientSession}, and stops
@@ -90,6 +92,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   private boolean isTls;
   private boolean isAnsweringWord;
   private int lastReplyBytes;
+
+  /** The error in the header of the last reply. */
+  private int lastError;
 
   /** The rest of a reply that leaves in pieces. */
   private int unsentPieceBytes;
@@ -235,7 +240,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       allowed = Math.max(allowed, KEEPER_MULTI_READ_BYTES);
     }
     if (length < 0 || length > allowed) {
-      refuse("a frame of " + length + " bytes (allowed: 0 to " + allowed + ")");
+      refuseFrame(length, allowed, session.isNew() ? null : FrameStart.read(bytes, offset, end));
       return false;
     }
     if (!port.largeRequests().admits(length)) {
@@ -243,6 +248,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
       return false;
     }
     return true;
+  }
+
+  private void refuseFrame(int length, int allowed, @Nullable FrameStart start) {
+    String why =
+        "a frame of %s bytes (allowed: 0 to %s, by jute.maxbuffer)".formatted(length, allowed);
+    if (start == null) {
+      refuse(why);
+    } else {
+      port.refusals().refused(probe.closingForFrame(why, start), remoteAddress());
+      closeAfterReplies();
+    }
   }
 
   /** Is asked again whenever more of the frame has arrived. The type follows the xid. */
@@ -264,6 +280,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     session.close();
     WordAnswer answer =
         new WordAnswer(requireNonNull(FourLetterWords.wordOf(letters)), this, channel);
+    probe.askedWord(answer.word());
     AuditLog audit = server.audit();
     if (audit != null && FourLetterWords.isChange(answer.word())) {
       boolean isEnabled = server.config().enabledWords().contains(answer.word());
@@ -305,6 +322,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void authenticate(int xid, Request request) {
     authentication.authenticate(xid, request);
+    probe.loggedIn();
   }
 
   /** The client has started a TLS handshake, which {@code handler} processes. */
@@ -339,12 +357,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
   @Override
   public void sendReply(byte[] frame, int length) {
     countReply(length);
+    lastError = BigEndian.getInt(frame, ReplyHeader.LENGTH);
     output.write(frame, length);
   }
 
   @Override
   public void beginPieces(int frameBytes) {
     unsentPieceBytes = frameBytes;
+    lastError = 0;
     countReply(frameBytes);
   }
 
@@ -437,7 +457,22 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
 
   @Override
   public void served(Request read, long receivedNanos) {
-    probe.served(read, lastReplyBytes, receivedNanos, unsentPieceBytes == 0);
+    probe.served(
+        read,
+        lastError == 0 ? ErrorCode.OK : ErrorCode.of(lastError),
+        lastReplyBytes,
+        receivedNanos,
+        unsentPieceBytes == 0);
+  }
+
+  @Override
+  public void refused(Request request, ErrorCode error) {
+    probe.count(request, error, 0);
+  }
+
+  @Override
+  public void greeted(boolean isNew, boolean isGranted) {
+    probe.greeted(isNew, isGranted);
   }
 
   @Override

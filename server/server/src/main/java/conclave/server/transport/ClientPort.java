@@ -208,6 +208,7 @@ public final class ClientPort implements AutoCloseable {
     channel.closeFuture().addListener(closed -> count.disconnect(address));
     if (refusal != null) {
       refusals.refused(refusal, remote);
+      ConnectionProbe.refusedConnection(loop, remote, refusal);
       loop.recorder().count(Counter.CONNECTION_REJECTED);
       channel.close();
       return;
@@ -243,6 +244,7 @@ public final class ClientPort implements AutoCloseable {
     loop.updateTime();
     loop.updateQuotas(parts.tree().clientQuotas());
     loop.connections().forEach(ClientConnection::checkDeadlines);
+    loop.countHoldings();
     loop.shedMemory();
     loop.flushOutput();
   }

@@ -5,6 +5,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.HostPort;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
+import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.protocol.Txn;
 import conclave.replica.Submission;
@@ -17,6 +18,7 @@ import conclave.server.activity.LoopProbe;
 import conclave.server.activity.Names;
 import conclave.server.activity.Origin;
 import conclave.server.activity.RequestTimes;
+import conclave.server.activity.Results;
 import conclave.server.activity.SlowGate;
 import conclave.server.activity.Span;
 import conclave.server.activity.SubtreeDeletions;
@@ -34,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  * Reports one connection's traffic, slow requests, deletions and end. Belongs to the event loop.
  */
 final class ConnectionProbe {
+  /** The names of the clients' methods, which are the same for all variants of a request. */
+  private static final List<String> NAMES =
+      Stream.of(OpCode.values())
+          .map(op -> op.createsZnode() ? "create" : camelCase(op).replace("2", ""))
+          .toList();
+
   private final IoLoop loop;
   private final LoopProbe probe;
   private final ClientSession session;
@@ -46,6 +54,10 @@ final class ConnectionProbe {
   private long lastWriteZxid;
   private long lastWriteNanos;
   private boolean hasWritten;
+
+  /** Whether the table has a row for how this connection began. */
+  private boolean isCounted;
+
   private boolean hasClosedSession;
   private String closingReason = "";
 
@@ -64,25 +76,97 @@ final class ConnectionProbe {
 
   /** The client as the lists name it; any thread. */
   Origin origin() {
-    String address =
-        remote instanceof InetSocketAddress at
-            ? new HostPort(at.getAddress().getHostAddress(), at.getPort()).toString()
-            : ":";
+
     String user =
         identities.names(session.ids().stream().filter(id -> !id.scheme().equals("ip")).toList());
     return new Origin(
-        Api.ZNODES, address, user, session.tenantKey().toString(), session.sessionId());
+        Api.ZNODES, addressOf(remote), user, session.tenantKey().toString(), session.sessionId());
+  }
+
+  private static String addressOf(SocketAddress remote) {
+    return remote instanceof InetSocketAddress at
+        ? new HostPort(at.getAddress().getHostAddress(), at.getPort()).toString()
+        : ":";
+  }
+
+  static void refusedConnection(IoLoop loop, SocketAddress remote, String why) {
+    loop.recorder().count(Counter.FAILED_REQUESTS);
+    loop.probe()
+        .count(
+            () -> new Origin(Api.ZNODES, addressOf(remote), "", "", 0),
+            Flow.Kind.READ,
+            Flow.CONNECTION,
+            () -> "",
+            why,
+            loop.exactNanos());
+  }
+
+  void greeted(boolean isNew, boolean isGranted) {
+    note(
+        isNew ? Flow.Kind.WRITE : Flow.Kind.READ,
+        isNew ? "createSession" : "reconnect",
+        "",
+        Results.of(isGranted ? ErrorCode.OK : ErrorCode.SESSION_EXPIRED));
+  }
+
+  void askedWord(String word) {
+    note(Flow.Kind.READ, "word " + word, "", Results.OK);
+  }
+
+  /** A login that has failed counts as the reason for closing the connection. */
+  void loggedIn() {
+    if (closingReason.isEmpty()) {
+      note(Flow.Kind.READ, "authenticate", "", Results.OK);
+    }
+  }
+
+  private void note(Flow.Kind kind, String operation, String path, String result) {
+    isCounted = true;
+    countIfFailure(result);
+    probe.count(this::origin, kind, operation, () -> path, result, loop.nowNanos());
+  }
+
+  private void countIfFailure(String result) {
+    if (Results.isFailure(result)) {
+      loop.recorder().count(Counter.FAILED_REQUESTS);
+    }
+  }
+
+  /**
+   * Counts a request in the table.
+   *
+   * @param bytes of a read's reply, or of a large write
+   */
+  void count(Request request, ErrorCode error, int bytes) {
+    String result = error == ErrorCode.OK ? Results.OK : Results.of(error);
+    countIfFailure(result);
+    double weight = probe.weigh(request.op().ordinal(), result, bytes, loop.nowNanos());
+    if (weight > 0) {
+      sampled(request, result, weight, bytes);
+    }
+  }
+
+  /** Of a multi that has failed, only the operation that caused that counts. */
+  private void countWrite(Submission submission) {
+    if (submission.outcome().reply() instanceof Reply.OfMulti multi) {
+      List<Request> parts = submission.request().parts();
+      for (int i = 0; i < Math.min(parts.size(), multi.results().size()); i++) {
+        if (multi.results().get(i).error() != ErrorCode.OK) {
+          count(parts.get(i), multi.results().get(i).error(), 0);
+          return;
+        }
+      }
+    }
+    count(submission.request(), submission.outcome().error(), submission.requestBytes());
   }
 
   /**
    * @param isComplete false if the reply leaves in pieces; {@link #piecesSent} follows
    */
-  void served(Request read, int replyBytes, long receivedNanos, boolean isComplete) {
+  void served(
+      Request read, ErrorCode error, int replyBytes, long receivedNanos, boolean isComplete) {
     long nowNanos = loop.nowNanos();
-    double weight = probe.weigh(replyBytes, nowNanos);
-    if (weight > 0) {
-      sampled(read, Flow.Kind.READ, weight, replyBytes);
-    }
+    count(read, error, replyBytes);
     if (!isComplete) {
       longRead = new LongRead(read, receivedNanos, nowNanos);
     } else if (replyBytes > loop.settings().pieceBytes()) {
@@ -113,15 +197,7 @@ final class ConnectionProbe {
     LoggedTxn txn = submission.txn();
     lastWriteZxid = txn == null ? 0 : txn.zxid();
     lastWriteNanos = nowNanos;
-    double weight = probe.weigh(submission.requestBytes(), nowNanos);
-    if (weight > 0) {
-      long bytes = request.parts().stream().mapToLong(ConnectionProbe::bytesOf).sum();
-      sampled(
-          request,
-          request instanceof Request.Sync ? Flow.Kind.READ : Flow.Kind.WRITE,
-          weight,
-          bytes);
-    }
+    countWrite(submission);
     if (probe.inbox().isSlow(nowNanos - submission.receivedNanos())) {
       check(
           request,
@@ -184,7 +260,7 @@ final class ConnectionProbe {
   }
 
   void sentEvent(WatchEvent event, int bytes) {
-    double weight = probe.weigh(bytes, loop.nowNanos());
+    double weight = probe.weigh(OpCode.NOTIFICATION.ordinal(), Results.OK, bytes, loop.nowNanos());
     if (weight > 0) {
       probe.sampled(
           List.of(event),
@@ -195,17 +271,32 @@ final class ConnectionProbe {
     }
   }
 
-  private void sampled(Request request, Flow.Kind kind, double weight, long bytes) {
+  private void sampled(Request request, String result, double weight, int frameBytes) {
     Origin client = origin();
+    boolean isWrite = request.op().isOrdered() && !(request instanceof Request.Sync);
+    long bytes =
+        isWrite ? request.parts().stream().mapToLong(ConnectionProbe::bytesOf).sum() : frameBytes;
     probe.sampled(
         request.parts(),
         part ->
-            part instanceof Request.OfPath of
-                ? new Flow(client, kind, nameOf(of.op()), pathOf(of))
-                : null,
+            new Flow(
+                client,
+                isWrite ? Flow.Kind.WRITE : Flow.Kind.READ,
+                nameOf(part.op()),
+                part instanceof Request.OfPath of ? pathOf(of) : "",
+                result),
         weight,
         bytes,
         loop.nowNanos());
+    if ((isWrite || request instanceof Request.GetData) && loop.requestLimit().isNear(frameBytes)) {
+      probe.nearLimit(
+          loop.requestLimit(),
+          frameBytes,
+          client,
+          nameOf(request.op()),
+          firstPath(request),
+          loop.nowNanos());
+    }
   }
 
   private void check(Request request, Span total, long turnNanos, long zxid, long resumedNanos) {
@@ -241,16 +332,32 @@ final class ConnectionProbe {
 
   void closing(String why) {
     closingReason = why;
+    note(Flow.Kind.READ, Flow.CONNECTION, "", why);
+  }
+
+  /** Counts a request that is too large, and returns the reason with its operation and path. */
+  String closingForFrame(String why, FrameStart start) {
+    String operation = nameOf(start.op());
+    closingReason = why + ": " + operation + (start.path().isEmpty() ? "" : " of " + start.path());
+    note(
+        start.op().isOrdered() ? Flow.Kind.WRITE : Flow.Kind.READ,
+        operation,
+        start.path(),
+        "larger than jute.maxbuffer");
+    return closingReason;
   }
 
   /**
    * @param isByClient whether the client's side has closed the connection
    */
   void ended(boolean isByClient) {
+    loop.updateTime();
+    if (!isCounted) {
+      note(Flow.Kind.READ, Flow.CONNECTION, "", Results.OK);
+    }
     if (!session.hasSession()) {
       return;
     }
-    loop.updateTime();
     long silentMs = session.silentMs();
     // The leader's clock for a session may be a little ahead of this one.
     boolean isSilent = closingReason.isEmpty() && silentMs > session.timeoutMs() * 3L / 4;
@@ -284,9 +391,8 @@ final class ConnectionProbe {
         + (data == null ? 0 : data.length);
   }
 
-  /** Returns the name of the client's method, which is the same for all variants of a request. */
   private static String nameOf(OpCode op) {
-    return op.createsZnode() ? "create" : camelCase(op).replace("2", "");
+    return NAMES.get(op.ordinal());
   }
 
   private static String camelCase(Enum<?> constant) {

@@ -17,6 +17,8 @@ import conclave.replica.session.ClientSession;
 import conclave.replica.session.SessionFigure;
 import conclave.replica.session.SessionLoop;
 import conclave.replica.session.SessionSettings;
+import conclave.server.activity.Holdings;
+import conclave.server.activity.Limit;
 import conclave.server.activity.LoopProbe;
 import conclave.server.activity.Span;
 import conclave.server.activity.SubtreeDeletions;
@@ -35,6 +37,7 @@ import io.netty.channel.EventLoop;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
@@ -80,6 +83,7 @@ final class IoLoop extends SessionLoop {
   private final Clock clock;
   private final Recorder recorder;
   private final LoopProbe probe;
+  private final Holdings<ClientConnection> holdings;
   private final SubtreeDeletions deletions = new SubtreeDeletions();
 
   /** When the sessions have last waited for a leader. */
@@ -107,6 +111,17 @@ final class IoLoop extends SessionLoop {
     this.clock = clock;
     this.recorder = recorder;
     this.probe = new LoopProbe(recorder.activity());
+    this.holdings =
+        new Holdings<>(
+            recorder.activity(),
+            ClientConnection::origin,
+            Map.of(
+                "watches",
+                each -> each.session().watchedPaths(),
+                "ephemerals",
+                each -> each.session().ephemeralCount(),
+                "kibibytes",
+                each -> each.occupiedBytes() >> 10));
     this.nowNanos = clock.nanos();
     eventLoop.terminationFuture().addListener(ended -> wordThread.close());
   }
@@ -151,6 +166,30 @@ final class IoLoop extends SessionLoop {
 
   LoopProbe probe() {
     return probe;
+  }
+
+  Limit requestLimit() {
+    return new Limit("jute.maxbuffer", server().config().limits().juteMaxBufferBytes());
+  }
+
+  /** Reports what the connections hold, if that is due. */
+  void countHoldings() {
+    Limit limit =
+        new Limit(
+            "maxClientWatchBytes", server().config().limits().clientMemory().clientWatchBytes());
+    if (holdings.count(connections, nowNanos) && limit.isNear(watches.bytes())) {
+      for (ClientConnection each : connections) {
+        long bytes = look(tree -> watches.bytes(each.session()));
+        if (limit.isNear(bytes)) {
+          limit.check(
+              probe.inbox(),
+              bytes,
+              each.origin(),
+              "the watches of " + each.origin().describe(),
+              nowNanos);
+        }
+      }
+    }
   }
 
   SubtreeDeletions deletions() {

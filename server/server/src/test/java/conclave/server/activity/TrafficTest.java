@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.data.Percentage.withPercentage;
 
 import conclave.server.activity.Flow.Amount;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class TrafficTest {
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final TrafficSampler sampler = new TrafficSampler(random);
-  private final RecentTraffic traffic = new RecentTraffic(random, 0);
+  private final ActivityTable traffic = new ActivityTable(0);
   private int samples;
 
   private void request(Supplier<String> path, int bytes, long nowNanos) {
@@ -28,8 +29,12 @@ class TrafficTest {
     }
   }
 
+  private Map<Flow, Amount> rates(long nowNanos) {
+    return traffic.view(nowNanos).rates(new Span(nowNanos - 30 * SECOND, nowNanos));
+  }
+
   private double rate(String prefix, long nowNanos) {
-    return traffic.rates(nowNanos).entrySet().stream()
+    return rates(nowNanos).entrySet().stream()
         .filter(each -> each.getKey().path().startsWith(prefix))
         .mapToDouble(each -> each.getValue().count())
         .sum();
@@ -40,7 +45,7 @@ class TrafficTest {
     for (int i = 0; i < 200; i++) {
       request(() -> "/a", 10, i * SECOND / 10);
     }
-    assertThat(traffic.rates(20 * SECOND).values()).containsExactly(new Amount(10, 100, 200, true));
+    assertThat(rates(20 * SECOND).values()).containsExactly(new Amount(10, 100, 200, true));
   }
 
   @Test
@@ -55,14 +60,13 @@ class TrafficTest {
       }
     }
     assertThat(samples).isLessThan(30 * 500);
-    assertThat(traffic.rates(30 * SECOND)).hasSizeLessThanOrEqualTo(RecentTraffic.MAX_FLOWS);
+    assertThat(rates(30 * SECOND)).hasSizeLessThanOrEqualTo(TableView.MAX_RATES);
     assertThat(rate("/quarter/", 30 * SECOND)).isCloseTo(25_000, withPercentage(10));
     assertThat(rate("/rest/", 30 * SECOND)).isCloseTo(75_000, withPercentage(10));
     assertThat(rate("/huge", 30 * SECOND)).isCloseTo(1, withPercentage(10));
-    traffic
-        .rates(30 * SECOND)
-        .forEach(
-            (flow, amount) -> assertThat(amount.isRough()).isEqualTo(!flow.path().equals("/huge")));
+    assertThat(rates(30 * SECOND).keySet())
+        .extracting(Flow::path)
+        .containsExactlyInAnyOrder("/quarter/…", "/rest/…", "/huge");
   }
 
   @Test
@@ -71,10 +75,8 @@ class TrafficTest {
       request(() -> "/burst", 10, i * 1_000L);
     }
     request(() -> "/later", 10, 41 * SECOND);
-    assertThat(traffic.rates(41 * SECOND).keySet())
-        .extracting(Flow::path)
-        .containsExactly("/later");
-    assertThat(traffic.rates(41 * SECOND).values()).allMatch(Amount::isExact);
+    assertThat(rates(41 * SECOND).keySet()).extracting(Flow::path).containsExactly("/later");
+    assertThat(rates(41 * SECOND).values()).allMatch(Amount::isExact);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package conclave.admin.activity;
 
+import conclave.admin.text.Amounts;
 import conclave.recipes.json.Json;
 import java.util.Comparator;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Activity(
     long timeMs,
+    TimeRange range,
     int answered,
     List<String> gaps,
     List<Cause> causes,
@@ -25,32 +27,40 @@ public record Activity(
     List<Event> events) {
   private static final int MAX_ENTRIES = 200;
 
-  /** Joins answers to the command {@code activity}. */
+  /** Joins answers about the present. */
   public static Activity of(List<Answer> answers, long nowMs) {
-    List<Flow> flows =
-        answers.stream()
-            .flatMap(each -> each.body().objects("traffic").stream())
-            .map(Flow::of)
-            .toList();
+    return of(answers, TimeRange.present(nowMs), nowMs);
+  }
+
+  /** Joins answers to {@link TimeRange#command}. */
+  public static Activity of(List<Answer> answers, TimeRange range, long nowMs) {
+    List<Answer> current =
+        answers.stream().filter(each -> each.hasTable() || range.isOpen()).toList();
     List<SlowRequest> slow =
         answers.stream()
             .flatMap(
                 answer ->
                     answer.body().objects("slow_requests").stream()
                         .map(item -> SlowRequest.of(answer, item)))
+            .filter(each -> range.lists(each.timeMs(), each.timeMs()))
             .sorted(Comparator.comparingLong(SlowRequest::timeMs).reversed())
-            .limit(MAX_ENTRIES)
             .toList();
-    List<HotPath> hot = HotPath.of(flows);
-    List<Subtree> subtrees = subtrees(answers);
-    List<Ended> ended = Ended.in(answers);
-    List<Event> events = Event.in(answers);
-    Causes causes = new Causes(nowMs);
+    List<HotPath> hot = HotPath.of(Flow.in(current));
+    List<Subtree> subtrees = subtrees(current);
+    List<Ended> ended =
+        Ended.in(answers).stream()
+            .filter(each -> range.lists(each.timeMs(), each.timeMs()))
+            .toList();
+    List<Event> events =
+        Event.in(answers).stream()
+            .filter(each -> range.lists(each.sinceMs(), each.timeMs()))
+            .toList();
+    Causes causes = new Causes(range, nowMs);
     causes.addSilentMembers(answers);
     causes.addEvents(events, subtrees);
     causes.addExpiries(ended);
-    causes.addGrowth(subtrees, flows);
-    causes.addHotPaths(hot);
+    causes.addSums(
+        answers, Flow.in(current.stream().filter(each -> !each.hasTable()).toList()), subtrees);
     causes.addSlowRequests(slow);
     // Sessions that were closed are many, and must not displace the expired ones.
     List<Ended> kept =
@@ -62,10 +72,14 @@ public record Activity(
     int answered = (int) answers.stream().filter(Answer::isGiven).count();
     return new Activity(
         nowMs,
+        range,
         answered,
-        gaps(answers),
+        Stream.concat(
+                gaps(answers).stream(),
+                answers.stream().flatMap(each -> Stream.ofNullable(gapIn(range, each, nowMs))))
+            .toList(),
         causes.list(),
-        slow,
+        SlowRequest.grouped(slow).stream().limit(MAX_ENTRIES).toList(),
         hot,
         subtrees,
         kept,
@@ -81,6 +95,21 @@ public record Activity(
         .filter(each -> !each.isEmpty())
         .max(Comparator.comparingLong(each -> each.get(0).observedSeconds()))
         .orElse(List.of());
+  }
+
+  private static @Nullable String gapIn(TimeRange range, Answer answer, long nowMs) {
+    long[] boundsMs = Timeline.boundsOf(answer);
+    if (!range.isChosen()
+        || !answer.isGiven()
+        || boundsMs.length > 0 && boundsMs[0] <= range.sinceMs()) {
+      return null;
+    }
+    return answer.server()
+        + (boundsMs.length == 0
+            ? ": before 0.5.0, a member knows only the traffic of the last half minute."
+            : ": its traffic is known only for the last "
+                + Amounts.duration(nowMs - boundsMs[0])
+                + ".");
   }
 
   private static List<String> gaps(List<Answer> answers) {
@@ -101,6 +130,10 @@ public record Activity(
     return Json.object(
         "timeMs",
         timeMs,
+        "sinceMs",
+        range.isChosen() ? range.sinceMs() : null,
+        "untilMs",
+        range.isChosen() ? Math.min(timeMs, range.untilMs()) : null,
         "gaps",
         gaps,
         "causes",

@@ -57,6 +57,11 @@ public record ActivityClient(
     return Queries.askAll(servers, server -> ask(server, command));
   }
 
+  /** Asks all members for their lists. */
+  public List<Answer> lists(TimeRange range) {
+    return askAll(range.command(System.currentTimeMillis()));
+  }
+
   private Answer ask(HostPort server, String command) {
     String name = server.toString();
     HttpEndpoint named = given.apply(server);
@@ -106,7 +111,7 @@ public record ActivityClient(
    */
   public Answer sizes(Api api, String path, int depth, int limit) {
     String command =
-        "sizes?%s=%s&depth=%s&limit=%s"
+        "sizes?%s=%s&depth=%s&limit=%s&history"
             .formatted(
                 api == Api.KEYS ? "prefix" : "path",
                 URLEncoder.encode(path, StandardCharsets.UTF_8),

@@ -2,7 +2,6 @@ package conclave.admin.activity;
 
 import conclave.admin.member.Failure;
 import conclave.admin.text.Amounts;
-import conclave.admin.text.Sizes;
 import conclave.protocol.status.ElectionText;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -18,25 +17,20 @@ import org.jspecify.annotations.Nullable;
 /** Picks what an operator should look at from the lists. */
 final class Causes {
   private static final int MAX_OF_A_KIND = 3;
-  private static final long RECENT_MS = TimeUnit.MINUTES.toMillis(15);
+  private static final int MAX_SUMS_OF_A_KIND = 5;
   private static final long RECENT_DELETION_MS = TimeUnit.HOURS.toMillis(1);
 
-  private static final int LARGE_REPLY_BYTES = 64 << 10;
-  private static final int HEAVY_BYTES_PER_SECOND = 256 << 10;
-  private static final int MANY_PER_SECOND = 2_000;
+  /** So many slow requests within this time are a cause. */
+  private static final int LEAST_SLOW = 5;
 
-  /** A subtree grows if it has gained a tenth, and this much. */
-  private static final int GROWTH_COUNT = 1_000;
-
-  private static final int GROWTH_BYTES = 16 << 20;
-
-  /** A part that has this much of a sum is named instead of the whole. */
-  private static final double DOMINANT = 0.8;
+  private static final long SLOW_WITHIN_MS = TimeUnit.MINUTES.toMillis(5);
 
   private final long nowMs;
+  private final TimeRange range;
   private final List<Cause> causes = new ArrayList<>();
 
-  Causes(long nowMs) {
+  Causes(TimeRange range, long nowMs) {
+    this.range = range;
     this.nowMs = nowMs;
   }
 
@@ -45,7 +39,11 @@ final class Causes {
   }
 
   private void add(Cause cause) {
-    if (causes.stream().filter(each -> each.kind().equals(cause.kind())).count() < MAX_OF_A_KIND) {
+    add(cause, MAX_OF_A_KIND);
+  }
+
+  private void add(Cause cause, int most) {
+    if (causes.stream().filter(each -> each.kind().equals(cause.kind())).count() < most) {
       causes.add(cause);
     }
   }
@@ -53,13 +51,14 @@ final class Causes {
   void addSilentMembers(List<Answer> answers) {
     for (Answer answer : answers) {
       Failure failure = answer.failure();
-      if (failure != null && failure.isSilence()) {
+      if (failure != null && failure.isSilence() && range.isOpen()) {
         String advice =
             "It is down, frozen, full or cut off, and what its clients do is missing here.";
         add(
             new Cause(
                 "events",
                 "silent_member",
+                0,
                 0,
                 answer.server() + " doesn't answer: " + failure.detail() + ".",
                 advice,
@@ -80,13 +79,15 @@ final class Causes {
       boolean isRepeated = election != null && advice != null && !elections.add(election.epoch());
       if (advice != null
           && !isRepeated
-          && nowMs - event.timeMs() < (isDeletion ? RECENT_DELETION_MS : RECENT_MS)) {
+          && (range.overlaps(event.sinceMs(), event.timeMs())
+              || isDeletion && nowMs - event.timeMs() < RECENT_DELETION_MS)) {
         String text = isDeletion ? event.text() : "On " + event.server() + ": " + event.text();
         add(
             new Cause(
                 "events",
                 event.kind(),
                 event.sinceMs(),
+                0,
                 text,
                 advice,
                 event.api(),
@@ -122,13 +123,19 @@ final class Causes {
           event.isStart() || event.isAfterOwnPause() ? null : "The members' logs have the details.";
       case "deletion" ->
           event.count() >= 10 ? "If that was a mistake, `conclave undo` brings it back." : null;
+      case "limit" ->
+          event.text().matches("(?s)\\d+ % of .*")
+              ? "Requests fail beyond the limit. Reduce the use, or raise the limit."
+              : "The member's log has the details.";
       default -> "The member's log has the details.";
     };
   }
 
   void addExpiries(List<Ended> ended) {
     for (Ended each : ended) {
-      if (each.isLoss() && !each.paths().isEmpty() && nowMs - each.timeMs() < RECENT_MS) {
+      if (each.isLoss()
+          && !each.paths().isEmpty()
+          && range.overlaps(each.timeMs(), each.timeMs())) {
         Client client = each.client();
         String text =
             "%s lost %s, because %s %s."
@@ -146,6 +153,7 @@ final class Causes {
                 "ended",
                 "expiry",
                 each.timeMs(),
+                0,
                 text,
                 advice,
                 each.api(),
@@ -155,101 +163,24 @@ final class Causes {
     }
   }
 
-  void addGrowth(List<Subtree> subtrees, List<Flow> flows) {
-    for (Subtree subtree : subtrees) {
-      IntStream.range(0, subtree.changes().size())
-          .filter(window -> isGrowth(subtree, subtree.changes().get(window)))
-          .limit(1)
-          .filter(window -> subtrees.stream().noneMatch(part -> explains(part, subtree, window)))
-          .forEach(window -> addGrowth(subtree, subtree.changes().get(window), flows));
-    }
-  }
-
-  private static boolean isGrowth(Subtree subtree, Subtree.Change change) {
-    return change.count() >= Math.max(GROWTH_COUNT, subtree.count() / 10)
-        || change.bytes() >= Math.max(GROWTH_BYTES, subtree.bytes() / 10);
-  }
-
-  /** Whether a part has grown enough to be named itself. */
-  private static boolean explains(Subtree part, Subtree whole, int window) {
-    return part.api() == whole.api()
-        && !part.path().equals(whole.path())
-        && whole.api().contains(whole.path(), part.path())
-        && window < part.changes().size()
-        && isGrowth(part, part.changes().get(window))
-        && part.changes().get(window).bytes() >= whole.changes().get(window).bytes() / 3;
-  }
-
-  private void addGrowth(Subtree subtree, Subtree.Change change, List<Flow> flows) {
-    Api api = subtree.api();
-    List<Flow> creating =
-        flows.stream()
-            .filter(
-                each ->
-                    each.api() == api
-                        && each.operation().matches("create|put")
-                        && api.contains(subtree.path(), each.path()))
-            .toList();
-    Client creator =
-        HotPath.Share.of(creating).stream().map(HotPath.Share::client).findFirst().orElse(null);
-    String text =
-        "%s grew by %s (%s) in %s, to %s.%s"
-            .formatted(
-                api.shown(subtree.path()),
-                Amounts.counted(change.count(), api.noun()),
-                Sizes.text(Math.max(0, change.bytes())),
-                Amounts.duration(1000 * change.seconds()),
-                Amounts.number((double) subtree.count()),
-                creator == null ? "" : " Most new ones come from " + creator.name() + ".");
-    String advice =
-        api == Api.KEYS
-            ? "If that is a leak, fix the application, or give its keys leases."
-            : "If that is a leak, fix the application; a quota stops the growth.";
-    add(new Cause("growth", "growth", 0, text, advice, api, subtree.path(), creator));
-  }
-
-  void addHotPaths(List<HotPath> paths) {
-    for (HotPath hot : paths) {
-      HotPath.Share top = hot.shares().get(0);
-      double bytesEach = top.bytesPerSecond() / top.perSecond();
-      boolean isLarge =
-          bytesEach >= LARGE_REPLY_BYTES && top.bytesPerSecond() >= HEAVY_BYTES_PER_SECOND;
-      if ((isLarge || top.perSecond() >= MANY_PER_SECOND)
-          && paths.stream().noneMatch(part -> explains(part, hot))) {
-        String text =
-            "%s: %s of %s, %s a second, %s each."
-                .formatted(
-                    top.client().name(),
-                    top.operation(),
-                    hot.name(),
-                    Amounts.number(top.perSecond()),
-                    Sizes.text(Math.round(bytesEach)));
-        String advice =
-            (hot.reads() > hot.writes() + hot.events()
-                    ? "A watch would replace such polling. "
-                    : "")
-                + "A quota for the client limits its load.";
-        add(
-            new Cause(
-                "hot",
-                isLarge ? "large_requests" : "many_requests",
-                0,
-                text,
-                advice,
-                hot.api(),
-                hot.path(),
-                top.client()));
-      }
-    }
-  }
-
-  private static boolean explains(HotPath part, HotPath whole) {
-    HotPath.Share top = whole.shares().get(0);
-    return whole.isPrefix()
-        && !part.equals(whole)
-        && part.api() == whole.api()
-        && part.path().startsWith(whole.path())
-        && part.shares().get(0).bytesPerSecond() >= DOMINANT * top.bytesPerSecond();
+  /**
+   * @param older the traffic of members that have no table
+   */
+  void addSums(List<Answer> answers, List<Flow> older, List<Subtree> subtrees) {
+    List<Cause> found = new ArrayList<>();
+    Timeline.of(answers)
+        .map(table -> new TableCauses(table, range))
+        .ifPresentOrElse(
+            table -> {
+              found.addAll(table.failures());
+              found.addAll(table.rises(all -> true));
+            },
+            () ->
+                found.addAll(
+                    new TableCauses(Timeline.ofSizes(subtrees, older, nowMs), range)
+                        .rises(Columns::isLevel)));
+    found.addAll(new TableCauses(Timeline.ofTraffic(older, nowMs), range).rises(all -> true));
+    found.forEach(each -> add(each, MAX_SUMS_OF_A_KIND));
   }
 
   /**
@@ -259,13 +190,19 @@ final class Causes {
   void addSlowRequests(List<SlowRequest> all) {
     List<SlowRequest> recent =
         all.stream()
-            .filter(each -> nowMs - each.timeMs() < RECENT_MS / 3)
+            .filter(each -> range.overlaps(each.timeMs(), each.timeMs()))
             .filter(each -> !each.path().matches("/?|/zookeeper/.*"))
             .toList();
     Map<String, Long> waitsMs = new TreeMap<>();
     recent.forEach(
         each -> each.waitsMs().forEach((cause, ms) -> waitsMs.merge(cause, ms, Long::sum)));
-    if (recent.size() < 5 || waitsMs.isEmpty()) {
+    boolean areMany =
+        IntStream.rangeClosed(LEAST_SLOW, recent.size())
+            .anyMatch(
+                end ->
+                    recent.get(end - LEAST_SLOW).timeMs() - recent.get(end - 1).timeMs()
+                        < SLOW_WITHIN_MS);
+    if (!areMany || waitsMs.isEmpty()) {
       return;
     }
     String longest =
@@ -286,6 +223,7 @@ final class Causes {
             "slow",
             "slow_requests",
             recent.get(recent.size() - 1).timeMs(),
+            0,
             text,
             "",
             Api.ZNODES,

@@ -16,6 +16,13 @@ import org.jspecify.annotations.Nullable;
 public record Client(String address, String user, String tenant, String session) {
   private static final Pattern PORT = Pattern.compile("^(\\[.*]|[^:]*):\\d+$");
 
+  /** Stands for clients that are unknown, or too small for rows of their own. */
+  static final Client OTHER = new Client("other", "", "", "");
+
+  boolean isOther() {
+    return address.equals(OTHER.address);
+  }
+
   static Client of(Item item) {
     return new Client(
         item.text("address"), item.text("user"), item.text("tenant"), item.text("session"));
@@ -24,7 +31,10 @@ public record Client(String address, String user, String tenant, String session)
   /** Returns the same for all connections of a user on a host. */
   Client withoutConnection() {
     return new Client(
-        PORT.matcher(address).replaceFirst("$1").replaceAll("[\\[\\]]", ""), user, tenant, "");
+        PORT.matcher(address).replaceFirst("$1").replace("[", "").replace("]", ""),
+        user,
+        tenant,
+        "");
   }
 
   /** Returns the address and the user. */

@@ -1,33 +1,42 @@
 package conclave.admin.activity;
 
 import conclave.admin.member.Item;
+import java.util.List;
 
 /**
- * The requests or events of one connection, of one operation, for one path.
+ * A row of a member's table, as a mean over a time range.
  *
- * @param kind {@code read}, {@code write} or {@code event}
- * @param isRough whether it rests on so few samples that it counts only towards its prefixes
+ * @param samples on how many the estimate rests; {@link #RELIABLE_SAMPLES} if it is exact
+ * @param isFolded whether it stands for several paths, and so counts only towards its prefixes
  */
 record Flow(
-    Api api,
-    String kind,
-    String operation,
-    String path,
-    double perSecond,
-    double bytesPerSecond,
-    boolean isRough,
-    Client client) {
+    Columns columns, double perSecond, double bytesPerSecond, long samples, boolean isFolded) {
+  /** A rate from fewer samples is mostly chance. */
+  static final int RELIABLE_SAMPLES = 20;
 
-  static Flow of(Item item) {
+  /** Version 0.4.0 says only that there were fewer than five. */
+  private static final int ROUGH_SAMPLES = 2;
+
+  static List<Flow> in(List<Answer> answers) {
+    return answers.stream()
+        .flatMap(each -> each.body().objects("traffic").stream())
+        .map(Flow::of)
+        .toList();
+  }
+
+  private static Flow of(Item item) {
     return new Flow(
-        Api.in(item),
-        item.text("kind"),
-        item.text("operation"),
-        item.text("path"),
+        Columns.of(item),
         item.decimal("per_second"),
         item.decimal("bytes_per_second"),
-        item.isTrue("rough"),
-        Client.of(item.object("client")));
+        item.has("samples")
+            ? item.number("samples")
+            : item.isTrue("rough") ? ROUGH_SAMPLES : RELIABLE_SAMPLES,
+        item.isTrue("folded"));
+  }
+
+  Client client() {
+    return columns.client();
   }
 
   /** A request takes about as long as a kilobyte of a reply. */

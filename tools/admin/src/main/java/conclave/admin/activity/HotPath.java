@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The traffic of one path, or of all paths with a prefix. Amounts are in a second.
  *
- * @param path a prefix ends in a slash
+ * @param path a prefix ends in a slash; empty for requests without a path, and for the prefix that
+ *     has all paths too small for other rows
+ * @param failures among the reads and writes
  * @param shares of its busiest clients, the heaviest first
  */
 public record HotPath(
@@ -25,10 +28,12 @@ public record HotPath(
     double reads,
     double writes,
     double events,
+    double failures,
     double bytes,
     List<Share> shares) {
   private static final int KEPT_OF_A_MEASURE = 20;
   private static final int KEPT_SHARES = 5;
+  private static final int LEAST_WITHOUT_PATH = 5;
 
   /** A prefix isn't listed if one path or prefix in it has this much of its traffic. */
   private static final double DOMINANT = 0.9;
@@ -36,13 +41,19 @@ public record HotPath(
   /** A path with less than one request a second isn't listed with so little of its prefix. */
   private static final double NEGLIGIBLE = 0.05;
 
+  /** Among so many siblings, a path is listed only if it has several times their median. */
+  private static final int MANY_SIBLINGS = 10;
+
+  private static final int OUTSTANDING = 3;
+
   /** What the list can be sorted by. */
   public enum Measure {
     LOAD(HotPath::cost),
     READS(HotPath::reads),
     WRITES(HotPath::writes),
     BYTES(HotPath::bytes),
-    EVENTS(HotPath::events);
+    EVENTS(HotPath::events),
+    FAILURES(HotPath::failures);
 
     private final ToDoubleFunction<HotPath> amount;
 
@@ -60,16 +71,21 @@ public record HotPath(
   }
 
   /**
-   * What one user on one host does with one operation.
+   * What one user on one host does with one operation and result.
    *
    * @param client has a port and a session only if all of that comes from one connection
    */
-  public record Share(Client client, String operation, double perSecond, double bytesPerSecond) {
+  public record Share(
+      Client client, String operation, String result, double perSecond, double bytesPerSecond) {
     static List<Share> of(List<Flow> flows) {
       return flows.stream()
           .collect(
               Collectors.groupingBy(
-                  each -> List.of(each.client().withoutConnection(), each.operation())))
+                  each ->
+                      List.of(
+                          each.client().withoutConnection().name(),
+                          each.columns().operation(),
+                          each.columns().result())))
           .values()
           .stream()
           .sorted(Comparator.comparingDouble(each -> -sum(each, Flow::cost)))
@@ -82,7 +98,8 @@ public record HotPath(
       boolean isOne = flows.stream().allMatch(each -> each.client().equals(first));
       return new Share(
           isOne ? first : first.withoutConnection(),
-          flows.get(0).operation(),
+          flows.get(0).columns().operation(),
+          flows.get(0).columns().result(),
           sum(flows, Flow::perSecond),
           sum(flows, Flow::bytesPerSecond));
     }
@@ -93,6 +110,8 @@ public record HotPath(
           client.json(),
           "operation",
           operation,
+          "result",
+          result,
           "perSecond",
           rounded(perSecond),
           "bytesPerSecond",
@@ -104,7 +123,18 @@ public record HotPath(
     /** Returns the prefix that contains it; null at the top. A leading slash is none. */
     @Nullable Place parent() {
       int slash = path.lastIndexOf('/', path.length() - (isPrefix ? 2 : 1));
-      return slash <= 0 ? null : new Place(api, path.substring(0, slash + 1), true);
+      return path.isEmpty()
+          ? null
+          : new Place(api, slash <= 0 ? "" : path.substring(0, slash + 1), true);
+    }
+
+    /** Returns the flow's own place, and those that contain it. */
+    static Stream<Place> of(Flow flow) {
+      return Stream.iterate(
+              new Place(flow.columns().api(), flow.columns().path(), false),
+              Objects::nonNull,
+              Place::parent)
+          .skip(flow.isFolded() ? 1 : 0);
     }
   }
 
@@ -112,33 +142,73 @@ public record HotPath(
   static List<HotPath> of(List<Flow> flows) {
     Map<Place, List<Flow>> byPlace = new HashMap<>();
     for (Flow flow : flows) {
-      for (Place at = new Place(flow.api(), flow.path(), false); at != null; at = at.parent()) {
-        byPlace.computeIfAbsent(at, first -> new ArrayList<>()).add(flow);
+      Place.of(flow)
+          .forEach(at -> byPlace.computeIfAbsent(at, first -> new ArrayList<>()).add(flow));
+    }
+    Map<Place, List<Place>> children = new HashMap<>();
+    byPlace
+        .keySet()
+        .forEach(
+            place ->
+                children.computeIfAbsent(place.parent(), first -> new ArrayList<>()).add(place));
+    Map<Place, HotPath> listed = new HashMap<>();
+    for (Place top : children.getOrDefault(null, List.of())) {
+      List<Place> named = listBelow(top, byPlace, children, listed);
+      List<Flow> rest =
+          byPlace.getOrDefault(top, List.of()).stream()
+              .filter(flow -> Place.of(flow).noneMatch(named::contains))
+              .toList();
+      HotPath other = of(top, rest);
+      // The tools themselves send a few requests without a path.
+      if (top.isPrefix()
+          ? !rest.isEmpty()
+          : other.failures() > 0 || other.reads() + other.writes() >= LEAST_WITHOUT_PATH) {
+        listed.put(top, other);
       }
     }
-    byPlace
-        .entrySet()
-        .removeIf(
-            each -> each.getValue().size() < 5 && each.getValue().stream().allMatch(Flow::isRough));
-    Map<Place, HotPath> all = new HashMap<>();
-    byPlace.forEach((place, its) -> all.put(place, of(place, its)));
-    Map<Place, HotPath> listed = new HashMap<>(all);
-    all.forEach(
-        (place, hot) -> {
-          HotPath parent = all.get(place.parent());
-          if (parent != null && hot.cost() >= DOMINANT * parent.cost()) {
-            listed.remove(place.parent());
-          } else if (parent != null
-              && hot.reads() + hot.writes() + hot.events() < 1
-              && hot.cost() < NEGLIGIBLE * parent.cost()) {
-            listed.remove(place);
-          }
-        });
     return Measure.LOAD.rank(
         Stream.of(Measure.values())
             .flatMap(each -> each.rank(listed.values()).stream().limit(KEPT_OF_A_MEASURE))
             .distinct()
             .toList());
+  }
+
+  /** Lists the places in a prefix that are more than noise, and returns those directly in it. */
+  private static List<Place> listBelow(
+      Place prefix,
+      Map<Place, List<Flow>> byPlace,
+      Map<Place, List<Place>> children,
+      Map<Place, HotPath> listed) {
+    ToDoubleFunction<Place> costOf =
+        place -> sum(byPlace.getOrDefault(place, List.of()), Flow::cost);
+    List<Place> siblings = children.getOrDefault(prefix, List.of());
+    double[] costs = siblings.stream().mapToDouble(costOf).sorted().toArray();
+    double whole = costOf.applyAsDouble(prefix);
+    boolean isTop = prefix.path().isEmpty();
+    double least =
+        costs.length < MANY_SIBLINGS || isTop ? 0 : OUTSTANDING * costs[costs.length / 2];
+    List<Place> named = new ArrayList<>();
+    for (Place place : siblings) {
+      List<Flow> flows = byPlace.getOrDefault(place, List.of());
+      double cost = costOf.applyAsDouble(place);
+      boolean isNegligible = !isTop && sum(flows, Flow::perSecond) < 1 && cost < NEGLIGIBLE * whole;
+      if (flows.stream().mapToLong(Flow::samples).sum() >= Flow.RELIABLE_SAMPLES
+          && cost >= least
+          && !isNegligible) {
+        named.add(place);
+        listed.put(place, of(place, flows));
+        listBelow(place, byPlace, children, listed);
+        if (cost >= DOMINANT * whole
+            && failures(flows) >= DOMINANT * failures(byPlace.getOrDefault(prefix, List.of()))) {
+          listed.remove(prefix);
+        }
+      }
+    }
+    return named;
+  }
+
+  private static double failures(List<Flow> flows) {
+    return sum(flows, each -> each.columns().isFailure() ? each.perSecond() : 0);
   }
 
   private static HotPath of(Place place, List<Flow> flows) {
@@ -149,12 +219,13 @@ public record HotPath(
         rate(flows, "read"),
         rate(flows, "write"),
         rate(flows, "event"),
+        failures(flows),
         sum(flows, Flow::bytesPerSecond),
         Share.of(flows).stream().limit(KEPT_SHARES).toList());
   }
 
   private static double rate(List<Flow> flows, String kind) {
-    return sum(flows, each -> each.kind().equals(kind) ? each.perSecond() : 0);
+    return sum(flows, each -> each.columns().kind().equals(kind) ? each.perSecond() : 0);
   }
 
   private static double sum(List<Flow> flows, ToDoubleFunction<Flow> amount) {
@@ -171,7 +242,7 @@ public record HotPath(
 
   /** Returns the path; a prefix ends in {@code *}. */
   public String name() {
-    return isPrefix ? path + "*" : api.shown(path);
+    return path.isEmpty() ? isPrefix ? "(other)" : "(no path)" : isPrefix ? path + "*" : path;
   }
 
   Object json() {
@@ -180,6 +251,8 @@ public record HotPath(
         api.word(),
         "path",
         path,
+        "name",
+        name(),
         "isPrefix",
         isPrefix,
         "readsPerSecond",
@@ -188,6 +261,8 @@ public record HotPath(
         rounded(writes),
         "eventsPerSecond",
         rounded(events),
+        "failuresPerSecond",
+        rounded(failures),
         "bytesPerSecond",
         Math.round(bytes),
         "shares",

@@ -8,9 +8,11 @@ import java.util.List;
  * A subtree of znodes, or the keys with a prefix.
  *
  * @param bytes approximate memory
+ * @param historyBytes an estimate; only in the answer to {@code sizes}
  * @param changes since up to three earlier times, the latest first
  */
-public record Subtree(Api api, String path, long count, long bytes, List<Change> changes) {
+public record Subtree(
+    Api api, String path, long count, long bytes, long historyBytes, List<Change> changes) {
   /** The growth within so many seconds; negative if the subtree has shrunk. */
   public record Change(long seconds, long count, long bytes) {}
 
@@ -27,7 +29,12 @@ public record Subtree(Api api, String path, long count, long bytes, List<Change>
                     new Change(each.number("seconds"), each.number("count"), each.number("bytes")))
             .toList();
     return new Subtree(
-        Api.in(item), item.text("path"), item.number("count"), item.number("bytes"), changes);
+        Api.in(item),
+        item.text("path"),
+        item.number("count"),
+        item.number("bytes"),
+        item.number("history_bytes"),
+        changes);
   }
 
   /** How far its changes look back. */

@@ -9,6 +9,7 @@ import conclave.admin.activity.Event;
 import conclave.admin.activity.HotPath;
 import conclave.admin.activity.SlowRequest;
 import conclave.admin.activity.Subtree;
+import conclave.admin.activity.TimeRange;
 import conclave.admin.text.Amounts;
 import conclave.admin.text.Sizes;
 import conclave.admin.text.Table;
@@ -45,12 +46,34 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
   private String of(Section section) {
     return switch (section) {
       case CAUSES -> causes();
-      case HOT -> titled("Hot paths, in the last half minute", hot());
+      case HOT -> titled("Hot paths, " + time(), hot());
       case GROWTH -> titled("Largest subtrees and prefixes", growth());
       case SLOW -> titled("Slow requests", slow());
       case ENDED -> titled("Ended sessions and leases", ended());
       case EVENTS -> titled("Events", events());
     };
+  }
+
+  private String time() {
+    TimeRange range = activity.range();
+    return !range.isChosen()
+        ? "in the last half minute"
+        : range.isOpen()
+            ? "in the last " + age(range.sinceMs())
+            : "from " + age(range.sinceMs()) + " to " + age(range.untilMs()) + " ago";
+  }
+
+  /** A sum that is still high or rising has no time. */
+  private String time(Cause cause) {
+    if (cause.sinceMs() == 0 || cause.untilMs() == 0 && cause.list().matches("hot|growth")) {
+      return "";
+    }
+    return cause.untilMs() == 0
+        ? age(cause.sinceMs()) + " ago: "
+        : age(cause.sinceMs())
+            + " ago, for "
+            + Amounts.duration(cause.untilMs() - cause.sinceMs())
+            + ": ";
   }
 
   private static String titled(String title, Table table) {
@@ -62,10 +85,7 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
         new StringBuilder(
             activity.causes().isEmpty() ? "Nothing stands out.\n" : "Worth a look:\n");
     for (Cause cause : activity.causes()) {
-      text.append("- ")
-          .append(cause.sinceMs() == 0 ? "" : age(cause.sinceMs()) + " ago: ")
-          .append(line(cause.text()))
-          .append('\n');
+      text.append("- ").append(time(cause)).append(line(cause.text())).append('\n');
       text.append(cause.advice().isEmpty() ? "" : "  " + cause.advice() + "\n");
     }
     return text.toString();
@@ -84,7 +104,10 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
           rate(hot.events()),
           Sizes.text(Math.round(hot.bytes())),
           narrow(hot.name()) + mark(hot.api()),
-          top.client().name() + " " + top.operation());
+          top.client().name()
+              + " "
+              + (top.operation() + " " + top.result()).strip()
+              + (hot.failures() > 0 ? "; " + rate(hot.failures()) + " failures/s" : ""));
     }
     return table;
   }
@@ -127,7 +150,10 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
           Amounts.duration(each.durationMs()),
           each.waitsText(),
           each.client().name(),
-          each.operation() + " " + each.path());
+          each.operation()
+              + " "
+              + each.path()
+              + (each.count() > 1 ? " (" + each.count() + " times)" : ""));
     }
     return table;
   }

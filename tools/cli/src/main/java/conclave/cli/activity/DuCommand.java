@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Parameters;
     name = "du",
     header = "Show the largest subtrees and prefixes",
     description =
-        "A member reads the sizes from sums that it keeps, so a large tree costs no more requests than a small one. BYTES is approximate memory, without ACLs and the history of keys. Without PATH, it shows znodes and keys.",
+        "A member reads the sizes from sums that it keeps, so a large tree costs no more requests than a small one. BYTES is approximate memory, without ACLs and the history of keys. HISTORY estimates the memory of old revisions, from 1 MiB on. Without PATH, it shows znodes and keys.",
     footer = {
       "@|bold Exit status:|@",
       "  0  Done.",
@@ -102,7 +103,15 @@ public final class DuCommand implements Callable<Integer> {
           ExitCode.REFUSED,
           "The znode " + znode(chroot) + " does not exist. For etcd's keys, add --prefix.");
     }
-    print(lists.stream().filter(each -> isPrefix || each.get(0).count() > 0).toList(), chroot);
+    print(
+        lists.stream()
+            .filter(
+                each ->
+                    isPrefix
+                        || each.get(0).count() > 0
+                        || each.get(0).historyBytes() >= NOTABLE_HISTORY_BYTES)
+            .toList(),
+        chroot);
     answers.stream()
         .map(DuCommand::remark)
         .filter(Objects::nonNull)
@@ -131,15 +140,21 @@ public final class DuCommand implements Callable<Integer> {
         : answer.server() + " has no quorum, so its sizes may be outdated.";
   }
 
+  private static List<String> row(@Nullable String... cells) {
+    return Stream.of(cells).filter(Objects::nonNull).toList();
+  }
+
   private void print(List<List<Subtree>> lists, String chroot) {
     PrintStream out = StandardOutput.open(false);
     String separator = "";
     for (List<Subtree> sizes : lists) {
       Api api = sizes.get(0).api();
+      boolean hasHistory = sizes.get(0).historyBytes() >= NOTABLE_HISTORY_BYTES;
       Table table =
           new Table(
-              List.of(
+              row(
                   ">BYTES",
+                  hasHistory ? ">HISTORY" : null,
                   ">" + api.word().toUpperCase(Locale.ROOT),
                   api == Api.KEYS ? "PREFIX" : "PATH"));
       for (Subtree each : sizes) {
@@ -158,11 +173,14 @@ public final class DuCommand implements Callable<Integer> {
                       "count",
                       each.count(),
                       "bytes",
-                      each.bytes())));
+                      each.bytes(),
+                      "historyBytes",
+                      each.historyBytes())));
         }
         table.add(
-            List.of(
+            row(
                 Sizes.text(each.bytes()),
+                hasHistory ? Sizes.text(each.historyBytes()) : null,
                 Amounts.number((double) each.count()),
                 ActivityText.line(api.shown(path))));
       }

@@ -1,6 +1,7 @@
 package conclave.cli.activity;
 
 import conclave.admin.activity.Answer;
+import conclave.admin.activity.TimeRange;
 import conclave.admin.connection.Queries;
 import conclave.admin.files.PrivateFiles;
 import conclave.admin.member.MemberStatus;
@@ -69,7 +70,7 @@ public final class ReportCommand implements Callable<Integer> {
           ExitCode.USAGE, "The argument is the file to write. Name the servers with --server.");
     }
     MemberOptions.Found found = members.findAll();
-    List<Answer> lists = found.client().askAll("activity");
+    List<Answer> lists = found.client().lists(TimeRange.present(System.currentTimeMillis()));
     if (found.status().servers().stream().noneMatch(MemberStatus::hasState)) {
       MemberOptions.requireAny(lists);
     }

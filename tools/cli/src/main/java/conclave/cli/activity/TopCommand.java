@@ -5,10 +5,13 @@ import conclave.admin.Verdict;
 import conclave.admin.activity.Activity;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.HotPath;
+import conclave.admin.activity.TimeRange;
+import conclave.admin.text.Moment;
 import conclave.cli.activity.ActivityText.Section;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.MomentOption;
 import conclave.cli.common.Repetition;
 import conclave.cli.common.StandardOutput;
 import conclave.cli.common.Timeouts;
@@ -53,6 +56,7 @@ import picocli.CommandLine.Parameters;
       "@|bold Examples:|@",
       "  conclave top -S zk1:2181",
       "  conclave top hot --by writes --watch 2s",
+      "  conclave top --since 03:10 --until 03:25",
       "  conclave top ended -n 100 --profile admin.profile",
       "  conclave top --json | jq .causes",
       "  conclave shell -e 'top -t'     # the load of each server and tenant"
@@ -76,8 +80,22 @@ public final class TopCommand implements Callable<Integer> {
   @Option(
       names = "--by",
       paramLabel = "MEASURE",
-      description = "Sort hot paths by load, reads, writes, bytes or events. Default: load.")
+      description =
+          "Sort hot paths by load, reads, writes, bytes, events or failures. Default: load.")
   String measure = "load";
+
+  @Option(
+      names = "--since",
+      paramLabel = "TIME",
+      description =
+          "Show the lists from this time on, such as 14:05 or \"2h ago\". Members keep a day.")
+  @Nullable String since;
+
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "Show the lists up to this time; without --since, of 15 minutes.")
+  @Nullable String until;
 
   @Option(
       names = "--watch",
@@ -102,16 +120,22 @@ public final class TopCommand implements Callable<Integer> {
     if (most < 1) {
       throw new CommandFailure(ExitCode.USAGE, "-n must be positive.");
     }
+    Long sinceMs = timeMs("--since", since);
+    Long untilMs = timeMs("--until", until);
+    if (sinceMs != null && untilMs != null && sinceMs >= untilMs) {
+      throw new CommandFailure(ExitCode.USAGE, "--since must be earlier than --until.");
+    }
     Repetition repetition = new Repetition(Timeouts.ms("--watch", interval), json);
     MemberOptions.Found found = members.findAll();
     EnsembleReport status = found.status();
     PrintStream out = StandardOutput.open(false);
     while (true) {
-      List<Answer> answers = found.client().askAll("activity");
+      TimeRange range = TimeRange.of(sinceMs, untilMs, System.currentTimeMillis());
+      List<Answer> answers = found.client().lists(range);
       if (interval.isZero()) {
         MemberOptions.requireAny(answers);
       }
-      Activity activity = Activity.of(answers, System.currentTimeMillis());
+      Activity activity = Activity.of(answers, range, System.currentTimeMillis());
       repetition.clearScreen();
       if (json) {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>(activity.fields());
@@ -134,6 +158,18 @@ public final class TopCommand implements Callable<Integer> {
       }
       status = found.survey().ask();
     }
+  }
+
+  private static @Nullable Long timeMs(String option, @Nullable String typed)
+      throws CommandFailure {
+    if (typed == null) {
+      return null;
+    }
+    if (MomentOption.past(typed) instanceof Moment.AtTime at) {
+      return at.time().toInstant().toEpochMilli();
+    }
+    throw new CommandFailure(
+        ExitCode.USAGE, option + " needs a time, such as 14:05 or \"10m ago\".");
   }
 
   private static <E extends Enum<E>> E choose(E[] all, String typed, String noun, String hint)

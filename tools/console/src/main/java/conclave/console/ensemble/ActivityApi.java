@@ -4,6 +4,7 @@ import conclave.admin.activity.Activity;
 import conclave.admin.activity.ActivityClient;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.Client;
+import conclave.admin.activity.TimeRange;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyException;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lists of {@code conclave top}, for those visitors whom the members would show them, and the
@@ -55,27 +57,37 @@ public final class ActivityApi {
   }
 
   private Page activity(Call call) {
+    long nowMs = System.currentTimeMillis();
+    TimeRange range = TimeRange.of(timeMs(call, "sinceMs"), timeMs(call, "untilMs"), nowMs);
+    if (range.isEmpty(nowMs)) {
+      throw Kind.BAD_REQUEST.because("sinceMs must be in the past, and less than untilMs.");
+    }
     call.memory().reserve((long) ANSWER_BYTES * members.all().size());
     boolean hasLogin = !overseers.visitors().credentials(call).accounts().isEmpty();
     List<Answer> answers =
         hasLogin && overseer(call).filter(overseers::isAdministrator).isPresent()
-            ? clientFor(call, members.target()).askAll("activity")
-            : askAsVisitor(call);
+            ? clientFor(call, members.target()).lists(range)
+            : askAsVisitor(call, range);
     if (answers.stream().anyMatch(Answer::isRefused)
         && answers.stream().noneMatch(Answer::isGiven)) {
       throw Kind.FORBIDDEN.because(
           "The data is protected, so this is for administrators. Log in as the super user, or as a user with all permissions on /.");
     }
-    return Replies.json(200, Activity.of(answers, System.currentTimeMillis()).fields());
+    return Replies.json(200, Activity.of(answers, range, System.currentTimeMillis()).fields());
+  }
+
+  private static @Nullable Long timeMs(Call call, String name) {
+    return call.query().has(name) ? call.query().number(name, 0, 0, Long.MAX_VALUE) : null;
   }
 
   /**
    * Lets the members apply their rule for {@code top} to the visitor's passwords alone. Version
    * 0.4.0 also counts the console's address and certificate, and only hides names.
    */
-  private List<Answer> askAsVisitor(Call call) {
+  private List<Answer> askAsVisitor(Call call, TimeRange range) {
     List<Answer> answers =
-        clientFor(call, members.target().withoutCredentials()).askAll("activity?visitor&anonymous");
+        clientFor(call, members.target().withoutCredentials())
+            .askAll(range.command(System.currentTimeMillis()) + "&visitor&anonymous");
     Predicate<Answer> isForConsole = each -> each.isGiven() && !each.body().isTrue("visitor");
     return answers.stream().noneMatch(isForConsole) || overseer(call).isPresent()
         ? answers

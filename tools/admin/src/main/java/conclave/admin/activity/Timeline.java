@@ -1,0 +1,273 @@
+package conclave.admin.activity;
+
+import conclave.admin.member.Item;
+import conclave.protocol.status.Prefixes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** The tables of several members on common slots of time. The oldest slot has the index 0. */
+final class Timeline {
+  /** A rate over a shorter time would overrate a short burst. */
+  private static final double LEAST_SECONDS = 10;
+
+  private static final long OLDER_TRAFFIC_MS = 30_000;
+
+  private final long[] boundsMs;
+  private final Map<Columns, Series> rows = new LinkedHashMap<>();
+
+  /** Before this time, the clients of some member are missing. */
+  private long completeSinceMs;
+
+  private Timeline(long... boundsMs) {
+    this.boundsMs = boundsMs;
+  }
+
+  /** Joins the tables on the periods of the member that has run longest; empty without any. */
+  static Optional<Timeline> of(List<Answer> answers) {
+    List<Answer> members =
+        answers.stream()
+            .filter(each -> boundsOf(each).length > 1)
+            .sorted(Comparator.comparingLong(each -> boundsOf(each)[0]))
+            .toList();
+    if (members.isEmpty()) {
+      return Optional.empty();
+    }
+    // The last period has only begun, so it joins the one before.
+    long[] bounds = boundsOf(members.get(0));
+    Timeline all =
+        new Timeline(
+            IntStream.range(0, bounds.length)
+                .filter(i -> i != bounds.length - 2 || bounds[i] == bounds[0])
+                .mapToLong(i -> bounds[i])
+                .toArray());
+    for (int i = 0; i < members.size(); i++) {
+      all.add(members.get(i), i == 0);
+    }
+    all.completeSinceMs =
+        members.size() < answers.size()
+            ? Long.MAX_VALUE
+            : boundsOf(members.get(members.size() - 1))[0];
+    return Optional.of(all);
+  }
+
+  static long[] boundsOf(Answer answer) {
+    return answer.body().object("table").members().get("bounds_ms") instanceof List<?> list
+        ? list.stream()
+            .filter(Number.class::isInstance)
+            .mapToLong(each -> ((Number) each).longValue() + answer.clockOffsetMs())
+            .toArray()
+        : new long[0];
+  }
+
+  /** The part of a member's period that falls into a slot. */
+  private record Overlap(int period, int slot, double factor) {}
+
+  private void add(Answer member, boolean withReplicated) {
+    long[] bounds = boundsOf(member);
+    int periods = bounds.length - 1;
+    List<Overlap> sums = new ArrayList<>();
+    List<Overlap> levels = new ArrayList<>();
+    for (int slot = 0; slot < slots(); slot++) {
+      long endMs = slot == slots() - 1 ? Long.MAX_VALUE : untilMs(slot);
+      long middleMs = slot == slots() - 1 ? bounds[periods] : (sinceMs(slot) + endMs) / 2;
+      for (int period = 0; period < periods; period++) {
+        double ms =
+            (double)
+                (Math.min(endMs, bounds[period + 1]) - Math.max(sinceMs(slot), bounds[period]));
+        if (ms > 0) {
+          sums.add(
+              new Overlap(
+                  period,
+                  slot,
+                  ms / (double) (bounds[period + 1] - bounds[period]) / seconds(slot)));
+        }
+        if (middleMs <= bounds[period + 1]
+            && (middleMs > bounds[period] || period == 0 && middleMs == bounds[0])) {
+          levels.add(new Overlap(period, slot, 1));
+        }
+      }
+    }
+    for (Item item : member.body().object("table").objects("rows")) {
+      Columns columns = Columns.of(item);
+      if (withReplicated || !columns.isReplicated()) {
+        double[][] amounts = amounts(item.text("amounts"), periods);
+        Series row = row(columns);
+        for (Overlap each : columns.isLevel() ? levels : sums) {
+          row.counts[each.slot] += each.factor * amounts[0][each.period];
+          row.bytes[each.slot] += each.factor * amounts[1][each.period];
+        }
+      }
+    }
+  }
+
+  /** Reads triples of period, count and bytes, which each hold until the next one. */
+  private static double[][] amounts(String text, int periods) {
+    double[][] amounts = new double[2][periods];
+    String[] numbers = text.split(" ", -1);
+    try {
+      for (int i = 0; i + 2 < numbers.length; i += 3) {
+        int from = Math.max(0, Math.min(periods, Integer.parseInt(numbers[i])));
+        Arrays.fill(amounts[0], from, periods, (double) Long.parseLong(numbers[i + 1]));
+        Arrays.fill(amounts[1], from, periods, (double) Long.parseLong(numbers[i + 2]));
+      }
+      return amounts;
+    } catch (NumberFormatException e) {
+      return new double[2][periods];
+    }
+  }
+
+  /** Returns the traffic of members before 0.5.0, which has no past. */
+  static Timeline ofTraffic(List<Flow> flows, long nowMs) {
+    return new Timeline(nowMs - OLDER_TRAFFIC_MS, nowMs).withLast(flows);
+  }
+
+  /** Returns the sizes that a member before 0.5.0 remembers, with the traffic of the last slot. */
+  static Timeline ofSizes(List<Subtree> subtrees, List<Flow> flows, long nowMs) {
+    long[] ends =
+        LongStream.concat(
+                subtrees.stream()
+                    .flatMap(each -> each.changes().stream())
+                    .mapToLong(each -> nowMs - 1000 * each.seconds()),
+                LongStream.of(nowMs))
+            .distinct()
+            .sorted()
+            .toArray();
+    Timeline sizes =
+        new Timeline(LongStream.concat(LongStream.of(ends[0]), LongStream.of(ends)).toArray());
+    for (Subtree part : subtrees) {
+      sizes.addSize(part, part, 1, nowMs);
+      subtrees.stream()
+          .filter(
+              each ->
+                  each.api() == part.api()
+                      && !each.path().equals(part.path())
+                      && each.api().contains(each.path(), part.path()))
+          .max(Comparator.comparingInt(each -> each.path().length()))
+          .ifPresent(parent -> sizes.addSize(parent, part, -1, nowMs));
+    }
+    return sizes.withLast(flows);
+  }
+
+  private void addSize(Subtree to, Subtree size, int sign, long nowMs) {
+    String prefix = to.api() == Api.KEYS || to.path().endsWith("/") ? to.path() : to.path() + "/";
+    Series row =
+        row(
+            new Columns(
+                to.api(), "stored", "data", prefix + Prefixes.MORE, "", false, Client.OTHER));
+    for (int slot = 0; slot < slots(); slot++) {
+      long ageMs = nowMs - untilMs(slot);
+      Subtree.Change since =
+          size.changes().stream()
+              .filter(each -> 1000 * each.seconds() <= ageMs)
+              .reduce(new Subtree.Change(0, 0, 0), (shorter, longer) -> longer);
+      row.counts[slot] += (double) (sign * (size.count() - since.count()));
+      row.bytes[slot] += (double) (sign * (size.bytes() - since.bytes()));
+    }
+  }
+
+  private Timeline withLast(List<Flow> flows) {
+    for (Flow flow : flows) {
+      row(flow.columns()).counts[slots() - 1] += flow.perSecond();
+      row(flow.columns()).bytes[slots() - 1] += flow.bytesPerSecond();
+    }
+    return this;
+  }
+
+  private Series row(Columns columns) {
+    return rows.computeIfAbsent(columns, first -> new Series(columns, slots()));
+  }
+
+  List<Series> rows(Predicate<Columns> isWanted) {
+    return rows.values().stream().filter(each -> isWanted.test(each.columns)).toList();
+  }
+
+  int slots() {
+    return boundsMs.length - 1;
+  }
+
+  int[] slotsIn(TimeRange range) {
+    return IntStream.range(0, slots())
+        .filter(slot -> range.overlaps(sinceMs(slot), untilMs(slot)))
+        .toArray();
+  }
+
+  /** Returns the first slot that ends at this time or later; after the end, the number of slots. */
+  int slotAt(long timeMs) {
+    return IntStream.range(0, slots())
+        .filter(slot -> untilMs(slot) >= timeMs)
+        .findFirst()
+        .orElse(slots());
+  }
+
+  long sinceMs(int slot) {
+    return boundsMs[slot];
+  }
+
+  long untilMs(int slot) {
+    return boundsMs[slot + 1];
+  }
+
+  long completeSinceMs() {
+    return completeSinceMs;
+  }
+
+  /** The time over which the rates of a slot are taken. */
+  double seconds(int slot) {
+    return untilMs(slot) == sinceMs(slot)
+        ? 0
+        : Math.max(LEAST_SECONDS, (untilMs(slot) - sinceMs(slot)) / 1e3);
+  }
+
+  double[] sum(List<Series> some, Function<Series, double[]> values) {
+    double[] sum = new double[slots()];
+    for (Series row : some) {
+      double[] its = values.apply(row);
+      for (int slot = 0; slot < sum.length; slot++) {
+        sum[slot] += its[slot];
+      }
+    }
+    return sum;
+  }
+
+  /** Returns the amount that rates add up to in the slots from one to before another. */
+  double amount(double[] rates, int from, int end) {
+    double amount = 0;
+    for (int slot = from; slot < end; slot++) {
+      amount += rates[slot] * seconds(slot);
+    }
+    return amount;
+  }
+
+  double span(int from, int end) {
+    return Math.max(LEAST_SECONDS, (boundsMs[end] - boundsMs[from]) / 1e3);
+  }
+
+  double mean(double[] rates, int from, int end) {
+    return amount(rates, from, end) / span(from, end);
+  }
+
+  /** Returns the value that wasn't exceeded for this share of the time; 0 without slots. */
+  double quantile(double[] values, int from, int end, double share) {
+    double leftMs = share * (double) (boundsMs[end] - boundsMs[from]);
+    for (int slot :
+        IntStream.range(from, end)
+            .boxed()
+            .sorted(Comparator.comparingDouble(each -> values[each]))
+            .toList()) {
+      leftMs -= (double) (untilMs(slot) - sinceMs(slot));
+      if (leftMs <= 0) {
+        return values[slot];
+      }
+    }
+    return 0;
+  }
+}
