@@ -1,37 +1,46 @@
 package conclave.cli;
 
-import java.io.IOException;
-import java.net.Socket;
-import java.net.InetAddress;
-import java.util.function.IntFunction;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import conclave.cli.common.Captured;
 import conclave.harness.Await;
 import conclave.harness.RawClient;
-import conclave.testkit.TestServer;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import conclave.testkit.TestServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
+import java.util.function.IntFunction;
 import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Causes from the table of a server that has no past. */
 @Tag("full")
 @Timeout(300)
 class CausesTest {
   @RegisterExtension final Captured captured = new Captured();
-  private final TestServer server = TestServer.start("admin.enableServer=true", "admin.serverAddress=127.0.0.1", "admin.serverPort=0", "etcdClientPort=0", "maxClientCnxns=60", "forceSync=no", "4lw.commands.whitelist=*");
+  private final TestServer server =
+      TestServer.start(
+          "admin.enableServer=true",
+          "admin.serverAddress=127.0.0.1",
+          "admin.serverPort=0",
+          "etcdClientPort=0",
+          "maxClientCnxns=60",
+          "forceSync=no",
+          "4lw.commands.whitelist=*");
   private final RawEtcd etcd = RawEtcd.at(server.etcdEndpoint());
   private final List<RawClient> clients = new ArrayList<>();
 
@@ -45,7 +54,9 @@ class CausesTest {
 
   private String run(String... words) {
     captured.reset();
-    Main.execute(Stream.concat(Stream.of(words), Stream.of("-S", server.connectString(), "--timeout", "20s")).toArray(String[]::new));
+    Main.execute(
+        Stream.concat(Stream.of(words), Stream.of("-S", server.connectString(), "--timeout", "20s"))
+            .toArray(String[]::new));
     return captured.out() + captured.err();
   }
 
@@ -56,17 +67,21 @@ class CausesTest {
   /** Repeats a load until a list matches. */
   private void awaitTop(String list, String regex, Load load) {
     try {
-      Await.until("top shows " + regex, 60_000, () -> {
-        load.run();
-        return Pattern.compile(regex).matcher(run("top", list)).find();
-      });
+      Await.until(
+          "top shows " + regex,
+          60_000,
+          () -> {
+            load.run();
+            return Pattern.compile(regex).matcher(run("top", list)).find();
+          });
     } catch (AssertionError | Exception e) {
       throw new AssertionError(run("top"), e);
     }
   }
 
   private RawClient clientOn(int host) throws IOException {
-    Socket socket = new Socket("127.0.0.1", server.port(), InetAddress.getByName("127.0.1." + host), 0);
+    Socket socket =
+        new Socket("127.0.0.1", server.port(), InetAddress.getByName("127.0.1." + host), 0);
     RawClient client = RawClient.on(socket).withSession();
     clients.add(client);
     return client;
@@ -76,7 +91,8 @@ class CausesTest {
     return new Request.Create(OpCode.CREATE, path, new byte[10], acl, 0, 0);
   }
 
-  private static void pipeline(RawClient client, int count, IntFunction<Request> request) throws IOException {
+  private static void pipeline(RawClient client, int count, IntFunction<Request> request)
+      throws IOException {
     client.sendBytes(RawClient.frames(1, IntStream.range(0, count).mapToObj(request).toList()));
     for (int i = 0; i < count; i++) {
       client.readReply();
@@ -103,13 +119,21 @@ class CausesTest {
     pipeline(client, 5, i -> new Request.GetData("/billing", false));
     pipeline(client, 20, i -> new Request.Exists("/absent", false));
 
-    assertThat(run("top", "causes")).containsPattern("127.0.1.5:\\d+ \\(billing\\): setData, getData of /billing failed 20 times: NOAUTH").doesNotContain("NONODE");
-    assertThat(run("top", "hot", "--by", "failures")).contains("setData NOAUTH").doesNotContain("/absent");
+    assertThat(run("top", "causes"))
+        .containsPattern(
+            "127.0.1.5:\\d+ \\(billing\\): setData, getData of /billing failed 20 times: NOAUTH")
+        .doesNotContain("NONODE");
+    assertThat(run("top", "hot", "--by", "failures"))
+        .contains("setData NOAUTH")
+        .doesNotContain("/absent");
     try (RawClient monitor = RawClient.open(server.port())) {
       assertThat(monitor.word("mntr")).contains("zk_failed_requests\t20\n");
     }
-    assertThat(run("top", "--since", "1h ago")).contains("failed 20 times", "in the last 60 min", "known only for the last");
-    assertThat(run("top", "--until", "1h ago")).contains("Nothing stands out").doesNotContain("NOAUTH");
+    assertThat(run("top", "--since", "1h ago"))
+        .contains("failed 20 times", "in the last 60 min", "known only for the last");
+    assertThat(run("top", "--until", "1h ago"))
+        .contains("Nothing stands out")
+        .doesNotContain("NOAUTH");
     assertThat(run("top", "--since", "1m ago", "--until", "2m ago")).contains("must be earlier");
     assertThat(run("top", "--since", "0x1f")).contains("needs a time");
   }
@@ -117,11 +141,17 @@ class CausesTest {
   @Test
   void failedCallsOfEtcdAreNamedWithoutTheirValues() throws Exception {
     for (int i = 0; i < 6; i++) {
-      for (String body : List.of("{\"key\":\"" + RawEtcd.base64("/svc/a") + "\",\"lease\":7}", "{\"lease\":sesame}")) {
-        etcd.port().post("/v3/kv/put", Map.of(), body.getBytes(StandardCharsets.UTF_8), 60_000).close();
+      for (String body :
+          List.of(
+              "{\"key\":\"" + RawEtcd.base64("/svc/a") + "\",\"lease\":7}", "{\"lease\":sesame}")) {
+        etcd.port()
+            .post("/v3/kv/put", Map.of(), body.getBytes(StandardCharsets.UTF_8), 60_000)
+            .close();
       }
     }
-    assertThat(run("top", "--json")).contains("put of /svc/a failed 6 times: etcdserver: requested lease not found").doesNotContain("sesame");
+    assertThat(run("top", "--json"))
+        .contains("put of /svc/a failed 6 times: etcdserver: requested lease not found")
+        .doesNotContain("sesame");
   }
 
   @Test
@@ -131,11 +161,14 @@ class CausesTest {
     }
     clients.get(0).ok(create("/services", Acl.OPEN));
     pipeline(clients.get(0), 500, i -> create("/services/" + i, Acl.OPEN));
-    awaitTop("causes", "40 hosts in 127.0.1.\\*: getData of /services/\\*, [\\d,]+ a second", () -> {
-      for (RawClient client : clients) {
-        pipeline(client, 500, i -> new Request.GetData("/services/" + i, false));
-      }
-    });
+    awaitTop(
+        "causes",
+        "40 hosts in 127.0.1.\\*: getData of /services/\\*, [\\d,]+ a second",
+        () -> {
+          for (RawClient client : clients) {
+            pipeline(client, 500, i -> new Request.GetData("/services/" + i, false));
+          }
+        });
     assertThat(run("top", "hot")).contains("/services/*").doesNotContainPattern("/services/\\d");
   }
 
@@ -152,7 +185,10 @@ class CausesTest {
       etcd.put("/status/" + i % 12, "x".repeat(64 << 10), 0);
     }
     assertThat(run("du", "--prefix", "-n", "1")).containsPattern("[\\d.]+ MiB +12  /status/");
-    awaitTop("causes", "Changes of /status/\\* added [\\d.]+ MiB to the history .* come from 127.0.0.1", () -> {});
+    awaitTop(
+        "causes",
+        "Changes of /status/\\* added [\\d.]+ MiB to the history .* come from 127.0.0.1",
+        () -> {});
   }
 
   private static void sendTooMuch(RawClient client) throws IOException {
@@ -167,7 +203,10 @@ class CausesTest {
     client.ok(create("/state", Acl.OPEN));
     client.ok(new Request.SetData("/state", new byte[900_000], -1));
     sendTooMuch(client);
-    assertThat(run("top", "causes")).contains("by jute.maxbuffer): setData of /state").containsPattern("86 % of jute.maxbuffer=1048575 is used by a setData from 127.0.1.9:\\d+ for /state");
+    assertThat(run("top", "causes"))
+        .contains("by jute.maxbuffer): setData of /state")
+        .containsPattern(
+            "86 % of jute.maxbuffer=1048575 is used by a setData from 127.0.1.9:\\d+ for /state");
   }
 
   @Test
@@ -187,7 +226,11 @@ class CausesTest {
       String prefix = "/jobs/" + i + "-";
       pipeline(clientOn(3), 120, job -> new Request.Exists(prefix + job, true));
     }
-    awaitTop("causes", "127.0.1.3: the number of watches rose from 0 to 6,000 .* went to /jobs/\\*", () -> {});
-    assertThat(run("top", "causes")).contains("83 % of maxClientCnxns=60 is used by connections from 127.0.1.3");
+    awaitTop(
+        "causes",
+        "127.0.1.3: the number of watches rose from 0 to 6,000 .* went to /jobs/\\*",
+        () -> {});
+    assertThat(run("top", "causes"))
+        .contains("83 % of maxClientCnxns=60 is used by connections from 127.0.1.3");
   }
 }

@@ -63,7 +63,9 @@ public enum Figure {
   SUM_ETCD_LATENCY,
   CNT_ETCD_LATENCY,
   SUM_FSYNCTIME,
-  CNT_FSYNCTIME;
+  CNT_FSYNCTIME,
+  // Errors.
+  FAILED_REQUESTS;
 
   public String key() {
     return name().toLowerCase(Locale.ROOT);

@@ -1,22 +1,28 @@
 package conclave.server.activity;
 
-import java.util.function.IntFunction;
-import conclave.server.activity.Flow.Amount;
-import conclave.harness.Heap;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.Heap;
+import conclave.server.activity.Flow.Amount;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 class ActivityTableTest {
   private static final long SECOND = 1_000_000_000;
   private static final Amount ONE = Amount.exactly(1, 100);
 
   private static Flow get(int host, int port, String path, String result) {
-    return new Flow(new Origin(Api.ZNODES, "10.0.0." + host + ":" + port, "app", "", port), Flow.Kind.READ, "getData", path, result);
+    return new Flow(
+        new Origin(Api.ZNODES, "10.0.0." + host + ":" + port, "app", "", port),
+        Flow.Kind.READ,
+        "getData",
+        path,
+        result);
   }
 
   private static Stream<String> fold(int count, IntFunction<Flow> flow) {
@@ -24,13 +30,15 @@ class ActivityTableTest {
     IntStream.range(0, count).forEach(i -> rows.merge(flow.apply(i), ONE, Amount::plus));
     Map<Flow, Amount> folded = Folding.fold(rows, 100);
     assertThat(folded.values().stream().mapToDouble(Amount::count).sum()).isEqualTo(count);
-    return folded.keySet().stream().map(each -> (each.client().address() + " " + each.path() + " " + each.result()).strip());
+    return folded.keySet().stream()
+        .map(each -> (each.client().address() + " " + each.path() + " " + each.result()).strip());
   }
 
   @Test
   void smallRowsLoseOnlyTheColumnsInWhichTheyDiffer() {
     assertThat(fold(1_000, i -> get(1, i, "/a/b", ""))).containsExactly("10.0.0.1 /a/b");
-    assertThat(fold(1_000, i -> get(1, 1, "/a/b/" + i + "/c", ""))).containsExactly("10.0.0.1:1 /a/b/…");
+    assertThat(fold(1_000, i -> get(1, 1, "/a/b/" + i + "/c", "")))
+        .containsExactly("10.0.0.1:1 /a/b/…");
     assertThat(fold(1_000, i -> get(1, 1, "/job-" + i, ""))).containsExactly("10.0.0.1:1 /job-…");
     assertThat(fold(1_000, i -> get(i, 1, "/a/b", ""))).containsExactly("/a/b");
     assertThat(fold(1_000, i -> get(i, 1, "/" + i, ""))).containsExactly("/…");
@@ -38,7 +46,8 @@ class ActivityTableTest {
 
   @Test
   void floodHidesNoRareFailureAndResultsAreBounded() {
-    assertThat(fold(2_000, i -> get(i, 1, "/a/" + i, i == 7 ? "NOAUTH" : ""))).contains("10.0.0.7:1 /a/7 NOAUTH");
+    assertThat(fold(2_000, i -> get(i, 1, "/a/" + i, i == 7 ? "NOAUTH" : "")))
+        .contains("10.0.0.7:1 /a/7 NOAUTH");
     assertThat(fold(1_000, i -> get(1, 1, "/a", "error" + i))).hasSize(33).contains("other");
   }
 
@@ -50,14 +59,20 @@ class ActivityTableTest {
     long end = 30 * 3_600;
     for (long second = 0; second < end; second += 10) {
       table.add(reads, ONE, second * SECOND);
-      table.measured(Map.of(watches, Amount.exactly(second == 40_000 ? 900 : 5, 0)), second * SECOND);
+      table.measured(
+          Map.of(watches, Amount.exactly(second == 40_000 ? 900 : 5, 0)), second * SECOND);
     }
     TableView view = table.view(end * SECOND);
     Span all = new Span(0, end * SECOND);
-    assertThat(view.times()).hasSizeLessThan(180).startsWith(new Span(6 * 3_600 * SECOND, 7 * 3_600 * SECOND));
-    assertThat(view.times().stream().filter(each -> each.millis() == 10_000)).hasSizeGreaterThan(90);
+    assertThat(view.times())
+        .hasSizeLessThan(180)
+        .startsWith(new Span(6 * 3_600 * SECOND, 7 * 3_600 * SECOND));
+    assertThat(view.times().stream().filter(each -> each.millis() == 10_000))
+        .hasSizeGreaterThan(90);
     assertThat(view.rates(all).get(reads).count()).isEqualTo(0.1);
-    assertThat(view.series(all).get(watches).values()).extracting(Amount::count).containsOnlyOnce(900.0);
+    assertThat(view.series(all).get(watches).values())
+        .extracting(Amount::count)
+        .containsOnlyOnce(900.0);
   }
 
   /** Each period is full, and shares no row with another one. */
@@ -68,12 +83,16 @@ class ActivityTableTest {
     ActivityTable table = new ActivityTable(0);
     for (int second = 0; second < 86_400; second += 10) {
       for (int i = 0; i < 160; i++) {
-        table.add(get(i, second, "/registry/pods/" + i + "/" + "x".repeat(40) + second, ""), ONE, second * SECOND);
+        table.add(
+            get(i, second, "/registry/pods/" + i + "/" + "x".repeat(40) + second, ""),
+            ONE,
+            second * SECOND);
       }
     }
     long bytes = Heap.liveBytes() - before;
 
     assertThat(bytes).isLessThan(8 << 20);
-    assertThat(table.view(86_400 * SECOND).series(new Span(0, 86_400 * SECOND))).hasSizeLessThan(1_600);
+    assertThat(table.view(86_400 * SECOND).series(new Span(0, 86_400 * SECOND)))
+        .hasSizeLessThan(1_600);
   }
 }

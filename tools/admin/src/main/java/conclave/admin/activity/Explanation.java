@@ -1,14 +1,14 @@
 package conclave.admin.activity;
 
-import java.util.ArrayList;
-import java.util.Set;
 import conclave.protocol.status.Prefixes;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
@@ -49,9 +49,12 @@ record Explanation(
   static List<Explanation> of(List<Series> rows, ToDoubleFunction<Series> weight, double least) {
     List<Explanation> all = new ArrayList<>(of(rows, weight));
     for (int round = 0; round < MAX_NAMED; round++) {
-      Set<Series> explained = all.stream().flatMap(each -> each.rows.stream()).collect(Collectors.toSet());
-      List<Explanation> next = of(rows.stream().filter(row -> !explained.contains(row)).toList(), weight).stream()
-          .filter(each -> each.amount >= least && all.stream().noneMatch(each::overlaps)).toList();
+      Set<Series> explained =
+          all.stream().flatMap(each -> each.rows.stream()).collect(Collectors.toSet());
+      List<Explanation> next =
+          of(rows.stream().filter(row -> !explained.contains(row)).toList(), weight).stream()
+              .filter(each -> each.amount >= least && all.stream().noneMatch(each::overlaps))
+              .toList();
       if (!all.addAll(next)) {
         break;
       }

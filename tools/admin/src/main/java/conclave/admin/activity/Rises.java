@@ -49,7 +49,9 @@ final class Rises {
   /** A rise lasts while its total is above one of these shares of its peak. */
   private static final List<Double> CUTS = List.of(0.1, 0.3, 0.55, 0.75, 0.88);
 
-  private static final int MAX_PEAKS = 8; private static final int SLOTS_AFTER = 6; private static final int REGULAR_BURSTS = 3;
+  private static final int MAX_PEAKS = 8;
+  private static final int SLOTS_AFTER = 6;
+  private static final int REGULAR_BURSTS = 3;
 
   private final Timeline table;
   private final int[] slots;
@@ -172,8 +174,10 @@ final class Rises {
       boolean continues = time.end == table.slots();
       long pastMs = sinceMs - (continues ? usedMs : table.sinceMs(0));
       boolean hasPast = pastMs >= LEAST_PAST_MS;
-      if (endsInDip(time, hasPast)) { return List.of(); }
-boolean isSettled = lastedMs > (hasPast || !continues ? NORMAL_MS : SETTLED_MS);
+      if (endsInDip(time, hasPast)) {
+        return List.of();
+      }
+      boolean isSettled = lastedMs > (hasPast || !continues ? NORMAL_MS : SETTLED_MS);
       // A load that outlasts its past may be the normal one.
       List<Rise> rises =
           hasPast && !isSettled ? againstPast(time, continues && lastedMs > pastMs) : List.of();
@@ -183,25 +187,30 @@ boolean isSettled = lastedMs > (hasPast || !continues ? NORMAL_MS : SETTLED_MS);
     }
 
     /** The slot before a rise may have its beginning. */
-private int pastEnd(Stretch time) { return Math.max(1, time.from - 1); }
+    private int pastEnd(Stretch time) {
+      return Math.max(1, time.from - 1);
+    }
 
-private int usualFrom(Stretch time) {
-  return Math.min(pastEnd(time) - 1, table.slotAt(Math.max(usedMs + 1, table.sinceMs(time.from) - USUAL_MS)));
-}
+    private int usualFrom(Stretch time) {
+      return Math.min(
+          pastEnd(time) - 1,
+          table.slotAt(Math.max(usedMs + 1, table.sinceMs(time.from) - USUAL_MS)));
+    }
 
-/** Whether the total stays high afterwards, so that the stretch is only part of a rise. */
-private boolean endsInDip(Stretch time, boolean hasPast) {
-  double usual = hasPast ? table.quantile(total, usualFrom(time), pastEnd(time), 0.5) : 0;
-  double after = table.quantile(total, time.end, Math.min(total.length, time.end + SLOTS_AFTER), 0.5);
-  return after > (usual + table.mean(total, time.from, time.end)) / 2;
-}
+    /** Whether the total stays high afterwards, so that the stretch is only part of a rise. */
+    private boolean endsInDip(Stretch time, boolean hasPast) {
+      double usual = hasPast ? table.quantile(total, usualFrom(time), pastEnd(time), 0.5) : 0;
+      double after =
+          table.quantile(total, time.end, Math.min(total.length, time.end + SLOTS_AFTER), 0.5);
+      return after > (usual + table.mean(total, time.from, time.end)) / 2;
+    }
 
-private List<Rise> againstPast(Stretch time, boolean needsFloor) {
+    private List<Rise> againstPast(Stretch time, boolean needsFloor) {
       long sinceMs = table.sinceMs(time.from);
       int pastEnd = pastEnd(time);
-int usualFrom = usualFrom(time);
-double usual = table.quantile(total, usualFrom, pastEnd, 0.5);
-double mean = table.mean(total, time.from, time.end);
+      int usualFrom = usualFrom(time);
+      double usual = table.quantile(total, usualFrom, pastEnd, 0.5);
+      double mean = table.mean(total, time.from, time.end);
       // The clients of a member that has stopped arrive at the others without their past.
       double factor = sinceMs < table.completeSinceMs() ? RATE_FACTOR : TOTAL_FACTOR;
       if (mean < factor * usual || !isEnough(mean - usual, time)) {
@@ -220,7 +229,9 @@ double mean = table.mean(total, time.from, time.end);
         double[] own = table.sum(part.rows(), quantity::valuesOf);
         int peak = highest(own, IntStream.range(time.from, time.end));
         if (table.mean(own, time.from, time.end)
-                >= RATE_FACTOR * table.quantile(own, 0, pastEnd, HIGH) && !hasOnlyMoved(part, mean - usual) && !hasRecurred(own, pastEnd, own[peak])
+                >= RATE_FACTOR * table.quantile(own, 0, pastEnd, HIGH)
+            && !hasOnlyMoved(part, mean - usual)
+            && !hasRecurred(own, pastEnd, own[peak])
             && (!needsFloor || own[peak] >= floorOf(part))) {
           rises.add(
               new Rise(
@@ -236,11 +247,16 @@ double mean = table.mean(total, time.from, time.end);
     }
 
     /** Whether other rows have lost most of what these have gained, as after a deployment. */
-private boolean hasOnlyMoved(Explanation part, double totalRise) { return totalRise < part.amount() / 2; }
+    private boolean hasOnlyMoved(Explanation part, double totalRise) {
+      return totalRise < part.amount() / 2;
+    }
 
-/** Whether earlier bursts came near this peak, as those of a regular job do. */
+    /** Whether earlier bursts came near this peak, as those of a regular job do. */
     private boolean hasRecurred(double[] rates, int end, double peak) {
-      return IntStream.range(0, end).filter(slot -> rates[slot] >= peak / 2 && (slot == 0 || rates[slot - 1] < peak / 2)).count() >= REGULAR_BURSTS;
+      return IntStream.range(0, end)
+              .filter(slot -> rates[slot] >= peak / 2 && (slot == 0 || rates[slot - 1] < peak / 2))
+              .count()
+          >= REGULAR_BURSTS;
     }
 
     private double excess(double[] rates, Stretch time, int[] calm) {
@@ -331,10 +347,13 @@ private boolean hasOnlyMoved(Explanation part, double totalRise) { return totalR
       List<Rise> rises = new ArrayList<>();
       for (Explanation part :
           Explanation.of(
-              rows, row -> quantity.valuesOf(row)[peak] - quantity.valuesOf(row)[base], quantity.leastRise)) {
+              rows,
+              row -> quantity.valuesOf(row)[peak] - quantity.valuesOf(row)[base],
+              quantity.leastRise)) {
         double[] own = table.sum(part.rows(), quantity::valuesOf);
         double past = Math.max(own[base], table.quantile(own, 0, base + 1, HIGH));
-        if (own[peak] >= quantity.levelFactor() * past && (part.columns().isReplicated() || !hasOnlyMoved(part, total[peak] - total[base]))
+        if (own[peak] >= quantity.levelFactor() * past
+            && (part.columns().isReplicated() || !hasOnlyMoved(part, total[peak] - total[base]))
             && (hasPast || part.amount() >= floorOf(part))) {
           // Small changes before and after the gain don't prolong it.
           double margin = part.amount() / 100;

@@ -57,24 +57,57 @@ class ActivityTest {
 
   @Test
   void pathsThatDoNotStandOutAmongManyAreLeftOut() {
-    String flows = IntStream.range(0, 20).mapToObj(i -> flow("/app/" + i, i == 0 ? 500 : 40 + i, false, "h:1")).collect(Collectors.joining(","));
-    assertThat(of(answer("a", NOW_MS, "'traffic':[" + flows + "]")).hotPaths()).extracting(HotPath::name).containsExactly("/app/*", "/app/0");
+    String flows =
+        IntStream.range(0, 20)
+            .mapToObj(i -> flow("/app/" + i, i == 0 ? 500 : 40 + i, false, "h:1"))
+            .collect(Collectors.joining(","));
+    assertThat(of(answer("a", NOW_MS, "'traffic':[" + flows + "]")).hotPaths())
+        .extracting(HotPath::name)
+        .containsExactly("/app/*", "/app/0");
   }
 
   @Test
   void equalSlowRequestsAreOneRow() {
-    String slow = IntStream.range(0, 6).mapToObj(i -> "{'time_ms':%d,'operation':'%s','path':'/a/%d','duration_ms':%d,'waits_ms':{'disk':100},'client':{'address':'h:%d'}}".formatted(NOW_MS - i, i < 5 ? "setData" : "create", i, 100 + i, i)).collect(Collectors.joining(","));
+    String slow =
+        IntStream.range(0, 6)
+            .mapToObj(
+                i ->
+                    "{'time_ms':%d,'operation':'%s','path':'/a/%d','duration_ms':%d,'waits_ms':{'disk':100},'client':{'address':'h:%d'}}"
+                        .formatted(NOW_MS - i, i < 5 ? "setData" : "create", i, 100 + i, i))
+            .collect(Collectors.joining(","));
     Activity activity = of(answer("a", NOW_MS, "'slow_requests':[" + slow + "]"));
-    assertThat(activity.slowRequests()).extracting(each -> each.count() + " " + each.path() + " " + each.durationMs() + " " + each.client().name()).containsExactly("5 /a/… 104 h", "1 /a/5 105 h:5");
+    assertThat(activity.slowRequests())
+        .extracting(
+            each ->
+                each.count()
+                    + " "
+                    + each.path()
+                    + " "
+                    + each.durationMs()
+                    + " "
+                    + each.client().name())
+        .containsExactly("5 /a/… 104 h", "1 /a/5 105 h:5");
     assertThat(activity.causes()).extracting(Cause::kind).containsExactly("slow_requests");
   }
 
   @Test
   void memberWithoutATableHasGrowthButNoPastTraffic() {
     String size = "{'path':'%s','count':%d,'changes':[{'seconds':60,'count':5000}]}";
-    Answer older = answer("a", NOW_MS, "'sizes':[%s,%s],'traffic':[%s]".formatted(size.formatted("/", 9_000), size.formatted("/leak", 5_001), flow("/leak/…", 80, false, "h:1").replace("getData", "create")));
-    assertThat(of(older).causes()).extracting(Cause::text).containsExactly("/leak grew by 5,000 znodes (0 B) in 60 s, to 5,001. Most new ones come from h:1.");
-    Activity past = Activity.of(List.of(older), TimeRange.of(null, NOW_MS - 600_000, NOW_MS), NOW_MS);
+    Answer older =
+        answer(
+            "a",
+            NOW_MS,
+            "'sizes':[%s,%s],'traffic':[%s]"
+                .formatted(
+                    size.formatted("/", 9_000),
+                    size.formatted("/leak", 5_001),
+                    flow("/leak/…", 80, false, "h:1").replace("getData", "create")));
+    assertThat(of(older).causes())
+        .extracting(Cause::text)
+        .containsExactly(
+            "/leak grew by 5,000 znodes (0 B) in 60 s, to 5,001. Most new ones come from h:1.");
+    Activity past =
+        Activity.of(List.of(older), TimeRange.of(null, NOW_MS - 600_000, NOW_MS), NOW_MS);
     assertThat(past.hotPaths()).isEmpty();
     assertThat(past.gaps()).singleElement().asString().contains("before 0.5.0");
   }
