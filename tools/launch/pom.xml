@@ -16,8 +16,8 @@
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-admin</artifactId></dependency>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-backup</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>conclave</groupId><artifactId>conclave-etcd</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

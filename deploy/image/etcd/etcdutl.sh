@@ -1,5 +1,5 @@
 #!/bin/bash
-# Lets runbooks for etcd restore a member of Conclave. etcd's own command would write files that only etcd reads.
+# Lets runbooks for etcd restore a member of Conclave.
 case "${1:-} ${2:-}" in
   'snapshot restore') exec conclave restore "${@:3}" ;;
   'snapshot status') exec etcdctl "$@" ;;

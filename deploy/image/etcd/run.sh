@@ -43,14 +43,15 @@ export ETCD_ADVERTISE_CLIENT_URLS=${ETCD_ADVERTISE_CLIENT_URLS:-http://127.0.0.1
 
 # The file may name other directories and members than the variables.
 data=$ETCD_DATA_DIR
+[ -e "$data/zoo.cfg" ] || data+=/member
 if [ -n "${ETCD_CONFIG_FILE:-}" ]; then
   data=$(etcd --print-config "$@" | sed -n 's/^dataDir=//p')
 fi
 
-if is_on "$from_snapshot" && [ ! -e "$data/zoo.cfg" ]; then
+if is_on "$from_snapshot" && [ ! -e "$data/zoo.cfg" ] && [ ! -d "$data/snap" ]; then
   [ -z "${ETCD_CONFIG_FILE:-}" ] || die "ETCD_START_FROM_SNAPSHOT needs the members in variables, not in $ETCD_CONFIG_FILE."
-  conclave restore "/init-snapshot/$snapshot" --data-dir "$data" --wal-dir "${ETCD_WAL_DIR:-}" --name "${ETCD_NAME:-}" \
-    --initial-cluster "${ETCD_INITIAL_CLUSTER:-}" --initial-cluster-token "${ETCD_INITIAL_CLUSTER_TOKEN:-}" \
+  conclave restore "/init-snapshot/$snapshot" --data-dir "$ETCD_DATA_DIR" --wal-dir "${ETCD_WAL_DIR:-}" \
+    --name "${ETCD_NAME:-}" --initial-cluster "${ETCD_INITIAL_CLUSTER:-}" --initial-cluster-token "${ETCD_INITIAL_CLUSTER_TOKEN:-}" \
     --initial-advertise-peer-urls "${ETCD_INITIAL_ADVERTISE_PEER_URLS:-}"
 fi
 

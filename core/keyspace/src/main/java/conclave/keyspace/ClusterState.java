@@ -72,6 +72,10 @@ final class ClusterState {
     return clientUrls.get(member);
   }
 
+  ClusterState withId(long next) {
+    return new ClusterState(next, hasSpaceAlarm, clientUrls);
+  }
+
   ClusterState withSpaceAlarm(boolean isActive) {
     return new ClusterState(id, isActive, clientUrls);
   }

@@ -88,6 +88,13 @@ public final class Keyspace {
         revision, Keys.EMPTY, Leases.EMPTY, RevisionHistory.EMPTY, cluster, auth, null, true);
   }
 
+  /** The same keys with another {@link #clusterId}. */
+  public Keyspace withClusterId(long id) {
+    return id == clusterId()
+        ? this
+        : new Keyspace(revision, keys, leases, history, cluster.withId(id), auth);
+  }
+
   /** The same keys at a later revision, before which everything counts as compacted. */
   public Keyspace advancedTo(long laterRevision) {
     return new Keyspace(

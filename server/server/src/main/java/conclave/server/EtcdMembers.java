@@ -8,6 +8,7 @@ import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.replica.RoleView;
 import conclave.server.admin.ServerView;
+import conclave.server.config.EtcdMember;
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
@@ -57,7 +58,15 @@ final class EtcdMembers {
     ServerConfig all = status.config();
     return all.ensemble().servers().isEmpty()
         ? status.environment().values().get("host.name") + all.directories().dataDir()
-        : ReplicaConfigs.membership(all.ensemble()).text();
+        : ReplicaConfigs.membership(all.ensemble()).text() + chosenToken(all);
+  }
+
+  /** Leaves out etcd's default, with which members of 0.4.0 propose the same id. */
+  private static String chosenToken(ServerConfig all) {
+    EtcdMember member = all.ports().etcd().member();
+    return member == null || member.clusterToken().equals("etcd-cluster")
+        ? ""
+        : member.clusterToken();
   }
 
   /** The system has chosen the port. */

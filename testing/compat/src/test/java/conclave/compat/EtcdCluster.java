@@ -43,16 +43,24 @@ final class EtcdCluster implements AutoCloseable {
     program = next;
   }
 
+  EtcdHosts hosts() {
+    return hosts;
+  }
+
   void usePeerTls() throws IOException {
+    tlsFlags = issuePeerCertificate();
+  }
+
+  /** Returns the flags with which a member uses it. */
+  String issuePeerCertificate() throws IOException {
     hosts.run(
         "openssl",
         """
         req -x509 -newkey rsa:2048 -nodes -subj /CN=member -keyout key.pem -out member.pem
-        -addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3
+        -addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2,IP:127.0.0.3,IP:127.0.0.4
         -addext extendedKeyUsage=serverAuth,clientAuth
         """);
-    tlsFlags =
-        "--peer-cert-file member.pem --peer-key-file key.pem --peer-trusted-ca-file member.pem --peer-client-cert-auth";
+    return "--peer-cert-file member.pem --peer-key-file key.pem --peer-trusted-ca-file member.pem --peer-client-cert-auth";
   }
 
   String peerUrl(int member) {
@@ -60,7 +68,7 @@ final class EtcdCluster implements AutoCloseable {
         "%s://127.0.0.%d:{p%2$d}".formatted(tlsFlags.isEmpty() ? "http" : "https", member));
   }
 
-  private String clientUrl(int member) {
+  String clientUrl(int member) {
     return hosts.expand("http://127.0.0.%d:{c%1$d}".formatted(member));
   }
 
@@ -85,17 +93,24 @@ final class EtcdCluster implements AutoCloseable {
   }
 
   private void start(int member, String cluster, String state) throws Exception {
-    String flags =
+    launch(
+        member,
         """
-        --name m%d --data-dir DIR/m%1$d --listen-client-urls %s --advertise-client-urls %2$s
-        --listen-peer-urls %s --initial-advertise-peer-urls %3$s
+        --name m%d --listen-peer-urls %s --initial-advertise-peer-urls %2$s
         --initial-cluster %s --initial-cluster-state %s %s
         """
-            .formatted(member, clientUrl(member), peerUrl(member), cluster, state, tlsFlags);
-    processes.put(member, hosts.start(program, flags));
+            .formatted(member, peerUrl(member), cluster, state, tlsFlags));
     if (program != Program.ETCD) {
       awaitLog(member, "Listening for clients");
     }
+  }
+
+  /** Starts a member with its directory, its client URL and these flags, and doesn't wait. */
+  void launch(int member, String flags) throws IOException {
+    String own =
+        "--data-dir DIR/m%d --listen-client-urls %s --advertise-client-urls %2$s "
+            .formatted(member, clientUrl(member));
+    processes.put(member, hosts.start(program, own + flags));
   }
 
   ChildProcess process(int member) {
@@ -119,14 +134,25 @@ final class EtcdCluster implements AutoCloseable {
 
   /** Returns the answer of the JSON API, or the failure. Both texts have single quotes. */
   String call(int member, String path, String json) {
+    return send(member, "/v3/" + path, json);
+  }
+
+  /** Like {@link #call}, with a GET. */
+  String page(int member, String path) {
+    return send(member, path, null);
+  }
+
+  private String send(int member, String path, String json) {
     try {
       var http =
           (HttpURLConnection)
-              URI.create(clientUrl(member) + "/v3/" + path).toURL().openConnection(Proxy.NO_PROXY);
+              URI.create(clientUrl(member) + path).toURL().openConnection(Proxy.NO_PROXY);
       http.setReadTimeout(20_000);
       http.setRequestProperty("Connection", "close");
-      http.setDoOutput(true);
-      http.getOutputStream().write(json.replace('\'', '"').getBytes(UTF_8));
+      if (json != null) {
+        http.setDoOutput(true);
+        http.getOutputStream().write(json.replace('\'', '"').getBytes(UTF_8));
+      }
       try (InputStream in =
           http.getResponseCode() == 200 ? http.getInputStream() : http.getErrorStream()) {
         return new String(in.readAllBytes(), UTF_8).replace('"', '\'');

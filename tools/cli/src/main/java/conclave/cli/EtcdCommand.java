@@ -53,6 +53,10 @@ final class EtcdCommand implements Callable<Integer> {
         start.warnings().forEach(warning -> System.err.println(VisibleText.of(warning)));
         return ExitCode.OK;
       }
+      if (start.movesLayout()) {
+        System.out.println(VisibleText.of("The member's files are in " + start.moveLayout() + "."));
+        return ExitCode.OK;
+      }
       LogSetup.choose(start.logLevel(), start.logsJson());
       return ServerCommand.runConfigured(start.prepare(), new Systemd());
     } catch (LaunchException e) {

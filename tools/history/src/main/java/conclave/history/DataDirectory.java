@@ -9,6 +9,7 @@ import conclave.storage.Compression;
 import conclave.storage.DamagedException;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
+import conclave.storage.directory.ServerPaths;
 import conclave.storage.log.LogTail;
 import conclave.storage.replay.Replayer;
 import conclave.storage.replay.TimeSearch;
@@ -76,9 +77,7 @@ public final class DataDirectory implements Archive {
 
   /** Returns the directory that contains {@code version-2}. */
   private static Path top(Path directory) throws IOException {
-    Path absolute = directory.toAbsolutePath().normalize();
-    Path parent = absolute.getParent();
-    Path top = parent != null && absolute.endsWith(VERSION) ? parent : directory;
+    Path top = ServerPaths.dataDirectory(directory);
     // Unlike Files.exists, this distinguishes a missing directory from a forbidden one.
     Files.readAttributes(top, BasicFileAttributes.class);
     Files.readAttributes(top.resolve(VERSION), BasicFileAttributes.class);

@@ -90,16 +90,34 @@ public record DataFiles(Disk disk, StorageOptions options) {
 
   /** Returns the directory with etcd's {@code snap} and {@code wal} in dataDir, or null. */
   public @Nullable Path etcdDirectory() throws IOException {
-    for (Path member : List.of(options.dataDir().resolve("member"), options.dataDir())) {
+    for (Path member : List.of(options.dataDir().resolve(ServerPaths.MEMBER), options.dataDir())) {
       boolean isOfEtcd =
-          member.endsWith("member")
-              ? disk.exists(member.resolve("snap")) || disk.exists(member.resolve("wal"))
-              : disk.exists(member.resolve("snap/db"));
+          member.endsWith(ServerPaths.MEMBER)
+              ? hasEtcdFolders(member)
+              : !hasGuard(member) && disk.exists(member.resolve("snap/db"));
       if (isOfEtcd) {
         return member;
       }
     }
     return null;
+  }
+
+  private boolean hasEtcdFolders(Path member) throws IOException {
+    Path wal = member.resolve("wal");
+    // Conclave's own --wal-dir may have this name, too.
+    return hasGuard(member)
+        ? has(wal, name -> name.endsWith(".wal"))
+        : disk.exists(member.resolve(ServerPaths.SNAP))
+            || disk.exists(wal) && !wal.equals(options.dataLogDir());
+  }
+
+  /** Whether dataDir is the {@code --data-dir} of a member, whose files are one level below. */
+  public boolean hasMemberFolder() throws IOException {
+    return hasGuard(options.dataDir().resolve(ServerPaths.MEMBER));
+  }
+
+  private boolean hasGuard(Path folder) throws IOException {
+    return disk.exists(folder.resolve(ServerPaths.SNAP)) && has(folder, ServerPaths.SNAP::equals);
   }
 
   /** Whether dataLogDir was the {@code --wal-dir} of etcd. */

@@ -14,7 +14,7 @@ public enum DirectoryKind {
   INCOMPLETE,
   /** No transactions, but {@linkplain KeptDirectories files that were moved aside}. */
   SET_ASIDE,
-  /** No transactions, but the data of etcd. */
+  /** No transactions, but the data of etcd, or of a member that is started as etcd. */
   FOREIGN;
 
   /** Examines directories of the real file system, which may be missing or in use. */
@@ -23,7 +23,7 @@ public enum DirectoryKind {
     if (files.hasTransactions()) {
       return files.hasRecordedLoss() ? INCOMPLETE : DATA;
     }
-    if (files.etcdDirectory() != null) {
+    if (files.etcdDirectory() != null || files.hasMemberFolder()) {
       return FOREIGN;
     }
     return KeptDirectories.in(options.dataDir(), options.dataLogDir()).isEmpty()

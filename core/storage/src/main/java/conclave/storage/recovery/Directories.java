@@ -5,6 +5,7 @@ import conclave.storage.Disk;
 import conclave.storage.FileNames;
 import conclave.storage.StorageOptions;
 import conclave.storage.directory.DataFiles;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -42,6 +43,11 @@ final class Directories {
   /** Refuses to begin empty beside etcd's data, which its clients would take for deleted. */
   static void checkNotOfEtcd(Disk disk, StorageOptions options) throws IOException {
     DataFiles files = new DataFiles(disk, options);
+    if (files.hasMemberFolder() && files.usedDirectory() == null) {
+      throw new DataDirectoryException(
+          "dataDir=%s has a member's data in its folder %s. Start it by `conclave etcd`, or make that folder the dataDir"
+              .formatted(options.dataDir(), ServerPaths.MEMBER));
+    }
     Path member = files.etcdDirectory();
     if (member != null && files.usedDirectory() == null) {
       throw new DataDirectoryException(

@@ -82,8 +82,18 @@ public final class EtcdSnapshotReader {
    * @throws InvalidSnapshotException if it is damaged
    */
   public static Contents read(Path path) throws IOException {
+    return read(path, null);
+  }
+
+  /**
+   * Like {@link #read(Path)}. All databases that etcd restores from one snapshot give the same
+   * keyspace.
+   *
+   * @param log that etcd's restore has written with this database; null for any other file
+   */
+  public static Contents read(Path path, @Nullable RestoredLog log) throws IOException {
     try (FileChannel file = PackedFile.open(path)) {
-      return new EtcdSnapshotReader(file).read();
+      return new EtcdSnapshotReader(file).contents(log);
     } catch (ZipException | EOFException e) {
       throw new InvalidSnapshotException("its compressed data is damaged or truncated", e);
     } catch (InvalidProtocolBufferException e) {
@@ -91,8 +101,8 @@ public final class EtcdSnapshotReader {
     }
   }
 
-  private Contents read() throws IOException {
-    byte[] secret = verifyHash();
+  private Contents contents(@Nullable RestoredLog log) throws IOException {
+    byte[] secret = log == null ? verifyHash() : verifyRestore(log);
     require(
         database.has(EtcdSchema.KEYS) && database.has(EtcdSchema.META),
         "it is the bbolt database of another program");
@@ -119,8 +129,7 @@ public final class EtcdSnapshotReader {
     require(rest == 0 || rest == HASH_BYTES, "it is truncated, or has additional bytes");
     long length = file.size() - rest;
     MessageDigest hash = EtcdSchema.newHash();
-    MessageDigest secret = EtcdSchema.newHash();
-    secret.update("key for tokens".getBytes(UTF_8));
+    MessageDigest secret = newSecret();
     for (long at = 0; at < length; at += BUFFER_BYTES) {
       byte[] bytes = BoltReader.read(file, at, (int) Math.min(BUFFER_BYTES, length - at)).array();
       hash.update(bytes);
@@ -135,6 +144,24 @@ public final class EtcdSnapshotReader {
           "its checksum is wrong");
     }
     return secret.digest();
+  }
+
+  /** Returns a key for tokens that follows from the entries: the pages differ between members. */
+  private byte[] verifyRestore(RestoredLog log) throws IOException {
+    require(
+        number(settings(EtcdSchema.META).get("consistent_index")) == log.lastIndex(),
+        "its restore is incomplete, or it was changed afterwards; repeat the restore");
+    MessageDigest secret = newSecret();
+    for (String bucket : List.of(EtcdSchema.USERS, EtcdSchema.LEASES, EtcdSchema.KEYS)) {
+      database.forEach(bucket, (name, value) -> secret.update(value));
+    }
+    return secret.digest();
+  }
+
+  private static MessageDigest newSecret() {
+    MessageDigest secret = EtcdSchema.newHash();
+    secret.update("key for tokens".getBytes(UTF_8));
+    return secret;
   }
 
   private Map<String, byte[]> settings(String bucket) throws IOException {

@@ -2,6 +2,7 @@ package conclave.server.config;
 
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.Listener;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +44,8 @@ public final class ConfigFile {
 
   /** Reads an operator's file, whose settings variables may replace. Skips malformed lines. */
   public static ConfigFile read(Path file, Environment environment) throws IOException {
-    return new ConfigFile(file, PropertiesText.read(file), environment);
+    Path found = ServerPaths.configFile(file);
+    return new ConfigFile(found, PropertiesText.read(found), environment);
   }
 
   /** Returns a setting as it is written, or null. */

@@ -192,7 +192,7 @@ record SettingText(
       return null;
     }
     try {
-      return base == null ? Path.of(text) : base.resolve(text);
+      return base == null ? Path.of(text) : text.equals(".") ? base : base.resolve(text);
     } catch (InvalidPathException e) {
       refuse("use a valid path (" + e.getReason() + ")");
       return null;

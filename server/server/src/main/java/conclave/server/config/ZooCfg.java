@@ -22,6 +22,7 @@ import conclave.server.config.ServerConfig.Storage;
 import conclave.server.config.ServerConfig.Timing;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.state.StateLimits;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,7 +88,8 @@ public final class ZooCfg {
       Path file, Map<String, String> systemProperties, Environment environment)
       throws ConfigException {
     try {
-      return parse(file, false, PropertiesText.read(file), systemProperties, environment);
+      Path found = ServerPaths.configFile(file);
+      return parse(found, false, PropertiesText.read(found), systemProperties, environment);
     } catch (IOException e) {
       throw new ConfigException(file.toString(), List.of("the file cannot be read: " + e));
     }
@@ -108,11 +110,12 @@ public final class ZooCfg {
    * Reads only the settings for TLS and SASL between servers, for a tool that connects to a quorum
    * port. The file needs no {@code dataDir}, and may be written in UTF-8 or UTF-16.
    *
-   * @param file null to use only the properties and variables
+   * @param named null to use only the properties and variables
    */
   public static ServerConfig.QuorumSecurity quorumSecurity(
-      @Nullable Path file, Map<String, String> systemProperties, Environment environment)
+      @Nullable Path named, Map<String, String> systemProperties, Environment environment)
       throws IOException, ConfigException {
+    Path file = named == null ? null : ServerPaths.configFile(named);
     String name = file == null ? "the configuration" : file.toString();
     PropertiesText text =
         PropertiesText.parse(name, file == null ? "" : decoded(Files.readAllBytes(file)));

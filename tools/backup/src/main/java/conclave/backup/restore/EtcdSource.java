@@ -5,10 +5,12 @@ import conclave.admin.text.Moment;
 import conclave.backup.repository.Failures;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.etcd.snapshot.InvalidSnapshotException;
+import conclave.etcd.snapshot.RestoredLog;
 import conclave.history.HistoryException;
 import conclave.history.HistoryException.Kind;
 import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
+import conclave.keyspace.Limits;
 import conclave.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of etcd, which has a single moment and no znodes.
@@ -33,13 +36,29 @@ public record EtcdSource(Path file, long maxKeyBytes, int maxRequestBytes)
     this(file, maxKeyBytes, ServerConfig.Etcd.DEFAULT_REQUEST_BYTES);
   }
 
+  /** For a server with this configuration. */
+  public static EtcdSource forServer(Path file, ServerConfig config) {
+    return new EtcdSource(
+        file,
+        Math.max(config.limits().maxRecordBytes(), Limits.MAX_TXN_BYTES),
+        config.ports().etcd().maxRequestBytes());
+  }
+
   @Override
   public Loaded load(Moment moment) throws HistoryException {
     if (!(moment instanceof Moment.Latest) && !moment.equals(new Moment.AtZxid(0))) {
       throw new HistoryException(
           Kind.REFUSED, file + " is a snapshot of etcd, which has a single moment. Remove --to.");
     }
-    EtcdSnapshotReader.Contents contents = read();
+    return checked(read(null));
+  }
+
+  /** Reads the database that etcd's restore has written together with this log. */
+  public Loaded loadRestored(RestoredLog log) throws HistoryException {
+    return checked(read(log));
+  }
+
+  private Loaded checked(EtcdSnapshotReader.Contents contents) throws HistoryException {
     Keyspace keys = contents.keyspace();
     for (KeyValue kv : keys.keyList()) {
       long bytes = bytesOf(kv);
@@ -101,9 +120,9 @@ public record EtcdSource(Path file, long maxKeyBytes, int maxRequestBytes)
     }
   }
 
-  private EtcdSnapshotReader.Contents read() throws HistoryException {
+  private EtcdSnapshotReader.Contents read(@Nullable RestoredLog log) throws HistoryException {
     try {
-      return EtcdSnapshotReader.read(file);
+      return EtcdSnapshotReader.read(file, log);
     } catch (InvalidSnapshotException e) {
       throw new HistoryException(
           Kind.REFUSED,

@@ -29,6 +29,12 @@ public interface RestoreSource {
       long endMs,
       int branch,
       List<String> notes) {
+    /** Returns the data with another id for etcd's clients; with 0, the members choose one. */
+    public Loaded withClusterId(long id) {
+      return new Loaded(
+          state, keys.withClusterId(id), highestZxid, highestRevision, endMs, branch, notes);
+    }
+
     /** Returns the data of a backup that has no znodes. */
     public static Loaded ofKeys(Keyspace keys, long endMs, String... notes) {
       return new Loaded(

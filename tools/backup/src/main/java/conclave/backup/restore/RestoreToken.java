@@ -63,10 +63,15 @@ public record RestoreToken(
     return data.state().digest() + data.keys().digest();
   }
 
+  /** Whether this token was chosen for exactly that data. */
+  public boolean isFor(Loaded data) {
+    return data.state().lastAppliedZxid() == zxid && digestOf(data) == digest;
+  }
+
   /** Turns the backup's state into the first state of the new ensemble, and returns it. */
   public StateMachine apply(Loaded data) throws HistoryException {
     StateMachine state = data.state();
-    if (state.lastAppliedZxid() != zxid || digestOf(data) != digest) {
+    if (!isFor(data)) {
       throw new HistoryException(
           Kind.REFUSED, "The token was made from another backup. Nothing was changed.");
     }

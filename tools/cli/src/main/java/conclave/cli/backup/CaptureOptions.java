@@ -25,8 +25,8 @@ import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +103,7 @@ final class CaptureOptions {
   }
 
   private static boolean isDataDir(String text) {
-    return Files.isDirectory(Path.of(text, "version-2"));
+    return ServerPaths.isDataDirectory(Path.of(text));
   }
 
   private boolean namesDirectory() {

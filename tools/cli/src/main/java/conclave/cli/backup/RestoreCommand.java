@@ -22,7 +22,6 @@ import conclave.cli.common.TargetOptions;
 import conclave.cli.common.VisibleText;
 import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.history.HistoryException;
-import conclave.keyspace.Limits;
 import conclave.launch.LaunchException;
 import conclave.launch.etcd.EtcdStart;
 import conclave.protocol.Zxid;
@@ -34,6 +33,7 @@ import conclave.state.Margins;
 import conclave.state.StateMachine;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
+import conclave.storage.directory.ServerPaths;
 import conclave.storage.recovery.EmptyDirectories;
 import conclave.storage.replay.TimeSearch;
 import java.io.IOException;
@@ -195,9 +195,16 @@ public final class RestoreCommand implements Callable<Integer> {
           config == null || given != null
               ? Leftovers.NONE
               : Leftovers.in(
-                  List.of(config.directories().dataDir(), config.directories().dataLogDir()));
+                  List.of(
+                      member == null ? config.directories().dataDir() : member.directory(),
+                      config.directories().dataDir(),
+                      config.directories().dataLogDir()));
       RestoreSource source = source(config);
       Loaded data = source.load(moment);
+      // As in etcd, the new members and their cluster token determine the cluster id.
+      if (given == null ? member != null : !given.isFor(data)) {
+        data = data.withClusterId(0);
+      }
       // Runbooks for etcd run the same command on each member, and pass on no token.
       boolean isRepeatable = member != null && source instanceof EtcdSource;
       RestoreToken token =
@@ -302,22 +309,15 @@ public final class RestoreCommand implements Callable<Integer> {
       return new RepositorySource(repository.open(location));
     }
     if (EtcdSnapshotReader.recognises(Path.of(location))) {
-      return new EtcdSource(
-          Path.of(location),
-          config == null
-              ? Long.MAX_VALUE
-              : Math.max(config.limits().maxRecordBytes(), Limits.MAX_TXN_BYTES),
-          config == null
-              ? ServerConfig.Etcd.DEFAULT_REQUEST_BYTES
-              : config.ports().etcd().maxRequestBytes());
+      return config == null
+          ? new EtcdSource(Path.of(location), Long.MAX_VALUE)
+          : EtcdSource.forServer(Path.of(location), config);
     }
     return new SnapshotSource(Path.of(location));
   }
 
   private boolean isDataDirectory(Path path) throws CommandFailure {
-    return Files.isDirectory(path)
-        && (path.endsWith("version-2") || Files.isDirectory(path.resolve("version-2")))
-        && !RepositoryOptions.isRepository(location);
+    return ServerPaths.isDataDirectory(path) && !RepositoryOptions.isRepository(location);
   }
 
   private @Nullable RestoreToken givenToken() throws CommandFailure, HistoryException {

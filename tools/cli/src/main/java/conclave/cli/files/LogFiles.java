@@ -1,5 +1,6 @@
 package conclave.cli.files;
 
+import conclave.storage.directory.ServerPaths;
 import conclave.storage.log.LogFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,8 +36,7 @@ final class LogFiles {
 
   /** Returns the log files of a directory, sorted by their first transaction. */
   private static List<Path> in(Path directory) throws IOException {
-    Path below = directory.resolve("version-2");
-    Path logs = Files.isDirectory(below) ? below : directory;
+    Path logs = ServerPaths.filesIn(directory);
     try (Stream<Path> entries = Files.list(logs)) {
       List<Path> files =
           entries

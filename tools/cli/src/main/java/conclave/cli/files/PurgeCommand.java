@@ -4,6 +4,7 @@ import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.recipes.json.Json;
+import conclave.storage.directory.ServerPaths;
 import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,9 @@ public final class PurgeCommand extends FileCommand {
           ExitCode.USAGE, "-n " + count + " is too low: keep at least " + FEWEST + " snapshots.");
     }
     Path snapshotDirectory = snapshots == null ? logs : snapshots;
-    Snapshots found = Snapshots.at(disk(), withoutVersion(snapshotDirectory), withoutVersion(logs));
+    Snapshots found =
+        Snapshots.at(
+            disk(), ServerPaths.dataDirectory(snapshotDirectory), ServerPaths.dataDirectory(logs));
     List<Path> files = found.purgeable(count);
     long bytes = 0;
     for (Path file : files) {
@@ -85,16 +88,5 @@ public final class PurgeCommand extends FileCommand {
                 + Sizes.text(bytes)
                 + (dryRun ? " would be deleted." : " deleted."));
     return ExitCode.DONE;
-  }
-
-  /**
-   * Accepts {@code data/version-2} for {@code data}, because users pass either as the data
-   * directory.
-   */
-  private static Path withoutVersion(Path directory) {
-    Path absolute = directory.toAbsolutePath().normalize();
-    return absolute.endsWith("version-2") && absolute.getParent() != null
-        ? absolute.getParent()
-        : directory;
   }
 }

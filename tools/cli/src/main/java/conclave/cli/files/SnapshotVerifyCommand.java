@@ -11,6 +11,7 @@ import conclave.state.StateConfig;
 import conclave.state.StateMachine;
 import conclave.state.StoredStat;
 import conclave.storage.DamagedException;
+import conclave.storage.directory.ServerPaths;
 import conclave.storage.snapshot.Backup;
 import conclave.storage.snapshot.KeyFiles;
 import conclave.storage.snapshot.SnapshotFile;
@@ -57,8 +58,7 @@ final class SnapshotVerifyCommand extends FileCommand {
   }
 
   private static List<Path> in(Path directory) throws IOException {
-    Path below = directory.resolve("version-2");
-    try (Stream<Path> entries = Files.list(Files.isDirectory(below) ? below : directory)) {
+    try (Stream<Path> entries = Files.list(ServerPaths.filesIn(directory))) {
       return entries
           .filter(file -> zxidInName(file) >= 0)
           .sorted(Comparator.comparingLong(SnapshotVerifyCommand::zxidInName))

@@ -10,6 +10,7 @@ import conclave.protocol.FileText;
 import conclave.server.ServerFiles;
 import conclave.server.config.ServerConfig;
 import conclave.storage.StorageOptions;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ record SurvivorList(List<Directory> directories, List<Address> addresses) {
       Matcher numbered = WITH_ID.matcher(word);
       Long id = numbered.matches() ? Long.valueOf(numbered.group(1)) : null;
       String place = id == null ? word : numbered.group(2);
-      if (Files.isRegularFile(Path.of(place))) {
+      if (Files.isRegularFile(ServerPaths.configFile(Path.of(place)))) {
         ServerConfig config = ConfigFiles.load(Path.of(place));
         directories.add(
             new Directory(config.directories().serverId(), ServerFiles.options(config)));
@@ -62,8 +63,8 @@ record SurvivorList(List<Directory> directories, List<Address> addresses) {
   }
 
   private static Path dataDirectory(String name) throws CommandFailure {
-    Path directory = Path.of(name.replaceFirst("/version-2/?$", ""));
-    if (!Files.isDirectory(directory.resolve("version-2"))) {
+    Path directory = ServerPaths.dataDirectory(Path.of(name));
+    if (!ServerPaths.isDataDirectory(directory)) {
       throw new CommandFailure(
           ExitCode.USAGE,
           name + " is neither HOST:PORT, a zoo.cfg, nor a directory that contains version-2.");

@@ -2,12 +2,17 @@ package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
-import conclave.server.config.ConfigException;
+import conclave.server.ShellWords;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
-import conclave.server.config.ZooCfg;
-import java.util.ArrayList;
+import conclave.storage.Disk;
+import conclave.storage.RealDisk;
+import conclave.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,8 +27,9 @@ public final class EtcdStart {
           "fatal", "ERROR");
 
   private final Arguments arguments;
-  private final Map<String, String> variables;
-  private final Map<String, String> properties;
+  private final Disk disk;
+  private final Configuration configuration;
+  private final EtcdFiles etcdFiles;
   private final MemberDirectory directory;
   private final ConfigLines settings;
   private final Translation translation;
@@ -36,12 +42,23 @@ public final class EtcdStart {
   public EtcdStart(
       List<String> words, Map<String, String> variables, Map<String, String> properties)
       throws LaunchException {
+    this(words, variables, properties, new RealDisk());
+  }
+
+  EtcdStart(
+      List<String> words, Map<String, String> variables, Map<String, String> properties, Disk disk)
+      throws LaunchException {
     this.arguments = Arguments.read(words, variables);
-    this.variables = variables;
-    this.properties = properties;
+    this.disk = disk;
     this.directory = MemberDirectory.of(arguments);
     this.settings = new ConfigLines(arguments);
     this.translation = new Translation(arguments, settings);
+    this.configuration =
+        new Configuration(arguments, settings, directory, properties, new Environment(variables));
+    this.etcdFiles = new EtcdFiles(directory, arguments);
+    if (movesLayout()) {
+      requireOneOf("move-layout", Set.of("member", "flat"));
+    }
     requireOneOf("log-level", LOG_LEVELS.keySet());
     requireOneOf("log-format", Set.of("json", "console"));
     requireOneOf("initial-cluster-state", Set.of("new", "existing"));
@@ -70,6 +87,19 @@ public final class EtcdStart {
     return arguments.isOn("print-config");
   }
 
+  public boolean movesLayout() {
+    return arguments.isGiven("move-layout");
+  }
+
+  /** Moves the files of a stopped member, and returns the folder that has them. */
+  public Path moveLayout() throws LaunchException {
+    return withFiles(
+        () -> {
+          etcdFiles.checkAbsent();
+          return new LayoutMove(directory, disk).run(arguments.text("move-layout").equals("flat"));
+        });
+  }
+
   /** What the operator should know about the flags that were read so far. */
   public List<String> warnings() {
     return arguments.warnings().stream().distinct().toList();
@@ -78,48 +108,65 @@ public final class EtcdStart {
   /** Returns the equal {@code zoo.cfg}. Asks no other member, and writes nothing. */
   public String configText() throws LaunchException {
     translation.addRest();
-    Place place = directory.storedPlace();
-    place = place == null ? InitialCluster.forStart(arguments).newPlace() : place;
-    validated(place);
+    Place place =
+        withFiles(
+            () -> {
+              // An interrupted import has data without a zoo.cfg.
+              Place stored = Files.isDirectory(directory.guard()) ? null : directory.storedPlace();
+              return stored == null ? InitialCluster.forStart(arguments).newPlace() : stored;
+            });
+    configuration.validated(place);
     place.addTo(settings);
     return "# The file myid in dataDir contains " + place.id() + ".\n" + settings.text();
   }
 
   /** Writes the member's files, and returns its configuration. The first start asks the others. */
   public ServerConfig prepare() throws LaunchException {
-    checkNotOfEtcd();
+    ServerConfig config = withFiles(this::prepareFiles);
+    return config.withWarnings(
+        Stream.concat(warnings().stream(), config.warnings().stream().map(settings::inTermsOfFlags))
+            .toList());
+  }
+
+  private ServerConfig prepareFiles() throws LaunchException, IOException {
+    directory.checkHasOneLayout();
     translation.addRest();
-    Place place = directory.storedPlace();
-    if (place == null) {
-      place = join(arguments.text("initial-cluster-state").equals("existing"));
-    } else if (directory.isRemoved(place)) {
-      place = rejoin(place.id());
+    new RestoreImport(directory, arguments.text("initial-cluster-token"), configuration, disk)
+        .runIfRestored();
+    etcdFiles.checkAbsent();
+    Place place = findPlace();
+    configuration.validated(place);
+    configuration.write(place);
+    if (directory.isFlat()) {
+      arguments.warn(
+          "%s has the layout of 0.4.0: deleting its folder \"member\" doesn't empty this member, and etcd would start empty here. To change that, stop the member, and run: conclave etcd --data-dir %s --move-layout member"
+              .formatted(directory.path(), ShellWords.quoted(directory.path())));
     }
-    validated(place);
-    write(place);
-    try {
-      ServerConfig config =
-          ZooCfg.load(directory.configFile(), properties, new Environment(variables));
-      return config.withWarnings(
-          Stream.concat(
-                  warnings().stream(), config.warnings().stream().map(settings::inTermsOfFlags))
-              .toList());
-    } catch (ConfigException e) {
-      throw invalid(e);
+    ServerConfig config = configuration.load();
+    return new ForcedStart(directory, arguments).apply(config) ? configuration.load() : config;
+  }
+
+  private Place findPlace() throws LaunchException, IOException {
+    Place stored = directory.storedPlace();
+    if (stored == null) {
+      etcdFiles.checkNoImportIsPending();
+      return join(arguments.text("initial-cluster-state").equals("existing"));
     }
+    etcdFiles.recordImport();
+    return directory.isRemoved(stored) ? rejoin(stored.id()) : stored;
   }
 
   private Place join(boolean isExisting) throws LaunchException {
     InitialCluster cluster = InitialCluster.forStart(arguments);
     return new Joining(cluster, isExisting)
-        .find(validated(cluster.newPlace()).ensemble().security());
+        .find(configuration.validated(cluster.newPlace()).ensemble().security());
   }
 
   /** It may have been added again: older members remove a learner for a moment to promote it. */
   private Place rejoin(long id) throws LaunchException {
     String removed =
         "This member has been removed from its ensemble. To add it again, run \"etcdctl member add\" and delete %s."
-            .formatted(directory.path());
+            .formatted(directory.home());
     try {
       Place found = join(true);
       if (found.id() == id) {
@@ -135,6 +182,9 @@ public final class EtcdStart {
   public interface RestoredMember {
     ServerConfig config();
 
+    /** The {@code --data-dir}, which may have folders that were moved aside. */
+    Path directory();
+
     /** Is the same for all members, and differs for other members or another token. */
     String ensemble();
 
@@ -147,14 +197,24 @@ public final class EtcdStart {
 
   /** Checks the flags for a restore, and changes nothing. */
   public RestoredMember forRestore() throws LaunchException {
-    checkNotOfEtcd();
-    directory.storedPlace();
-    Place place = InitialCluster.read(arguments).newPlace();
-    ServerConfig config = validated(place);
+    directory.checkHasOneLayout();
+    Place place =
+        withFiles(
+            () -> {
+              etcdFiles.checkAbsent();
+              directory.storedPlace();
+              return InitialCluster.read(arguments).newPlace();
+            });
+    ServerConfig config = configuration.validated(place);
     return new RestoredMember() {
       @Override
       public ServerConfig config() {
         return config;
+      }
+
+      @Override
+      public Path directory() {
+        return directory.path();
       }
 
       @Override
@@ -164,53 +224,46 @@ public final class EtcdStart {
 
       @Override
       public void begin() throws LaunchException {
-        directory.create();
+        try {
+          directory.create();
+        } catch (IOException e) {
+          throw unusable(e);
+        }
       }
 
       @Override
       public void finish() throws LaunchException {
-        write(place);
+        try {
+          configuration.write(place);
+        } catch (IOException e) {
+          throw unusable(e);
+        }
+        etcdFiles.recordImport();
       }
     };
   }
 
-  private void checkNotOfEtcd() throws LaunchException {
-    List<String> flags = new ArrayList<>(List.of("--data-dir=" + directory.path()));
-    Stream.of(
-            "wal-dir",
-            "name",
-            "initial-cluster",
-            "initial-cluster-token",
-            "initial-advertise-peer-urls")
-        .filter(arguments::isGiven)
-        .forEach(flag -> flags.add("--" + flag + "=" + arguments.text(flag)));
-    directory.checkNotOfEtcd(flags);
+  private interface FileWork<T> {
+    T run() throws LaunchException, IOException;
   }
 
-  /** Checks the settings as a server would, before they are written. */
-  private ServerConfig validated(Place place) throws LaunchException {
-    arguments.check();
-    Map<String, String> all = settings.values();
-    all.putAll(place.members());
-    all.computeIfPresent(
-        Settings.DYNAMIC_CONFIG_FILE.name(),
-        (key, name) -> directory.path().resolve(name).toString());
+  private <T> T withFiles(FileWork<T> work) throws LaunchException {
     try {
-      return ZooCfg.withoutFile(all, properties, new Environment(variables).withId(place.id()));
-    } catch (ConfigException e) {
-      throw invalid(e);
+      return work.run();
+    } catch (IOException | StorageException e) {
+      throw unusable(e);
     }
   }
 
-  private void write(Place place) throws LaunchException {
-    place.addTo(settings);
-    directory.write(place.id(), settings);
-  }
-
-  private LaunchException invalid(ConfigException e) {
+  private LaunchException unusable(Exception cause) {
+    Object reason = cause instanceof StorageException ? cause.getMessage() : cause;
+    String advice =
+        cause instanceof AccessDeniedException
+            ? " Give the server's user access to all of its files."
+            : "";
     return new LaunchException(
-        ExitCode.BAD_INVOCATION,
-        e.problems().stream().map(settings::inTermsOfFlags).collect(Collectors.joining("\n")),
-        e);
+        ExitCode.DATA_DIRECTORY,
+        "%s can't be used: %s.%s".formatted(directory.path(), reason, advice),
+        cause);
   }
 }

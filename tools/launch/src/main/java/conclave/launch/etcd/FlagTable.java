@@ -38,7 +38,7 @@ final class FlagTable {
   private void addMember() {
     honour("config-file", "", "a YAML file, which replaces etcd's other flags and variables");
     honour("name", "default", "the member's name");
-    honour("data-dir", "", "`dataDir`; by default `NAME.etcd`");
+    honour("data-dir", "", "its folder `member` is `dataDir`; by default `NAME.etcd`");
     honour("wal-dir", "", "`dataLogDir`");
     honour("listen-client-urls", "http://localhost:2379", "ports for clients");
     honour("listen-client-http-urls", "", "further ports for clients, also with gRPC");
@@ -52,6 +52,7 @@ final class FlagTable {
         "initial-cluster-token",
         "etcd-cluster",
         "must be the same on the members of a new ensemble");
+    honour("force-new-cluster?", "false", "recovers with this member alone, once");
     honour("election-timeout", "1000", "`leaderTimeoutMs`");
     honour("quota-backend-bytes", "0", "memory for keys; 0 is 2 GiB, or what the heap allows");
     for (Setting<?> setting : Settings.all()) {
@@ -84,6 +85,12 @@ final class FlagTable {
 
   private void addOwn() {
     add("print-config?", OWN, "false", Set.of(), "prints the equal `zoo.cfg`, and exits");
+    add(
+        "move-layout",
+        OWN,
+        "",
+        Set.of(),
+        "moves the files to `member` or `flat` (0.4.0), and exits");
     add("listen-zookeeper-url", OWN, "", Set.of(), "opens a port for ZooKeeper's clients");
     add("listen-console-url", OWN, "", Set.of(), "opens the web console");
   }
@@ -150,7 +157,6 @@ final class FlagTable {
     refuse("remove it: a token is valid until its password changes", "auth-token-ttl");
     refuse("remove it: send `hashedPassword` to choose a cost", "bcrypt-cost", "10");
     refuse("use TLS, or a firewall", "host-whitelist", "*");
-    refuse("run `conclave recover DATA-DIR/zoo.cfg` instead", "force-new-cluster?");
     refuse("let clients connect to the members", "proxy", "off");
   }
 

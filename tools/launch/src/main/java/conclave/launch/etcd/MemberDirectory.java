@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
-import conclave.server.ShellWords;
+import conclave.server.FileOwners;
 import conclave.server.config.ConfigFile;
 import conclave.server.config.Settings;
+import conclave.server.config.StaticFile;
+import conclave.storage.FileNames;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.WholeFile;
 import conclave.storage.directory.DataFiles;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,117 +21,98 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@code --data-dir} of a member. Beside the data, it has {@code myid} and a {@code zoo.cfg}
- * with the translated flags and the current members.
+ * The {@code --data-dir} of a member.
  *
- * @param logPath the {@code --wal-dir}, or the same directory
+ * @param home has the data, {@code myid}, and a {@code zoo.cfg} with the translated flags and the
+ *     current members. It is the folder {@code member}, or {@code path} in the flat layout of 0.4.0
+ * @param logPath the {@code --wal-dir}, or {@code home}
  */
-record MemberDirectory(Path path, Path logPath) {
+record MemberDirectory(Path path, Path home, Path logPath) {
   private static final String HEADER =
       "# Each start of \"conclave etcd\" writes this file. Change the flags instead.\n";
+  private static final String GUARD =
+      """
+      This folder has the data of Conclave. Don't delete this file: it keeps etcd and Conclave 0.4.0
+      from starting empty here. See docs/operate/etcd/directory.md.
+      """;
 
   static MemberDirectory of(Arguments arguments) {
     Path given = arguments.path("data-dir");
     Path path = given == null ? Path.of(arguments.text("name") + ".etcd").toAbsolutePath() : given;
-    return new MemberDirectory(path, Objects.requireNonNullElse(arguments.path("wal-dir"), path));
+    Path home = hasServerFiles(path) ? path : path.resolve(ServerPaths.MEMBER);
+    Path logs = arguments.path("wal-dir");
+    return new MemberDirectory(
+        path, home, logs == null || logs.normalize().equals(path.normalize()) ? home : logs);
+  }
+
+  static boolean hasServerFiles(Path folder) {
+    return Files.exists(folder.resolve(ServerPaths.CONFIG))
+        || Files.exists(folder.resolve(FileNames.VERSION_DIRECTORY));
+  }
+
+  boolean isFlat() {
+    return home.equals(path);
+  }
+
+  Path memberFolder() {
+    return path.resolve(ServerPaths.MEMBER);
+  }
+
+  /** A file where etcd needs a directory, and by which 0.4.0 recognises etcd's data. */
+  Path guard() {
+    return memberFolder().resolve(ServerPaths.SNAP);
+  }
+
+  Path configFile() {
+    return home.resolve(ServerPaths.CONFIG);
   }
 
   void addTo(ConfigLines settings) {
-    settings.set(Settings.DATA_DIR, path, "data-dir");
-    if (!logPath.equals(path)) {
+    settings.set(Settings.DATA_DIR, home, "data-dir");
+    if (!logPath.equals(home)) {
       settings.set(Settings.DATA_LOG_DIR, logPath, "wal-dir");
     }
   }
 
-  Path configFile() {
-    return path.resolve("zoo.cfg");
+  DataFiles files() {
+    return filesIn(home, logPath);
   }
 
-  /**
-   * Refuses etcd's data, which clients would take for deleted.
-   *
-   * @param flags of this member, for the command that imports the data
-   */
-  void checkNotOfEtcd(List<String> flags) throws LaunchException {
-    Path member = ask(logPath, files -> Optional.ofNullable(files.etcdDirectory())).orElse(null);
-    if (member != null && hasData()) {
-      throw new LaunchException(
-          ExitCode.DATA_DIRECTORY,
-          "%s has Conclave's data, and etcd has run there, too. To keep Conclave's, move %s away. To import etcd's, move all other files away."
-              .formatted(path, member));
-    }
-    if (member != null) {
-      throw new LaunchException(
-          ExitCode.DATA_DIRECTORY,
-          """
-          %s has the data of etcd, which Conclave doesn't read or change. Import it:
-            1. Stop etcd's clients, and save ONE snapshot for all members:
-               etcdctl snapshot save etcd.db
-               If etcd no longer runs, copy %s of its last leader, which may lack its last writes.
-            2. On each member:
-               mv %s %s
-               conclave restore etcd.db %s
-          See docs/start/from-etcd.md.\
-          """
-              .formatted(
-                  path,
-                  member.resolve("snap/db"),
-                  ShellWords.quoted(member),
-                  ShellWords.quoted(member.resolveSibling("member.etcd")),
-                  String.join(" ", flags.stream().map(ShellWords::quoted).toList())));
-    }
-    if (ask(logPath, DataFiles::hasEtcdLog)) {
-      throw new LaunchException(
-          ExitCode.DATA_DIRECTORY,
-          logPath + " has the log of etcd. Move its files away, or choose another --wal-dir.");
-    }
+  private static DataFiles filesIn(Path data, Path logs) {
+    return new DataFiles(new RealDisk(), StorageOptions.in(data).withDirectories(data, logs));
   }
 
-  private interface Question<T> {
-    T answer(DataFiles files) throws IOException;
+  /** Returns the folder with etcd's {@code snap} or {@code wal}, or null. */
+  @Nullable Path etcdFolder() throws IOException {
+    return filesIn(path, logPath).etcdDirectory();
   }
 
-  private <T> T ask(Path logs, Question<T> question) throws LaunchException {
-    try {
-      return question.answer(
-          new DataFiles(new RealDisk(), StorageOptions.in(path).withDirectories(path, logs)));
-    } catch (IOException e) {
-      throw unusable(e);
+  void checkHasOneLayout() throws LaunchException {
+    if (isFlat() && (hasServerFiles(memberFolder()) || Files.isRegularFile(guard()))) {
+      throw refusal(
+          "%s has a member's files both at its top and in %s. If --move-layout was interrupted, repeat it. Otherwise move one of the two away: that folder, or all other files.",
+          path, memberFolder());
     }
-  }
-
-  /** Returns an empty text for a missing file. */
-  private String read(Path file) throws LaunchException {
-    try {
-      return Files.exists(file) ? Files.readString(file, ISO_8859_1) : "";
-    } catch (IOException e) {
-      throw unusable(e);
-    }
-  }
-
-  private LaunchException unusable(Exception cause) {
-    return new LaunchException(
-        ExitCode.DATA_DIRECTORY, "%s can't be used: %s.".formatted(path, cause), cause);
   }
 
   /** Returns null until the server {@linkplain DataFiles#isBoundToEnsemble has an ensemble}. */
-  @Nullable Place storedPlace() throws LaunchException {
-    ConfigFile stored = settingsIn(configFile());
-    boolean hasData = hasData();
+  @Nullable Place storedPlace() throws LaunchException, IOException {
+    checkOwnsLog();
+    ConfigFile stored = ConfigFile.stored(configFile());
+    boolean hasData = files().isBoundToEnsemble();
     if (stored.text(Settings.ETCD_NAME) == null && (hasData || Files.exists(configFile()))) {
-      throw new LaunchException(
-          ExitCode.DATA_DIRECTORY,
-          "%s belongs to a server that wasn't started as etcd, or lacks its zoo.cfg. Start it by \"conclave server\", or move it away and restore from it."
-              .formatted(path));
+      throw refusal(
+          "%s belongs to a server that wasn't started as etcd, or lacks its zoo.cfg. Start it by \"conclave server\", or move it away and restore from it.",
+          home);
     }
     if (!hasData) {
       return null;
     }
-    checkHasLog(Objects.requireNonNullElse(stored.find(Settings.DATA_LOG_DIR), path));
+    checkHasLog(Objects.requireNonNullElse(stored.find(Settings.DATA_LOG_DIR), home));
     Map<String, String> members = stored.serverLines();
     String dynamic = stored.text(Settings.DYNAMIC_CONFIG_FILE);
     if (dynamic != null) {
@@ -140,81 +124,109 @@ record MemberDirectory(Path path, Path logPath) {
         members);
   }
 
-  private ConfigFile settingsIn(Path file) throws LaunchException {
-    try {
-      return ConfigFile.stored(file);
-    } catch (IOException e) {
-      throw unusable(e);
+  /** A {@code --wal-dir} outlasts the folder {@code member}, and would undo a restore. */
+  void checkOwnsLog() throws LaunchException, IOException {
+    if (!isFlat() && !logPath.equals(home) && files().hasLogs() && !files().hasRunAsMember()) {
+      throw refusal(
+          "--wal-dir=%s has the log of a member whose folder %s was deleted or replaced. Move that log away, or put the folder back.",
+          logPath, home);
     }
   }
 
   /** A start without its log would count as a loss of data. */
-  private void checkHasLog(Path lastLogPath) throws LaunchException {
-    if (!hasLog(logPath) && hasLog(lastLogPath)) {
-      throw new LaunchException(
-          ExitCode.DATA_DIRECTORY,
-          "This member's log is in %s. Start it with --wal-dir=%1$s, or move the files version-2/log.* and version-2/conclave.synced to %s."
-              .formatted(lastLogPath, logPath));
+  private void checkHasLog(Path lastLogPath) throws LaunchException, IOException {
+    if (!files().hasLogs() && filesIn(home, lastLogPath).hasLogs()) {
+      throw refusal(
+          "This member's log is in %s. Start it with --wal-dir=%1$s, or move the files version-2/log.* and version-2/conclave.synced to %s.",
+          lastLogPath, logPath);
     }
   }
 
-  private boolean hasLog(Path directory) throws LaunchException {
-    return ask(directory, DataFiles::hasLogs);
-  }
-
   /** Whether the last configuration that this member has stored doesn't contain it. */
-  boolean isRemoved(Place place) throws LaunchException {
+  boolean isRemoved(Place place) throws IOException {
     String dynamic = place.members().get(Settings.DYNAMIC_CONFIG_FILE.name());
     if (dynamic == null) {
       return false;
     }
-    Map<String, String> lines = settingsIn(path.resolve(dynamic)).serverLines();
-    lines.putAll(settingsIn(path.resolve("zoo.cfg.dynamic.next")).serverLines());
+    Map<String, String> lines = ConfigFile.stored(home.resolve(dynamic)).serverLines();
+    lines.putAll(ConfigFile.stored(home.resolve("zoo.cfg.dynamic.next")).serverLines());
     return !lines.isEmpty() && !lines.containsKey("server." + place.id());
   }
 
-  private long storedId() throws LaunchException {
-    Path file = path.resolve("myid");
+  private long storedId() throws LaunchException, IOException {
+    Path file = home.resolve("myid");
     String text = read(file).strip();
     if (!text.matches("\\d{1,18}")) {
-      throw new LaunchException(
-          ExitCode.DATA_DIRECTORY, file + " must contain this member's id, as a decimal number.");
+      throw refusal("%s must contain this member's id, as a decimal number.", file);
     }
     return Long.parseLong(text);
   }
 
-  private boolean hasData() throws LaunchException {
-    return ask(logPath, DataFiles::isBoundToEnsemble);
+  /** Writes the files that differ, {@code zoo.cfg} last. */
+  void write(long id, ConfigLines settings) throws IOException {
+    write(home.resolve("myid"), id + "\n");
+    write(configFile(), HEADER + (isFlat() ? settings.text() : movable(settings.text())));
   }
 
-  /** Writes the files that differ. */
-  void write(long id, ConfigLines settings) throws LaunchException {
-    create();
-    write(path.resolve("myid"), id + "\n");
-    write(configFile(), HEADER + settings.text());
+  /** Returns a {@code zoo.cfg} that names the data beside it, wherever its folder is moved. */
+  static String movable(String config) {
+    return StaticFile.with(Settings.DATA_DIR.name(), ".", config);
   }
 
   /** As in etcd, only the owner can read a new directory. */
-  void create() throws LaunchException {
-    try {
-      for (Path directory : List.of(path, logPath)) {
-        if (!Files.isDirectory(directory)) {
-          Files.createDirectories(directory);
-          Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        }
-      }
-    } catch (IOException e) {
-      throw unusable(e);
+  void create() throws IOException {
+    createPrivate(path);
+    if (!isFlat()) {
+      createMemberFolder();
+    }
+    createPrivate(logPath);
+  }
+
+  /** The folder is as accessible as the data directory, in which an operator may grant access. */
+  void createMemberFolder() throws IOException {
+    if (!Files.isDirectory(memberFolder())) {
+      Files.createDirectory(
+          memberFolder(),
+          PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(path)));
+      FileOwners.copy(path, memberFolder());
+      new RealDisk().forceDirectory(path);
+    }
+    if (!Files.exists(guard())) {
+      write(guard(), GUARD);
     }
   }
 
-  private void write(Path file, String text) throws LaunchException {
-    try {
-      if (!read(file).equals(text)) {
-        WholeFile.replace(new RealDisk(), file, text.getBytes(ISO_8859_1));
-      }
-    } catch (IOException e) {
-      throw unusable(e);
+  private static void createPrivate(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectories(directory);
+      Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
     }
+  }
+
+  /** Returns the entries whose names match; none for a missing folder. */
+  static List<Path> entries(Path folder, String regex) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.filter(each -> String.valueOf(each.getFileName()).matches(regex))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Returns an empty text for a missing file. */
+  static String read(Path file) throws IOException {
+    return Files.exists(file) ? Files.readString(file, ISO_8859_1) : "";
+  }
+
+  static void write(Path file, String text) throws IOException {
+    if (!read(file).equals(text)) {
+      WholeFile.replace(new RealDisk(), file, text.getBytes(ISO_8859_1));
+    }
+  }
+
+  static LaunchException refusal(String format, Object... values) {
+    return new LaunchException(ExitCode.DATA_DIRECTORY, format.formatted(values));
   }
 }

@@ -2,6 +2,7 @@ package conclave.launch.recover;
 
 import conclave.consensus.Membership;
 import conclave.launch.LaunchException;
+import conclave.server.StoredMembers;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -15,10 +16,15 @@ public interface Dialog {
 
   void print(String line);
 
-  void printMembers(Membership members);
+  default void printMembers(Membership members) {
+    print("Members of the new ensemble:");
+    StoredMembers.lines(members).lines().forEach(line -> print("  " + line));
+  }
 
   /** Names the directories into which files were moved. */
-  void printKept(List<Path> places);
+  default void printKept(List<Path> places) {
+    places.forEach(place -> print("The previous files are in " + place + "."));
+  }
 
   /** Returns whether to write, and fails if the operator declines. */
   boolean confirm(String question) throws LaunchException;

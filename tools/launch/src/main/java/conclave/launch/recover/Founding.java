@@ -4,6 +4,7 @@ import conclave.admin.member.MemberStatus;
 import conclave.consensus.Membership;
 import conclave.launch.LaunchException;
 import conclave.protocol.EnsembleMember;
+import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.server.ShellWords;
 import conclave.server.StoredMembers;
@@ -21,8 +22,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Compares the survivors, and makes the local server the first member of a new ensemble. */
@@ -32,16 +36,45 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
    *
    * @param source the server whose data counts; null for the latest
    * @param members null to derive them from the survivors
+   * @param isAtStart whether a starting server recovers itself, which gives up all other members
    */
   public record Choices(
       Set<Long> stopped,
       @Nullable Long source,
       @Nullable Membership members,
       boolean keepsLost,
-      Margins margins) {}
+      Margins margins,
+      boolean isAtStart) {
+    public Choices(
+        Set<Long> stopped,
+        @Nullable Long source,
+        @Nullable Membership members,
+        boolean keepsLost,
+        Margins margins) {
+      this(stopped, source, members, keepsLost, margins, false);
+    }
+  }
 
   /** The files of another survivor, which are only read. */
   public record Directory(long id, StorageOptions options) {}
+
+  /** Makes a starting server the only member, with its own data. A sole voter stays unchanged. */
+  public static void alone(LocalMember local, MemberFinder finder, Dialog dialog)
+      throws LaunchException, IOException {
+    local.requireLocked();
+    Survey own = new Survey(local.id, local.members.read(), List.of());
+    Membership members =
+        new Membership(new MembershipText(0, new TreeMap<>(Map.of(local.id, own.selfAsVoter()))));
+    Founding founding =
+        new Founding(
+            local,
+            finder,
+            dialog,
+            new Choices(Set.of(), local.id, members, false, Margins.FIXED, true));
+    if (!own.unreachableVoters().isEmpty() || founding.files().isUnfinished()) {
+      founding.run(List.of());
+    }
+  }
 
   public void run(List<Directory> directories) throws LaunchException, IOException {
     List<Survivor> stored = new ArrayList<>();
@@ -71,7 +104,9 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
           "Stop server %d and run this command there, while the other survivors run. Or name a copy of its directory here, or give up its later data with --use %d."
               .formatted(source.id(), local.id));
     }
-    survey.checkStopped(choices.stopped());
+    if (!choices.isAtStart()) {
+      survey.checkStopped(choices.stopped());
+    }
     found(survey, files, source.lastZxid(), stored);
   }
 
@@ -135,12 +170,26 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
     List<Long> silent =
         finder.listening(
             members.stream().filter(each -> !answered.contains(each.serverId())).toList());
-    if (!silent.isEmpty()) {
+    if (choices.isAtStart()) {
+      checkAreNoQuorum(configurations, silent, answered);
+    } else if (!silent.isEmpty()) {
       throw Refusals.of(
           "The servers %s may have a quorum: their election ports are open, but no client port has reported their state. Name their client ports as ID=HOST:PORT, check TLS with `conclave status`, or stop them."
               .formatted(silent));
     }
     return new Survey(local.id, configurations, all);
+  }
+
+  /** A start can't be given the client ports of members that haven't answered. */
+  private void checkAreNoQuorum(
+      List<Membership> configurations, List<Long> silent, Set<Long> answered)
+      throws LaunchException {
+    LongPredicate runs = id -> id != local.id && (silent.contains(id) || answered.contains(id));
+    if (!silent.isEmpty()
+        && configurations.stream().anyMatch(each -> each.quorum().isQuorum(runs))) {
+      throw Refusals.of(
+          "The members %s are running, and may have a quorum. Stop them.".formatted(silent));
+    }
   }
 
   /** Another survivor's data may have a reconfiguration that this server has missed. */
@@ -285,6 +334,10 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
   }
 
   private void printNextSteps(JoinToken token) {
+    if (choices.isAtStart()) {
+      dialog.print("Recovered. Remove the flag, empty the other members, and add them again.");
+      return;
+    }
     List<Long> others =
         token.members().config().members().keySet().stream().filter(id -> id != local.id).toList();
     if (others.isEmpty()) {

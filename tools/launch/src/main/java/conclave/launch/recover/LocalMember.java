@@ -83,7 +83,7 @@ public final class LocalMember implements AutoCloseable {
     if (copy != null) {
       dialog.print("The previous configuration is in " + copy + ".");
     }
-    if (members.differFrom(token.members())) {
+    if (members.differFrom(token.members()) && config.ports().etcd().member() == null) {
       dialog.print(
           "If a tool or variables supply the server.N lines, set the new ones there, too"
               + (token.members().voters().size() == 1 ? ", with standaloneEnabled=false." : "."));

@@ -134,6 +134,15 @@ record Survey(long self, List<Membership> configurations, List<Survivor> survivo
                     "No survivor has usable data. Use `conclave restore` with a backup, or begin empty with `conclave reset-member --vote` on each member."));
   }
 
+  EnsembleMember selfAsVoter() {
+    EnsembleMember own =
+        membersOf(configurations).stream()
+            .filter(each -> each.serverId() == self)
+            .findFirst()
+            .orElseThrow();
+    return new EnsembleMember(self, own.addresses(), false, own.client());
+  }
+
   /**
    * Returns the current members, with this server as a voter. Groups and weights stay only if the
    * members do.
@@ -150,12 +159,7 @@ record Survey(long self, List<Membership> configurations, List<Survivor> survivo
                 !keepsLost
                     && !hasSurvived(id)
                     && (stopped.contains(id) || configurations.get(0).isVoter(id)));
-    EnsembleMember own =
-        membersOf(configurations).stream()
-            .filter(each -> each.serverId() == self)
-            .findFirst()
-            .orElseThrow();
-    members.put(self, new EnsembleMember(self, own.addresses(), false, own.client()));
+    members.put(self, selfAsVoter());
     return new Membership(
         members.equals(current.members())
             ? current.withVersion(0)

@@ -54,8 +54,9 @@ class EtcdStartTest {
   @Test
   void aStartWithoutTheLogIsRefusedBeforeItCountsAsALoss() throws Exception {
     start("--wal-dir DIR/wal", Map.of()).prepare();
-    Files.createDirectories(dir.resolve("data/version-2"));
-    Files.writeString(dir.resolve("data/version-2/acceptedEpoch"), "1");
+    Files.createDirectories(dir.resolve("data/member/version-2"));
+    Files.writeString(dir.resolve("data/member/version-2/acceptedEpoch"), "1");
+    Files.createFile(dir.resolve("data/member/version-2/conclave.member"));
     Files.createFile(
         Files.createDirectories(dir.resolve("wal/version-2")).resolve("log.100000001"));
 
@@ -146,8 +147,7 @@ class EtcdStartTest {
         "--auth-token=jwt,priv-key=secret",
         "--auth-token-ttl=60",
         "--host-whitelist=a",
-        "--discovery-srv=example.com",
-        "--force-new-cluster"
+        "--discovery-srv=example.com"
       })
   void aProtectionIsNeverIgnored(String flag) {
     assertThatThrownBy(() -> config(flag))
