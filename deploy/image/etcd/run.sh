@@ -43,10 +43,11 @@ export ETCD_ADVERTISE_CLIENT_URLS=${ETCD_ADVERTISE_CLIENT_URLS:-http://127.0.0.1
 
 # The file may name other directories and members than the variables.
 data=$ETCD_DATA_DIR
-[ -e "$data/zoo.cfg" ] || data+=/member
 if [ -n "${ETCD_CONFIG_FILE:-}" ]; then
   data=$(etcd --print-config "$@" | sed -n 's/^dataDir=//p')
 fi
+# Only a directory of 0.4.0 has the member's files at its top.
+[ -e "$data/zoo.cfg" ] || data+=/member
 
 if is_on "$from_snapshot" && [ ! -e "$data/zoo.cfg" ] && [ ! -d "$data/snap" ]; then
   [ -z "${ETCD_CONFIG_FILE:-}" ] || die "ETCD_START_FROM_SNAPSHOT needs the members in variables, not in $ETCD_CONFIG_FILE."

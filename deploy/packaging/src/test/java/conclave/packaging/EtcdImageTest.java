@@ -90,7 +90,7 @@ class EtcdImageTest {
     await(second, PROBE);
 
     assertThat(first.exec("etcdctl --endpoints=second:2379 get a").orFail()).contains("saved");
-    assertThat(engine.volume("second").resolve("data/zoo.cfg")).exists();
+    assertThat(engine.volume("second").resolve("data/member/zoo.cfg")).exists();
   }
 
   @Test

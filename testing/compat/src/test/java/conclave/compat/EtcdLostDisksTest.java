@@ -155,7 +155,7 @@ class EtcdLostDisksTest extends EtcdClusterFixture {
 
     cluster.start("existing", 3, 2);
     assertThat(get(2)).contains("next");
-    assertThat(cluster.data(2).resolve("myid")).hasContent("4");
+    assertThat(cluster.data(2).resolve("member/myid")).hasContent("4");
   }
 
   @Test

@@ -33,12 +33,24 @@ public final class ServerPaths {
     if (absolute.endsWith(FileNames.VERSION_DIRECTORY) && absolute.getParent() != null) {
       return absolute.getParent();
     }
-    return !hasFiles(named) && hasFiles(named.resolve(MEMBER)) ? named.resolve(MEMBER) : named;
+    return memberHome(named);
+  }
+
+  /** Returns the folder {@code member} if only that has a server's files, or else the directory. */
+  public static Path memberHome(Path directory) {
+    Path member = directory.resolve(MEMBER);
+    return !hasData(directory) && hasServerFiles(member) ? member : directory;
+  }
+
+  /** Whether the folder itself has a {@code zoo.cfg} or data. */
+  public static boolean hasServerFiles(Path folder) {
+    return Files.exists(folder.resolve(CONFIG))
+        || Files.exists(folder.resolve(FileNames.VERSION_DIRECTORY));
   }
 
   /** Whether {@link #dataDirectory} finds a server's files. */
   public static boolean isDataDirectory(Path named) {
-    return hasFiles(dataDirectory(named));
+    return hasData(dataDirectory(named));
   }
 
   /** Returns the {@code version-2} of {@link #dataDirectory}, or else the given directory. */
@@ -57,7 +69,7 @@ public final class ServerPaths {
     return Files.exists(ofMember) ? ofMember : named;
   }
 
-  private static boolean hasFiles(Path directory) {
+  private static boolean hasData(Path directory) {
     return Files.isDirectory(directory.resolve(FileNames.VERSION_DIRECTORY));
   }
 }

@@ -236,6 +236,10 @@ public final class ZooCfg {
   private Directories directories() {
     SettingText dataDirSetting = options.text(Settings.DATA_DIR);
     Path dataDir = options.find(Settings.DATA_DIR);
+    if (dataDir != null && options.text(Settings.ETCD_NAME).isGiven()) {
+      // --print-config names the --data-dir.
+      dataDir = ServerPaths.memberHome(dataDir);
+    }
     if (dataDir == null) {
       if (dataDirSetting.textOrNull() == null) {
         options.problem(

@@ -181,7 +181,12 @@ public final class RecoverCommand implements Callable<Integer> {
                 finder,
                 dialog,
                 new Founding.Choices(
-                    stopped, source, wanted, keepsLost, new Margins(epochMargin, revisionMargin)))
+                    stopped,
+                    source,
+                    wanted,
+                    keepsLost,
+                    new Margins(epochMargin, revisionMargin),
+                    false))
             .run(others.directories());
       }
       return ExitCode.DONE;

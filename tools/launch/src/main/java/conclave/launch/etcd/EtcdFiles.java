@@ -2,6 +2,7 @@ package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
 import conclave.server.ShellWords;
+import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ record EtcdFiles(MemberDirectory directory, Arguments arguments) {
   /** Refuses files of etcd in the places where etcd reads them. */
   void checkAbsent() throws LaunchException, IOException {
     Path member = directory.etcdFolder();
-    if (member != null && MemberDirectory.hasServerFiles(directory.home())) {
+    if (member != null && ServerPaths.hasServerFiles(directory.home())) {
       throw MemberDirectory.refusal(
           "%s has Conclave's data, and also files of etcd. To keep Conclave's, move %s away. To use etcd's, move all other files away.",
           directory.path(), directory.isFlat() ? member : "the folders snap and wal of " + member);

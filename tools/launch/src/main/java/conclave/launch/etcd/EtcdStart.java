@@ -6,6 +6,7 @@ import conclave.server.ShellWords;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
+import conclave.server.config.StaticFile;
 import conclave.storage.Disk;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageException;
@@ -117,7 +118,10 @@ public final class EtcdStart {
             });
     configuration.validated(place);
     place.addTo(settings);
-    return "# The file myid in dataDir contains " + place.id() + ".\n" + settings.text();
+    return "# The file myid in dataDir contains "
+        + place.id()
+        + ".\n"
+        + StaticFile.with(Settings.DATA_DIR.name(), directory.path().toString(), settings.text());
   }
 
   /** Writes the member's files, and returns its configuration. The first start asks the others. */

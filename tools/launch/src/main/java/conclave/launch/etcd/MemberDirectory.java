@@ -8,7 +8,6 @@ import conclave.server.FileOwners;
 import conclave.server.config.ConfigFile;
 import conclave.server.config.Settings;
 import conclave.server.config.StaticFile;
-import conclave.storage.FileNames;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.WholeFile;
@@ -43,15 +42,10 @@ record MemberDirectory(Path path, Path home, Path logPath) {
   static MemberDirectory of(Arguments arguments) {
     Path given = arguments.path("data-dir");
     Path path = given == null ? Path.of(arguments.text("name") + ".etcd").toAbsolutePath() : given;
-    Path home = hasServerFiles(path) ? path : path.resolve(ServerPaths.MEMBER);
+    Path home = ServerPaths.hasServerFiles(path) ? path : path.resolve(ServerPaths.MEMBER);
     Path logs = arguments.path("wal-dir");
     return new MemberDirectory(
         path, home, logs == null || logs.normalize().equals(path.normalize()) ? home : logs);
-  }
-
-  static boolean hasServerFiles(Path folder) {
-    return Files.exists(folder.resolve(ServerPaths.CONFIG))
-        || Files.exists(folder.resolve(FileNames.VERSION_DIRECTORY));
   }
 
   boolean isFlat() {
@@ -92,7 +86,7 @@ record MemberDirectory(Path path, Path home, Path logPath) {
   }
 
   void checkHasOneLayout() throws LaunchException {
-    if (isFlat() && (hasServerFiles(memberFolder()) || Files.isRegularFile(guard()))) {
+    if (isFlat() && (ServerPaths.hasServerFiles(memberFolder()) || Files.isRegularFile(guard()))) {
       throw refusal(
           "%s has a member's files both at its top and in %s. If --move-layout was interrupted, repeat it. Otherwise move one of the two away: that folder, or all other files.",
           path, memberFolder());

@@ -59,7 +59,7 @@ record RestoreImport(
       keepRest();
     } else if (logs.size() == 1
         && Files.exists(database())
-        && (isBegun || !MemberDirectory.hasServerFiles(directory.home()))) {
+        && (isBegun || !ServerPaths.hasServerFiles(directory.home()))) {
       importWith(logs.get(0), isBegun);
     }
   }

@@ -44,16 +44,7 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
       @Nullable Membership members,
       boolean keepsLost,
       Margins margins,
-      boolean isAtStart) {
-    public Choices(
-        Set<Long> stopped,
-        @Nullable Long source,
-        @Nullable Membership members,
-        boolean keepsLost,
-        Margins margins) {
-      this(stopped, source, members, keepsLost, margins, false);
-    }
-  }
+      boolean isAtStart) {}
 
   /** The files of another survivor, which are only read. */
   public record Directory(long id, StorageOptions options) {}
