@@ -115,4 +115,30 @@ class CoordinationPageTest extends PageFixture {
           .sees("live lock", "worker-1");
     }
   }
+
+  @Test
+  @Tag("slow")
+  void anElectionIsFoundAmongThousandsOfLeases() throws Exception {
+    try (Fixture own = new Fixture()) {
+      for (int lease = 1; lease <= 3001; lease++) {
+        Fixture.call(own.etcd, "lease/grant", "ID", lease, "TTL", 3600);
+        Fixture.call(own.etcd, "kv/put", "key", Fixture.base64("/nodes/n" + lease), "lease", lease);
+      }
+      Fixture.call(
+          own.etcd,
+          "election/campaign",
+          "name",
+          Fixture.base64("/patroni/leader"),
+          "value",
+          Fixture.base64("postgres-1"),
+          "lease",
+          3001);
+      browser
+          .open(own.api.url() + "#/coordination")
+          .sees("postgres-1")
+          .inspect("coordination-leases");
+      browser.open(own.api.url() + "#/coordination?path=/patroni").sees("postgres-1");
+      open("coordination");
+    }
+  }
 }

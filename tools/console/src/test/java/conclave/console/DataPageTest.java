@@ -3,10 +3,14 @@ package conclave.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.client.ConclaveClient;
 import conclave.harness.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,5 +105,36 @@ class DataPageTest extends PageFixture {
         .type("[name=countHardLimit]", "5")
         .confirm("Save")
         .sees("Znodes, hard");
+  }
+
+  @Test
+  @Tag("slow")
+  void anExportOfABusyTreeNeedsASecondClick() throws Exception {
+    try (ConclaveClient client = fixture.connect()) {
+      IntStream.range(0, 2000)
+          .mapToObj(i -> client.ensurePath("/busy/" + i))
+          .toList()
+          .forEach(CompletableFuture::join);
+      open("data?path=/busy").click("Pause").click("Export…");
+      AtomicBoolean isBusy = new AtomicBoolean(true);
+      CompletableFuture<?> writer =
+          CompletableFuture.runAsync(
+              () -> {
+                while (isBusy.get()) {
+                  client.setData("/busy/999", null).join();
+                }
+              });
+      try {
+        browser
+            .click("Download")
+            .sees("The tree changed")
+            .inspect("export-busy")
+            .confirm("Download");
+      } finally {
+        isBusy.set(false);
+        writer.join();
+      }
+      client.deleteTree("/busy").join();
+    }
   }
 }

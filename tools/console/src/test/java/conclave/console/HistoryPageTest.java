@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.openqa.selenium.By;
 
 @Tag("slow")
 class HistoryPageTest extends PageFixture {
@@ -62,5 +63,15 @@ class HistoryPageTest extends PageFixture {
         .inspect("undo-keys")
         .confirm("Write 3 changes");
     assertThat(api.get("keys?prefix=/folder/").json().number("count")).isEqualTo(3);
+  }
+
+  @Test
+  void aHexDumpIsFolded() throws Exception {
+    api.send("POST", "znodes/binary", new byte[300]).ok();
+    api.send("PUT", "znodes/binary", new byte[] {-1, 0}).ok();
+    open("history?path=/binary").sees("created", "changed");
+    assertThat(browser.text()).contains("Binary data, 300 B → 2 B").doesNotContain("00 00");
+    browser.driver.findElement(By.tagName("summary")).click();
+    browser.sees("+ ff 00").inspect("history-binary");
   }
 }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WindowType;
 
@@ -113,6 +114,7 @@ class PagesTest {
   void chartsFillUnderLoadInBothThemes() throws Exception {
     try (Traffic steady = new Traffic(ensemble.servers.get(0), "127.0.0.4", 40)) {
       String recent = "overview?afterMs=" + System.currentTimeMillis();
+      browser.resize(1280, 1000);
       open("overview").until("some points", () -> api.get(recent).json().list("points").size() > 6);
       try (Traffic burst = new Traffic(ensemble.servers.get(1), "127.0.0.5", 60)) {
         browser.until("more points", () -> api.get(recent).json().list("points").size() > 12);
@@ -123,7 +125,8 @@ class PagesTest {
           .inspect("overview")
           .click("Dark")
           .inspect("overview-dark")
-          .click("Light");
+          .click("Light")
+          .resize(1280, 800);
     }
   }
 
@@ -294,6 +297,7 @@ class PagesTest {
     open("security")
         .sees("Data is exposed.", "clientPort", "use secureClientPort")
         .inspect("security");
+    assertThat(browser.driver.findElements(By.tagName("table"))).as("equal members").hasSize(1);
   }
 
   @Test

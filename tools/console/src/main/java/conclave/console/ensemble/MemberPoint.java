@@ -1,77 +1,39 @@
 package conclave.console.ensemble;
 
-import conclave.admin.member.MemberStatus;
-import conclave.protocol.status.Figure;
 import conclave.recipes.json.Json;
+import java.util.EnumMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One member's figures in a point of the charts; null where it has reported none. ZooKeeper has no
- * recent percentiles, only means.
- *
- * @param latencyMs the mean of the requests for znodes
- * @param syncMs the mean of the syncs
- */
-record MemberPoint(
-    String server,
-    @Nullable Double znodeRequestsPerS,
-    @Nullable Double keyCallsPerS,
-    @Nullable Long znodeP99Ms,
-    @Nullable Long keyP99Ms,
-    @Nullable Long syncP99Ms,
-    @Nullable Double latencyMs,
-    @Nullable Double syncMs,
-    long dataBytes) {
-
+/** One member's figures in a point of the charts, without those that it hasn't reported. */
+record MemberPoint(String server, Map<Series, Number> values) {
   static MemberPoint of(MemberGrowth growth, long elapsedMs) {
-    MemberStatus now = growth.now();
-    return new MemberPoint(
-        now.address(),
-        MemberGrowth.ratio(1000 * growth.of(Figure.PACKETS_RECEIVED), elapsedMs),
-        now.figure(Figure.ETCD_KEYS) < 0
-            ? null
-            : MemberGrowth.ratio(1000 * growth.of(Figure.CNT_ETCD_LATENCY), elapsedMs),
-        gauge(now, Figure.RECENT_P99_LATENCY),
-        gauge(now, Figure.RECENT_P99_ETCD_LATENCY),
-        gauge(now, Figure.RECENT_P99_FSYNCTIME),
-        MemberGrowth.ratio(
-            growth.of(Figure.SUM_READLATENCY, Figure.SUM_UPDATELATENCY),
-            growth.of(Figure.CNT_READLATENCY, Figure.CNT_UPDATELATENCY)),
-        MemberGrowth.ratio(growth.of(Figure.SUM_FSYNCTIME), growth.of(Figure.CNT_FSYNCTIME)),
-        dataBytes(now));
+    Map<Series, Number> values = new EnumMap<>(Series.class);
+    for (Series series : Series.values()) {
+      Number value = series.read(growth, elapsedMs);
+      if (value != null) {
+        values.put(series, value);
+      }
+    }
+    return new MemberPoint(growth.now().address(), values);
   }
 
-  private static @Nullable Long gauge(MemberStatus server, Figure figure) {
-    return server.figure(figure) < 0 ? null : server.figure(figure);
+  /** Returns the higher value of each series. */
+  MemberPoint peak(MemberPoint other) {
+    Map<Series, Number> peaks = new EnumMap<>(values);
+    other.values.forEach((series, value) -> peaks.merge(series, value, MemberPoint::higher));
+    return new MemberPoint(server, peaks);
   }
 
-  /** Returns -1 for a member without metrics. */
-  static long dataBytes(MemberStatus server) {
-    long tree = server.figure(Figure.TREE_BYTES);
-    return tree < 0
-        ? server.figure(Figure.APPROXIMATE_DATA_SIZE)
-        : tree + Math.max(0, server.figure(Figure.ETCD_USED_BYTES));
+  static <T extends Number> @Nullable T higher(@Nullable T one, @Nullable T other) {
+    return one == null || other != null && other.doubleValue() > one.doubleValue() ? other : one;
   }
 
   Object json() {
-    return Json.object(
-        "server",
-        server,
-        "znodeRequestsPerS",
-        znodeRequestsPerS,
-        "keyCallsPerS",
-        keyCallsPerS,
-        "znodeP99Ms",
-        znodeP99Ms,
-        "keyP99Ms",
-        keyP99Ms,
-        "syncP99Ms",
-        syncP99Ms,
-        "latencyMs",
-        latencyMs,
-        "syncMs",
-        syncMs,
-        "dataBytes",
-        dataBytes);
+    Map<String, @Nullable Object> json = Json.object("server", server);
+    for (Series series : Series.values()) {
+      json.put(series.jsonName(), values.get(series));
+    }
+    return json;
   }
 }

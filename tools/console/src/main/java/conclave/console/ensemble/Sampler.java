@@ -35,6 +35,9 @@ public final class Sampler implements AutoCloseable {
   private static final int INTERVAL_MS = 2_000;
   private static final int MAX_EVENTS = 50;
 
+  /** Bounds the memory of an answer. The detailed points of a {@link Timeline} fit into one. */
+  private static final int PAGE_POINTS = 1000;
+
   /** While no visitor looks, only every n-th interval has a sample. */
   private static final int UNWATCHED_INTERVALS = 5;
 
@@ -81,6 +84,12 @@ public final class Sampler implements AutoCloseable {
   }
 
   private static Page page(Sample sample, long afterMs) {
+    long startMs = afterMs == 0 ? sample.timeMs() - Timeline.DETAILED_MS : afterMs;
+    List<Timeline.Point> points =
+        sample.points().stream()
+            .filter(point -> point.timeMs() > startMs)
+            .limit(PAGE_POINTS)
+            .toList();
     return Replies.object(
         "timeMs",
         sample.timeMs(),
@@ -93,10 +102,7 @@ public final class Sampler implements AutoCloseable {
         "events",
         sample.events().stream().map(Event::json).toList(),
         "points",
-        sample.points().stream()
-            .filter(point -> point.timeMs() > afterMs)
-            .map(Timeline.Point::json)
-            .toList());
+        points.stream().map(Timeline.Point::json).toList());
   }
 
   private void tick() {

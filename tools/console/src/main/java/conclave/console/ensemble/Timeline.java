@@ -7,16 +7,22 @@ import conclave.protocol.status.Role;
 import conclave.recipes.json.Json;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Turns successive reports into points for charts and a list of elections. Not thread-safe. */
 final class Timeline {
-  private static final long RETAINED_MS = TimeUnit.MINUTES.toMillis(30);
+  /** Older points are merged into one a minute. It has their peaks, which a mean would hide. */
+  static final long DETAILED_MS = TimeUnit.MINUTES.toMillis(30);
+
+  private static final long COARSE_STEP_MS = TimeUnit.MINUTES.toMillis(1);
+  private static final long RETAINED_MS = TimeUnit.DAYS.toMillis(1);
   private static final int RETAINED_ELECTIONS = 50;
 
   /** The figures since the previous report; null where no member has reported any. */
@@ -27,6 +33,19 @@ final class Timeline {
       @Nullable Double syncMs,
       @Nullable Long dataBytes,
       List<MemberPoint> members) {
+    private Point peak(Point later) {
+      Map<String, MemberPoint> peaks = new LinkedHashMap<>();
+      Stream.concat(members.stream(), later.members.stream())
+          .forEach(each -> peaks.merge(each.server(), each, MemberPoint::peak));
+      return new Point(
+          later.timeMs,
+          MemberPoint.higher(requestsPerS, later.requestsPerS),
+          MemberPoint.higher(latencyMs, later.latencyMs),
+          MemberPoint.higher(syncMs, later.syncMs),
+          MemberPoint.higher(dataBytes, later.dataBytes),
+          List.copyOf(peaks.values()));
+    }
+
     Object json() {
       return Json.object(
           "timeMs",
@@ -55,12 +74,13 @@ final class Timeline {
     }
   }
 
+  private final Deque<Point> coarse = new ArrayDeque<>();
   private final Deque<Point> points = new ArrayDeque<>();
   private final Deque<Election> elections = new ArrayDeque<>();
   private Map<String, MemberStatus> previous = Map.of();
 
   List<Point> points() {
-    return List.copyOf(points);
+    return Stream.concat(coarse.stream(), points.stream()).toList();
   }
 
   /** The newest comes first. */
@@ -70,14 +90,13 @@ final class Timeline {
 
   void add(long timeMs, EnsembleReport report) {
     List<MemberStatus> servers = report.servers();
-    // The clock may have been set back.
-    points.removeIf(point -> point.timeMs() < timeMs - RETAINED_MS || point.timeMs() >= timeMs);
+    age(timeMs);
     long elapsedMs = points.isEmpty() ? 0 : timeMs - points.getLast().timeMs();
     List<MemberGrowth> members =
         servers.stream()
             .map(server -> new MemberGrowth(previous.get(server.address()), server))
             .toList();
-    long bytes = servers.stream().mapToLong(MemberPoint::dataBytes).max().orElse(-1);
+    long bytes = servers.stream().mapToLong(Series::dataBytes).max().orElse(-1);
     points.add(
         new Point(
             timeMs,
@@ -100,7 +119,7 @@ final class Timeline {
                 MemberGrowth.sum(members, Figure.CNT_FSYNCTIME)),
             bytes < 0 ? null : bytes,
             members.stream()
-                .filter(each -> MemberPoint.dataBytes(each.now()) >= 0)
+                .filter(each -> Series.dataBytes(each.now()) >= 0)
                 .map(each -> MemberPoint.of(each, elapsedMs))
                 .toList()));
     previous =
@@ -108,6 +127,19 @@ final class Timeline {
             .collect(
                 Collectors.toMap(MemberStatus::address, server -> server, (first, again) -> first));
     noteLeader(timeMs, report.leader());
+  }
+
+  private void age(long nowMs) {
+    while (!points.isEmpty() && points.getFirst().timeMs() < nowMs - DETAILED_MS) {
+      Point next = points.removeFirst();
+      boolean isSameStep =
+          !coarse.isEmpty()
+              && coarse.getLast().timeMs() / COARSE_STEP_MS == next.timeMs() / COARSE_STEP_MS;
+      coarse.add(isSameStep ? coarse.removeLast().peak(next) : next);
+    }
+    // The clock may have been set back.
+    points.removeIf(point -> point.timeMs() >= nowMs);
+    coarse.removeIf(point -> point.timeMs() < nowMs - RETAINED_MS || point.timeMs() >= nowMs);
   }
 
   private void noteLeader(long timeMs, @Nullable MemberStatus leader) {

@@ -3,6 +3,7 @@ import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/h
 import { get } from "./lib/api.js";
 import { html } from "./lib/html.js";
 import { App, useLoad } from "./lib/load.js";
+import { rangeParameters } from "./lib/range.js";
 import { currentRoute, link } from "./lib/route.js";
 import { Clients } from "./pages/clients.js";
 import { Coordination } from "./pages/coordination.js";
@@ -18,6 +19,7 @@ import { Failure, whenLoaded } from "./parts/states.js";
 const Traffic = lazy(async () => (await import("./pages/traffic.js")).Traffic);
 const PAGES = Object.entries({ Overview, Traffic, Data, Coordination, Clients, History, Security });
 const TITLES = Object.fromEntries(PAGES.map(([title]) => [title.toLowerCase(), title]));
+const WITH_RANGE = ["overview", "traffic"];
 const THEME = "conclave-theme";
 
 /** @param {string} type @returns the number of such events so far; each renders again */
@@ -60,7 +62,7 @@ function Console() {
       <strong class="row" title=${info?.servers}
         ><img src="icon.svg" alt="" width="24" height="24" />Conclave</strong
       >
-      ${choices("tabs", "Pages", TITLES, page, link)}
+      ${choices("tabs", "Pages", TITLES, page, (id) => link(id, WITH_RANGE.includes(id) ? rangeParameters(view) : {}))}
       <div class="row">
         ${info?.readOnly && badge("Read-only")}
         <button

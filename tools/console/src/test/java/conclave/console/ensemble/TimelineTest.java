@@ -53,7 +53,20 @@ class TimelineTest {
     Timeline.Point last = timeline.points().get(1);
     assertThat(last.requestsPerS()).isEqualTo(310);
     assertThat(last.members())
-        .containsExactly(new MemberPoint("a:1", 10.0, 300.0, null, 7L, null, null, null, 500));
+        .containsExactly(
+            new MemberPoint(
+                "a:1",
+                Map.of(
+                    Series.ZNODE_REQUESTS,
+                    10.0,
+                    Series.KEY_CALLS,
+                    300.0,
+                    Series.KEY_P99,
+                    7L,
+                    Series.DATA,
+                    500L,
+                    Series.TREE,
+                    500L)));
   }
 
   @Test
@@ -65,5 +78,20 @@ class TimelineTest {
     assertThat(timeline.elections())
         .extracting(Timeline.Election::timeMs)
         .containsExactly(3L, 2L, 1L);
+  }
+
+  @Test
+  void aShortPeakStaysForADayInFewPoints() {
+    long dayMs = 86_400_000;
+    for (long ms = 0; ms < 180_000; ms += 20_000) {
+      String failures = ms < 80_000 ? "0" : "2000";
+      timeline.add(ms, report("leader", 1, Map.of("failed_requests", failures, "tree_bytes", "1")));
+    }
+    add(dayMs, "leader", 1, 0);
+    assertThat(timeline.points()).hasSize(4);
+    assertThat(timeline.points().get(1).members().get(0).values())
+        .containsEntry(Series.FAILURES, 100.0);
+    add(3 * dayMs, "leader", 1, 0);
+    assertThat(timeline.points()).hasSize(1);
   }
 }

@@ -42,6 +42,13 @@ export function clock(ms) {
   return dateTime(ms).split(" ")[1];
 }
 
+/** @param {number} sinceMs @param {number} untilMs @returns both times, with dates unless they are today's */
+export function period(sinceMs, untilMs) {
+  const today = dateTime(Date.now()).split(" ")[0];
+  const ends = [sinceMs, untilMs].map((ms) => dateTime(ms).replace(`${today} `, ""));
+  return [...new Set(ends)].join(" – ");
+}
+
 /** @param {string} name @returns a name that is percent-encoded, as Dubbo's are, decoded; or null */
 export function decodedName(name) {
   try {

@@ -1,5 +1,5 @@
 import { useContext } from "preact/hooks";
-import { at, get } from "../lib/api.js";
+import { at, get, hasCode } from "../lib/api.js";
 import { counted, number } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { App, useLoad } from "../lib/load.js";
@@ -8,13 +8,15 @@ import { Card, code, dataLink, empty, leaseLink, meter, table } from "../parts/b
 import { Failure, notice, whenLoaded } from "../parts/states.js";
 import { MOST_RECIPES, search } from "./coordination/load.js";
 import { KINDS, RecipeLine, REFRESH } from "./coordination/recipe.js";
-import { countAll, znodes } from "./data/stores.js";
+import { countAll, storeOf, znodes } from "./data/stores.js";
 
 /** @typedef {import("./coordination/load.js").Found} Found */
 /** @typedef {Found & {leases: Api["Lease"][]}} Leases */
 
 /** Queues have no ephemerals. A tree of up to this size is searched for them unasked. */
 const SMALL_TREE = 500;
+/** A search of more keys isn't repeated. */
+const LIVE_KEYS = 20_000;
 /** @type {Found} */
 const NOTHING = { recipes: [], next: null };
 
@@ -40,13 +42,21 @@ export function Coordination({ view }) {
     async (signal) => (hasKeys && path === "/" ? get("leases", leaseQuery, signal) : undefined),
     REFRESH,
   );
+  // A page of leases has only the locks and elections of its own leases.
+  const needsKeys =
+    hasKeys && !view.lease && (path !== "/" || Boolean(view.afterLease || leases.data?.next));
+  const ofKeys = useKeySearch(needsKeys ? path : null);
   const recipes = [
     ...(listed.data?.recipes ?? []),
     ...(searched.data?.recipes ?? []).filter(({ kind }) => isFallback || kind === "queue"),
-    ...(leases.data?.recipes ?? []),
+    ...(ofKeys.data?.recipes ?? leases.data?.recipes ?? []),
   ];
   const isEmpty =
-    recipes.length === 0 && !view.lease && searched.data !== undefined && !searched.data?.next;
+    recipes.length === 0 &&
+    !ofKeys.data?.next &&
+    !view.lease &&
+    searched.data !== undefined &&
+    !searched.data?.next;
 
   return html`<div class="row">
       <h1 class="grow">Coordination</h1>
@@ -71,6 +81,7 @@ export function Coordination({ view }) {
         >`,
     )}
     ${listed.data?.next && notice("", "There are more", "Enter a path above to see only its subtree.", html`<a class="button" href=${linkWith({ after: listed.data.next })}>Next</a>`)}
+    ${keyProgress(ofKeys)}
     <${Failure}
       error=${leases.error}
       retry=${leases.reload}
@@ -98,6 +109,44 @@ function useSearch({ path = "/", search: isAsked, searchAfter, after }, isListed
       return search([at("coordination", path), { search: true, after: searchAfter }], signal, show);
     },
   );
+}
+
+/**
+ * Finds etcd's locks and elections by the names of all keys.
+ * @param {string | null} path null for no search
+ * @returns {Loaded<Found & {isLong?: boolean} | undefined>}
+ */
+function useKeySearch(path) {
+  return useLoad(
+    [path],
+    async (signal, previous, show) => {
+      if (path === null || previous?.isLong) {
+        return previous;
+      }
+      const query = { key: path === "/" ? "" : path.replace(/\/?$/, "/"), recursive: true };
+      const found = await search(["keys/locks", query], signal, previous ? undefined : show);
+      return {
+        ...found,
+        isLong: (await countAll(storeOf({ store: "keys" }), query.key)) > LIVE_KEYS,
+      };
+    },
+    REFRESH,
+  );
+}
+
+/** @param {ReturnType<typeof useKeySearch>} searched */
+function keyProgress({ data, error, reload }) {
+  if (data?.isSearching && !error) {
+    return notice("", "Searching etcd's keys…", `At ${data.next}.`);
+  }
+  const advice = "Enter a prefix above to search only its keys.";
+  return [
+    // A visitor of the znodes may have no rights for keys.
+    !hasCode(error, "forbidden", "unauthenticated") &&
+      html`<${Failure} error=${error} retry=${reload} />`,
+    data?.next && notice("", "etcd has more locks and elections", advice),
+    data?.isLong && notice("", "etcd's locks and elections are not live", advice),
+  ];
 }
 
 /** @param {Api["Recipe"][]} recipes @returns by title: programs, the recipes' kinds, and Dubbo */

@@ -8,7 +8,7 @@ import { App, useLoad, useMayWrite } from "../lib/load.js";
 import { link, linkWith, navigateOnSubmit } from "../lib/route.js";
 import { clientLink } from "../parts/activity.js";
 import { badge, choices, code, dataLink, empty, sessionLink, time } from "../parts/basics.js";
-import { Difference } from "../parts/difference.js";
+import { FoldedDifference } from "../parts/difference.js";
 import { notice, whenLoaded } from "../parts/states.js";
 import { STORE_TITLES, storeOf } from "./data/stores.js";
 import { skipped, UndoDialog, undoOf, undoTo } from "./history/undo.js";
@@ -157,6 +157,7 @@ function ChangeDifference({ change }) {
   return [
     unpacked?.some((bytes, side) => bytes.length !== stored[side].length) &&
       html`<small>Unpacked from gzip</small>`,
-    before.length + after.length > 0 && html`<${Difference} before=${before} after=${after} />`,
+    before.length + after.length > 0 &&
+      html`<${FoldedDifference} before=${before} after=${after} />`,
   ];
 }

@@ -2,57 +2,85 @@ import { get } from "../lib/api.js";
 import { clock, counted, NONE, number } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { useLoad } from "../lib/load.js";
+import { overlaps, rangeOf, rangeParameters } from "../lib/range.js";
 import { link } from "../lib/route.js";
-import { eventTable } from "../parts/activity.js";
+import { eventTable, useActivity } from "../parts/activity.js";
 import { badge, Card, code, facts, table, time } from "../parts/basics.js";
 import { seriesDot } from "../parts/chart.js";
+import { RangePicker } from "../parts/range.js";
 import { notice, whenLoaded } from "../parts/states.js";
 import { Causes } from "./overview/causes.js";
-import { charts } from "./overview/charts.js";
+import { charts, legend } from "./overview/charts.js";
 
 /** @typedef {Omit<Api["Overview"], "status"> & {status: Status}} Sample */
 
 const SHOWN_MS = 30 * 60_000;
+const MOST_POINTS = 3000;
 const SHOWN_EVENTS = 8;
 const TIMEOUT_MS = 15_000;
 const HEADLINES = { ok: "Healthy", warning: "Needs attention", critical: "Critical" };
 
-/** @param {AbortSignal} signal @param {Sample | undefined} previous */
-async function load(signal, previous) {
+/** @param {View} view @param {AbortSignal} signal @param {Sample | undefined} previous */
+async function load(view, signal, previous) {
+  // The console merges old points, so a fresh start has fewer.
+  const known = previous && previous.points.length < MOST_POINTS ? previous : undefined;
+  const points = [...(known?.points ?? [])];
+  const wanted = rangeOf(view, Date.now());
+  let afterMs = known?.timeMs ?? (wanted.sinceMs && wanted.sinceMs - 1);
   /** @type {Sample} */
-  const next = await get(
-    "overview",
-    { afterMs: previous?.timeMs },
-    AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
-  );
-  const kept = previous?.points.filter(
-    ({ timeMs }) => timeMs > next.timeMs - SHOWN_MS && timeMs <= next.timeMs,
-  );
-  return { ...next, points: [...(kept ?? []), ...next.points] };
+  let next;
+  do {
+    next = await get(
+      "overview",
+      { afterMs },
+      AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
+    );
+    points.push(...next.points);
+    afterMs = next.points.at(-1)?.timeMs;
+  } while (afterMs && afterMs < Math.min(next.timeMs, wanted.untilMs ?? Infinity));
+  const shown = {
+    sinceMs: next.timeMs - SHOWN_MS,
+    untilMs: next.timeMs,
+    ...rangeOf(view, next.timeMs),
+  };
+  return { ...next, points: points.filter(({ timeMs }) => overlaps(shown, timeMs)) };
 }
 
-export function Overview() {
-  const loaded = useLoad([], load, { everyMs: 1000 });
-  // Unlike the rest of the page, these lists need an administrator if the data is protected.
-  /** @type {Loaded<Api["Activity"]>} */
-  const activity = useLoad([], (signal) => get("activity", {}, signal), { everyMs: 5000 });
-  const limits = activity.data?.events.filter(({ kind }) => kind === "limit") ?? [];
-  return whenLoaded(
-    loaded,
-    (sample) => [
-      verdict(sample, Boolean(loaded.error)),
-      sample.status.next_step && notice("warning", "Next step", withCode(sample.status.next_step)),
-      html`<${Causes} activity=${activity} />`,
-      // Without a quorum, the members' last zxids matter more than the charts.
-      ...(sample.status.quorum
-        ? [charts(sample, limits), members(sample)]
-        : [members(sample), charts(sample, limits)]),
-      sample.events.length > 0
-        ? events(sample.events)
-        : sample.elections.length > 0 && elections(sample.elections),
-    ],
-    "Asking the members…",
+/** @param {{view: View}} props */
+export function Overview({ view }) {
+  /** @type {Loaded<Sample>} */
+  const loaded = useLoad(
+    [rangeParameters(view)],
+    (signal, previous) => load(view, signal, previous),
+    { everyMs: 1000 },
   );
+  // Unlike the rest of the page, these lists need an administrator if the data is protected.
+  const activity = useActivity(view, 5000);
+  const limits = activity.data?.events.filter(({ kind }) => kind === "limit") ?? [];
+
+  /** @param {Sample} sample */
+  function show(sample) {
+    const { status } = sample;
+    const range = rangeOf(view, sample.timeMs);
+    const inRange = [
+      html`<div class="row">${legend(status)}<${RangePicker} view=${view} /></div>`,
+      html`<${Causes} activity=${activity} view=${view} />`,
+      charts(sample, limits, range),
+    ];
+    const happened = sample.events.filter(({ sinceMs, timeMs }) =>
+      overlaps(range, sinceMs, timeMs),
+    );
+    const elected = sample.elections.filter(({ timeMs }) => overlaps(range, timeMs));
+    return [
+      verdict(sample, Boolean(loaded.error)),
+      status.next_step && notice("warning", "Next step", withCode(status.next_step)),
+      // Without a quorum, the members' last zxids matter more than the charts.
+      ...(status.quorum ? [inRange, members(sample)] : [members(sample), inRange]),
+      happened.length > 0 ? events(happened, view) : elected.length > 0 && elections(elected),
+    ];
+  }
+
+  return whenLoaded(loaded, show, "Asking the members…");
 }
 
 /** @param {Sample} sample @param {boolean} isStale */
@@ -131,10 +159,11 @@ function withCode(text) {
   return text.split("`").map((part, index) => (index % 2 ? code(part) : part));
 }
 
-/** @param {Api["ServerEvent"][]} all */
-function events(all) {
+/** @param {Api["ServerEvent"][]} all @param {View} view */
+function events(all, view) {
   const more = html`<small
-    >shaded in the charts · <a href=${link("traffic", { list: "events" })}>all events</a></small
+    >shaded in the charts ·
+    <a href=${link("traffic", { list: "events", ...rangeParameters(view) })}>all events</a></small
   >`;
   return html`<${Card} title="Events" aside=${more}>${eventTable(all.slice(0, SHOWN_EVENTS))}<//>`;
 }

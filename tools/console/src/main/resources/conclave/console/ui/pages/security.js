@@ -13,27 +13,24 @@ export function Security() {
   const loaded = useLoad([], (signal) => get("security", {}, signal), REFRESH);
   return whenLoaded(
     loaded,
-    (report) => [
-      verdict(report),
-      [...new Set(report.findings.filter(({ port }) => port).map(({ server }) => server))].map(
-        (server) => ports(server, report.findings),
-      ),
-    ],
+    (report) => [verdict(report), equalMembers(report.findings).map(ports)],
     "Asking the members…",
   );
 }
 
 /** @param {Api["Security"]} report */
 function verdict({ level, summary, findings }) {
-  const items = findings
-    .filter(({ port }) => !port)
-    .map(
-      ({ level, server, text, cure }) =>
-        html`<li class="row">
-          ${badge(level, STATES[level])}${server && code(server)}
-          <span>${cure ? `${text}. Cure: ${cure}` : text}</span>
-        </li>`,
-    );
+  const general = findings.filter(({ port }) => !port);
+  const members = new Set(findings.flatMap(({ server }) => server ?? [])).size;
+  const items = groups(general, content).map((equal) => {
+    const [{ level, text, cure }] = equal;
+    const servers =
+      equal.length === members ? [] : equal.map(({ server }) => server && code(server));
+    return html`<li class="row">
+      ${badge(level, STATES[level])}${servers}
+      <span>${cure ? `${text}. Cure: ${cure}` : text}</span>
+    </li>`;
+  });
   return html`<section class="card">
     <div class="verdict row ${STATES[level]}" role="status">
       <h1 class="row"><span class="dot" />${summary}</h1>
@@ -44,15 +41,39 @@ function verdict({ level, summary, findings }) {
   </section>`;
 }
 
-/** @param {string | null} server @param {Api["SecurityFinding"][]} findings */
-function ports(server, findings) {
-  const own = findings.filter((finding) => finding.port && finding.server === server);
-  const rows = table(`Ports of ${server}`, own, [
+/** @param {Api["SecurityFinding"]} finding @returns all but its member and address */
+const content = ({ port, level, text, cure }) => [port, level, text, cure];
+
+/** @template T @param {T[]} items @param {(item: T) => unknown} keyOf @returns {T[][]} */
+function groups(items, keyOf) {
+  const keys = items.map((item) => JSON.stringify(keyOf(item)));
+  return [...new Set(keys)].map((key) => items.filter((_, index) => keys[index] === key));
+}
+
+/** @param {Api["SecurityFinding"][]} findings @returns each member's ports, grouped if they are equal */
+function equalMembers(findings) {
+  const members = groups(
+    findings.filter(({ port }) => port),
+    ({ server }) => server,
+  );
+  return groups(members, (own) => own.map(content));
+}
+
+/** @param {Api["SecurityFinding"][][]} members with equal findings */
+function ports(members) {
+  const title = `Ports of ${members.map(([{ server }]) => server).join(", ")}`;
+  /** @param {number} row */
+  const addresses = (row) => [...new Set(members.map((own) => own[row].address))];
+  const rows = table(title, members[0], [
     ["Port", ({ port }) => code(port)],
-    ["Address", ({ address }) => code(address)],
+    ["Address", (_, row) => addresses(row).map((address) => html`<div>${code(address)}</div>`)],
     ["Level", ({ level }) => badge(level, STATES[level])],
     ["A client without credentials", ({ text }) => text, "wrap"],
     ["Cure", ({ cure }) => cure ?? NONE, "wrap"],
   ]);
-  return html`<${Card} title=${server}>${rows}<//>`;
+  return html`<${Card}
+    title=${title}
+    aside=${members.length > 1 && html`<small>equal on these ${members.length} members</small>`}
+    >${rows}<//
+  >`;
 }

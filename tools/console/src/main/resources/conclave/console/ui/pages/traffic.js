@@ -1,10 +1,12 @@
 import { useState } from "preact/hooks";
-import { get } from "../lib/api.js";
+import { period } from "../lib/format.js";
 import { html } from "../lib/html.js";
-import { useLoad, useMayWrite } from "../lib/load.js";
-import { link } from "../lib/route.js";
-import { eventTable } from "../parts/activity.js";
+import { useMayWrite } from "../lib/load.js";
+import { rangeParameters } from "../lib/range.js";
+import { link, linkWith } from "../lib/route.js";
+import { eventTable, useActivity } from "../parts/activity.js";
 import { Card, choices, empty } from "../parts/basics.js";
+import { RangePicker } from "../parts/range.js";
 import { notice, whenLoaded } from "../parts/states.js";
 import { hotPaths } from "./traffic/hot.js";
 import { LimitDialog } from "./traffic/limit.js";
@@ -23,30 +25,31 @@ export function Traffic({ view }) {
   const list = view.list && view.list in LISTS ? view.list : "hot";
   const mayWrite = useMayWrite();
   const [limited, setLimited] = useState(/** @type {Api["Origin"] | null} */ (null));
-  /** @type {Loaded<Api["Activity"]>} */
-  const loaded = useLoad([], (signal) => get("activity", {}, signal), { everyMs: 3000 });
+  const loaded = useActivity(view, 3000);
 
   /** @param {Api["Activity"]} activity */
   function show(activity) {
+    const when = activity.sinceMs ? "in this range" : "since the members started";
     switch (list) {
       case "growth":
         return growth(activity.subtrees, mayWrite);
       case "slow":
         return slowRequests(activity.slowRequests);
       case "ended":
-        return ended(activity.ended, view);
+        return ended(activity.ended, view, when);
       case "events":
         return html`<${Card} title="Events"
-          >${activity.events.length ? eventTable(activity.events) : empty("Nothing has happened since the members started.")}<//
+          >${activity.events.length ? eventTable(activity.events) : empty(`Nothing has happened ${when}.`)}<//
         >`;
       default:
-        return hotPaths(activity.hotPaths, view, mayWrite ? setLimited : undefined);
+        return hotPaths(activity, view, mayWrite ? setLimited : undefined);
     }
   }
 
-  return html`<div class="row">
-      <h1 class="grow">Traffic</h1>
-      ${choices("segments", "Lists", LISTS, list, (id) => link("traffic", { list: id }))}
+  return html`<div class="row toolbar">
+      <h1>Traffic</h1>
+      ${choices("segments", "Lists", LISTS, list, (id) => link("traffic", { list: id, ...rangeParameters(view) }))}
+      <${RangePicker} view=${view} />
     </div>
     ${whenLoaded(loaded, (activity) => [gaps(activity.gaps), causes(activity.causes, list), show(activity)], "Asking the members…")}
     ${limited && html`<${LimitDialog} client=${limited} close=${() => setLimited(null)} />`}`;
@@ -63,5 +66,16 @@ function causes(all, list) {
   return all
     .filter((cause) => cause.list === list && !["deletion", "election"].includes(cause.kind))
     .slice(0, 3)
-    .map(({ text, advice }) => notice("warning", text, advice));
+    .map((cause) => notice("warning", cause.text, cause.advice, rangeLink(cause)));
+}
+
+/** @param {Api["Cause"]} cause @returns a link to its time, if it has ended */
+function rangeLink({ sinceMs: since, untilMs: until }) {
+  return (
+    since &&
+    until &&
+    html`<a class="button" title="Show this time range" href=${linkWith({ last: "", since, until })}
+      >${period(since, until)}</a
+    >`
+  );
 }

@@ -1,12 +1,19 @@
+import { get } from "../lib/api.js";
 import { html } from "../lib/html.js";
+import { useLoad } from "../lib/load.js";
+import { rangeOf, rangeParameters } from "../lib/range.js";
 import { link } from "../lib/route.js";
 import { badge, code, table, time } from "./basics.js";
 
 /** @type {Record<string, [string, string?]>} titles and states of causes and events */
 const KINDS = {
-  large_requests: ["Heavy client", "warning"],
-  many_requests: ["Busy client"],
+  large_requests: ["Heavy traffic", "warning"],
+  many_requests: ["Many requests"],
   growth: ["Growth", "warning"],
+  failures: ["Failures", "critical"],
+  churn: ["Churn", "warning"],
+  accumulation: ["Build-up", "warning"],
+  history: ["Key history", "warning"],
   expiry: ["Expired", "warning"],
   slow_requests: ["Slow requests"],
   no_leader: ["No quorum", "critical"],
@@ -20,6 +27,18 @@ const KINDS = {
   deletion: ["Deletion"],
 };
 
+/** Loads the lists for a view's time range. @param {View} view @param {number} everyMs @returns {Loaded<Api["Activity"]>} */
+export function useActivity(view, everyMs) {
+  const range = rangeParameters(view);
+  return useLoad([range], (signal) => get("activity", rangeOf(view, Date.now()), signal), {
+    // The members sum up the whole range for each request.
+    everyMs: range.last || range.since ? 3 * everyMs : everyMs,
+  });
+}
+
+/** @param {Api["Origin"]} client @returns whether it stands for many small clients */
+export const isFolded = (client) => client.address === "other";
+
 /** @param {string} kind */
 export const kindBadge = (kind) => badge(...(KINDS[kind] ?? [kind]));
 
@@ -27,6 +46,9 @@ export const kindBadge = (kind) => badge(...(KINDS[kind] ?? [kind]));
 export function clientLink(client) {
   if (!client) {
     return code(null);
+  }
+  if (isFolded(client)) {
+    return html`<span class="muted">other clients</span>`;
   }
   const { address, user, session } = client;
   const href = link("clients", session ? { session } : { contains: address });

@@ -1,7 +1,7 @@
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { forEditor, textOf, toHex } from "../lib/bytes.js";
 import { diff } from "../lib/diff.js";
-import { counted } from "../lib/format.js";
+import { counted, size } from "../lib/format.js";
 import { html } from "../lib/html.js";
 
 const CONTEXT_LINES = 2;
@@ -17,6 +17,22 @@ export function Difference({ before, after }) {
   return html`<div class="diff mono" role="group" aria-label="Difference" tabindex="0">
     ${rows.slice(0, MOST_LINES)}${rows.length > MOST_LINES && html`<div>… ${counted(rows.length - MOST_LINES, "more line")}</div>`}
   </div>`;
+}
+
+/** Like {@link Difference}, but binary data appears only on request. @param {{before: Uint8Array, after: Uint8Array}} props */
+export function FoldedDifference({ before, after }) {
+  const [isOpen, setOpen] = useState(false);
+  const difference = html`<${Difference} before=${before} after=${after} />`;
+  if (textOf(before) !== null && textOf(after) !== null) {
+    return difference;
+  }
+  const sizes = [before.length, after.length].filter(Boolean).map(size);
+  return html`<details
+    onToggle=${(/** @type {{target: HTMLDetailsElement}} */ event) => setOpen(event.target.open)}
+  >
+    <summary>Binary data, ${sizes.join(" → ")}</summary>
+    ${isOpen && difference}
+  </details>`;
 }
 
 /** @param {Uint8Array[]} sides are compared as hex unless their text shows a difference */

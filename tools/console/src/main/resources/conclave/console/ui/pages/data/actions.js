@@ -62,13 +62,37 @@ export function CreateDialog({ store, path, refresh, close }) {
   >`;
 }
 
+/**
+ * Returns a function that exports a subtree. If the subtree changes meanwhile, it fails once, so
+ * that the visitor sees the warning.
+ * @param {Store} store
+ * @param {string} path
+ */
+function useExport(store, path) {
+  const isWarned = useRef(false);
+  return async () => {
+    const response = await send("GET", store.locate("export", path));
+    const file = await response.blob();
+    if (response.headers.has("Conclave-Changed") && !isWarned.current) {
+      isWarned.current = true;
+      throw new Problem({
+        title: "The tree changed while it was read",
+        detail:
+          "The result would mix several moments, and may lack znodes. For one moment, stop the writers, or restore a backup into a spare server. To continue anyway, press the button again.",
+      });
+    }
+    return file;
+  };
+}
+
 /** @param {Props} props */
 export function CopyDialog({ store, path, refresh, close }) {
+  const read = useExport(store, path);
   const isTree = store.mayHaveChildren(path);
 
   /** @param {string} target @param {string} existing */
   async function copyTree(target, existing) {
-    const body = await (await send("GET", store.locate("export", path))).blob();
+    const body = await read();
     /** @type {Api["Imported"]} */
     const { created, overwritten, skipped } = await (
       await send("POST", store.locate("import", target), { body, query: { existing } })
@@ -96,7 +120,7 @@ export function CopyDialog({ store, path, refresh, close }) {
 
   const scope =
     store === znodes
-      ? " with its subtree and their ACLs, without ephemerals."
+      ? " with its subtree and their ACLs, without ephemerals, versions and TTLs. Containers become persistent."
       : isTree
         ? " with all keys that have no lease."
         : ", without a lease.";
@@ -117,11 +141,8 @@ export function CopyDialog({ store, path, refresh, close }) {
 
 /** @param {Props} props */
 export function ExportDialog({ store, path, close }) {
-  const submit = async () =>
-    download(
-      await (await send("GET", store.locate("export", path))).blob(),
-      `${store.name(path)}.json`,
-    );
+  const read = useExport(store, path);
+  const submit = async () => download(await read(), `${store.name(path)}.json`);
   return html`<${Dialog}
     title="Export ${store.name(path)}"
     action="Download"

@@ -1,13 +1,15 @@
 import { useContext } from "preact/hooks";
 import { hasCode } from "../../lib/api.js";
+import { period } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { App } from "../../lib/load.js";
+import { rangeParameters } from "../../lib/range.js";
 import { link } from "../../lib/route.js";
 import { historyOf, kindBadge } from "../../parts/activity.js";
-import { Card, time } from "../../parts/basics.js";
+import { Card } from "../../parts/basics.js";
 
-/** @param {{activity: Loaded<Api["Activity"]>}} props */
-export function Causes({ activity: { data, error } }) {
+/** @param {{activity: Loaded<Api["Activity"]>, view: View}} props */
+export function Causes({ activity: { data, error }, view }) {
   const { logIn } = useContext(App);
   if (hasCode(error, "forbidden", "unauthenticated")) {
     return html`<p class="row muted">
@@ -16,25 +18,39 @@ export function Causes({ activity: { data, error } }) {
       </button>
     </p>`;
   }
-  if (!data?.causes.length) {
+  const range = rangeParameters(view);
+  const hasRange = Boolean(range.last || range.since);
+  if (!data || (data.causes.length === 0 && !hasRange)) {
     return null;
   }
   const items = data.causes.map(
     (cause) =>
       html`<li class="cause">
         ${kindBadge(cause.kind)}
-        <a href=${details(cause)}>${cause.text}</a>
-        <small>${cause.sinceMs ? time(cause.sinceMs) : "now"}</small>
+        <a href=${details(cause, view)}>${cause.text}</a>
+        <small
+          >${cause.sinceMs ? period(cause.sinceMs, cause.untilMs ?? cause.sinceMs) : "now"}</small
+        >
       </li>`,
   );
-  return html`<${Card} title="Worth a look"
+  const traffic =
+    hasRange && html`<small><a href=${link("traffic", range)}>Traffic in this range</a></small>`;
+  return html`<${Card} title="Worth a look" aside=${traffic}
     ><ul class="list">
-      ${items}
+      ${items.length ? items : html`<li class="muted">Nothing stands out in this range. ${data.gaps.join(" ")}</li>`}
     </ul><//
   >`;
 }
 
-/** @param {Api["Cause"]} cause */
-function details(cause) {
-  return cause.kind === "deletion" ? historyOf(cause) : link("traffic", { list: cause.list });
+/** @param {Api["Cause"]} cause @param {View} view */
+function details(cause, view) {
+  const { kind, list, sinceMs, untilMs } = cause;
+  // The present lists no longer show the traffic of a cause that has ended.
+  const range =
+    list === "hot" && sinceMs && untilMs
+      ? { since: sinceMs, until: untilMs }
+      : rangeParameters(view);
+  return kind === "deletion"
+    ? historyOf(cause)
+    : link("traffic", { list, by: kind === "failures" && kind, ...range });
 }

@@ -1,5 +1,7 @@
 import { number, size } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
+import { selection } from "../../lib/range.js";
+import { linkWith } from "../../lib/route.js";
 import { code } from "../../parts/basics.js";
 import { Chart, seriesDot } from "../../parts/chart.js";
 import { notice } from "../../parts/states.js";
@@ -9,12 +11,14 @@ import { notice } from "../../parts/states.js";
 
 /** @param {...number} values */
 const sum = (...values) => values.reduce((total, value) => total + value);
+/** @param {number | null} bytes a limit that is off is 0, or the largest long */
+const isLimit = (bytes) => Boolean(bytes) && Number.isSafeInteger(bytes);
 /** @param {number} value */
 const ms = (value) => `${number(value)} ms`;
 
 /**
  * A chart takes its first source that has values: ZooKeeper reports no recent percentiles.
- * @type {{sources: Source[], format: (value: number) => string, total: typeof sum, needs?: Figure}[]}
+ * @type {{sources: Source[], format: (value: number) => string, total: typeof sum, needs?: Figure, limit?: Figure}[]}
  */
 const CHARTS = [
   { sources: [["Znodes: requests per second", "znodeRequestsPerS"]], format: number, total: sum },
@@ -28,11 +32,12 @@ const CHARTS = [
   },
   {
     sources: [
-      ["Disk: p99 of a sync", "syncP99Ms"],
-      ["Disk: mean time of a sync", "syncMs"],
+      ["Znodes: memory", "treeBytes"],
+      ["Znodes: paths and data", "dataBytes"],
     ],
-    format: ms,
+    format: size,
     total: Math.max,
+    limit: "maxTreeBytes",
   },
   {
     sources: [["Keys: calls per second", "keyCallsPerS"]],
@@ -46,14 +51,49 @@ const CHARTS = [
     total: Math.max,
     needs: "keyCallsPerS",
   },
-  { sources: [["Memory for data", "dataBytes"]], format: size, total: Math.max },
+  {
+    sources: [["Keys: memory with history", "keyBytes"]],
+    format: size,
+    total: Math.max,
+    needs: "keyBytes",
+    limit: "maxKeyBytes",
+  },
+  {
+    sources: [["Errors per second", "failuresPerS"]],
+    format: number,
+    total: sum,
+    needs: "memoryBytes",
+  },
+  {
+    sources: [
+      ["Disk: p99 of a sync", "syncP99Ms"],
+      ["Disk: mean time of a sync", "syncMs"],
+    ],
+    format: ms,
+    total: Math.max,
+  },
+  {
+    sources: [["Memory for data and clients", "memoryBytes"]],
+    format: size,
+    total: Math.max,
+    needs: "memoryBytes",
+    limit: "maxMemoryBytes",
+  },
 ];
 
 /**
  * @param {Omit<Api["Overview"], "status"> & {status: Status}} sample
  * @param {Api["ServerEvent"][]} limits further events to mark
+ * @param {import("../../lib/range.js").Range} range
  */
-export function charts({ points, status, events }, limits) {
+export function charts({ points, status, events, timeMs }, limits, { sinceMs, untilMs = timeMs }) {
+  if (points.length === 0) {
+    return notice(
+      "",
+      "No charts for this range",
+      "The console keeps its samples for a day, and loses them in a restart.",
+    );
+  }
   if (points.every((point) => point.members.length === 0)) {
     return (
       status.quorum &&
@@ -71,26 +111,35 @@ export function charts({ points, status, events }, limits) {
   }));
   /** @param {Figure} figure */
   const has = (figure) => points.some(({ members }) => members.some((one) => one[figure] !== null));
+  /** @param {string} server @param {Figure} figure */
+  const valuesOf = (server, figure) =>
+    points.map(({ members }) => members.find((one) => one.server === server)?.[figure] ?? null);
+  const span = sinceMs ? [sinceMs, untilMs] : undefined;
+  /** @param {number} fromMs @param {number} toMs */
+  const select = (fromMs, toMs) => location.assign(linkWith(selection(timesMs, fromMs, toMs)));
   const shown = CHARTS.filter(
     ({ needs }) => !needs || points.some(({ members }) => members.some((one) => one[needs])),
-  ).map(({ sources, format, total }) => {
+  ).map(({ sources, format, total, limit }) => {
     const [title, figure] = sources.find(([, each]) => has(each)) ?? sources[0];
     const series = status.servers.map(({ server }) => ({
       name: server,
-      values: points.map(
-        ({ members }) => members.find((one) => one.server === server)?.[figure] ?? null,
-      ),
+      values: valuesOf(server, figure),
+      limit: limit && valuesOf(server, limit).findLast(isLimit),
     }));
     return html`<${Chart}
       key=${title + series.length}
-      ...${{ title, timesMs, series, marks, format, total }}
+      ...${{ title, timesMs, series, marks, format, total, span, select }}
     />`;
   });
-  const legend = status.servers.map(
+  return html`<div class="charts">${shown}</div>`;
+}
+
+/** @param {Status} status */
+export function legend({ servers }) {
+  const members = servers.map(
     ({ server }, index) => html`<span class="row">${seriesDot(index)}${code(server)}</span>`,
   );
-  return [
-    legend.length > 1 && html`<small class="row legend">${legend}</small>`,
-    html`<div class="charts">${shown}</div>`,
-  ];
+  return html`<small class="row legend grow"
+    >${members.length > 1 && members}<span>Drag across a peak to see its cause.</span></small
+  >`;
 }

@@ -1,4 +1,4 @@
-import { duration, NONE, number, size } from "../../lib/format.js";
+import { duration, NONE, number, period, size } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { link, linkWith } from "../../lib/route.js";
 import { clientLink } from "../../parts/activity.js";
@@ -52,7 +52,7 @@ export function growth(all, mayWrite) {
       "Change",
       ({ changes }) =>
         changes
-          .filter(({ count }) => count)
+          .filter(({ count, bytes }) => count || bytes)
           .map(change)
           .join(", ") || NONE,
     ],
@@ -66,8 +66,9 @@ export function growth(all, mayWrite) {
 }
 
 /** @param {Api["SubtreeSize"]["changes"][number]} change */
-function change({ count, seconds }) {
-  return `${count > 0 ? "+" : "−"}${number(Math.abs(count))} in ${duration(1000 * seconds)}`;
+function change({ count, bytes, seconds }) {
+  const amount = count ? number(Math.abs(count)) : size(Math.abs(bytes));
+  return `${(count || bytes) > 0 ? "+" : "−"}${amount} in ${duration(1000 * seconds)}`;
 }
 
 /** @param {Api["SubtreeSize"]} subtree @param {boolean} mayWrite */
@@ -82,9 +83,10 @@ function quotaLink({ api, path }, mayWrite) {
 /** @param {Api["SlowRequest"][]} all */
 export function slowRequests(all) {
   const rows = table("Slow requests", all.slice(0, SHOWN), [
-    ["Time", ({ timeMs }) => time(timeMs)],
+    ["Time", ({ sinceMs, timeMs }) => period(sinceMs, timeMs)],
     ["Request", (request) => [request.operation, " ", request.path && placeLink(request)], "wrap"],
-    ["Took", ({ durationMs }) => `${number(durationMs)} ms`, "number"],
+    ["Count", ({ count }) => number(count), "number"],
+    ["Slowest", ({ durationMs }) => `${number(durationMs)} ms`, "number"],
     ["Waited for", waits],
     ["Client", ({ client }) => clientLink(client)],
     ["Member", ({ server }) => code(server)],
@@ -97,16 +99,19 @@ export function slowRequests(all) {
 /** @param {Api["SlowRequest"]} request */
 function waits({ waitsMs, durationMs }) {
   return Object.entries(waitsMs)
-    .filter(([, ms]) => 20 * ms >= durationMs)
-    .map(([cause, ms], index) => [
-      index ? ", " : "",
-      index ? WAITS[cause] : html`<strong>${WAITS[cause]}</strong>`,
-      html`<small> ${number(ms)} ms</small>`,
-    ]);
+    .filter(([, ms], index) => index === 0 || 5 * ms >= durationMs)
+    .map(
+      ([cause, ms], index) =>
+        html`<div>
+          ${index ? WAITS[cause] : html`<strong>${WAITS[cause]}</strong>`}<small>
+            ${number(ms)} ms</small
+          >
+        </div>`,
+    );
 }
 
-/** @param {Api["Ended"][]} all @param {View} view */
-export function ended(all, view) {
+/** @param {Api["Ended"][]} all @param {View} view @param {string} when */
+export function ended(all, view, when) {
   const shown = all.filter(({ isExpiry }) => view.all || isExpiry).slice(0, SHOWN);
   const rows = table("Ended sessions and leases", shown, [
     ["Time", ({ timeMs }) => time(timeMs)],
@@ -123,7 +128,7 @@ export function ended(all, view) {
     (all) => linkWith({ all }),
   );
   return html`<${Card} title="Ended sessions and leases" aside=${filter}
-    >${shown.length ? rows : empty("None since the members started.")}<//
+    >${shown.length ? rows : empty(`None ${when}.`)}<//
   >`;
 }
 
