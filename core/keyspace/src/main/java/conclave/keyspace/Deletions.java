@@ -14,8 +14,18 @@ final class Deletions extends AbstractList<Event> {
    */
   Deletions(List<KeyValue> deleted, long revision) {
     // A view would keep all keys of that revision for as long as a watcher holds the events.
-    this.deleted = List.copyOf(deleted);
+    this(revision, List.copyOf(deleted));
+  }
+
+  private Deletions(long revision, List<KeyValue> deleted) {
+    this.deleted = deleted;
     this.revision = revision;
+  }
+
+  /** Returns events without previous values, for keys in ascending order. */
+  static Deletions ofKeys(List<byte[]> keys, long revision) {
+    return new Deletions(
+        revision, new MappedList<>(List.copyOf(keys), key -> KeyValue.deleted(key, revision)));
   }
 
   /** Returns the events in a range of keys, without reading the others. */
@@ -53,6 +63,6 @@ final class Deletions extends AbstractList<Event> {
   @Override
   public Event get(int index) {
     KeyValue old = deleted.get(index);
-    return new Event(KeyValue.deleted(old.key(), revision), old);
+    return old.version() == 0 ? new Event(old, null) : new Event(KeyValue.deleted(old.key(), revision), old);
   }
 }

@@ -134,6 +134,11 @@ public final class ImageReader {
   private void finishRevision() {
     if (revision != null) {
       keyspace = revision.finish(revisionMs);
+      if (keyspace.revision() == keyspace.compactRevision()) {
+        Draft compacted = new Draft(keyspace);
+        compacted.apply(new Effect.Compact(keyspace.revision()));
+        keyspace = compacted.finish(revisionMs);
+      }
       revision = null;
     }
   }

@@ -54,6 +54,14 @@ public final class ImageWriter {
   private final Keyspace keyspace;
   private final SortedTree<RevisionHistory.Entry> entries;
   private final SortedTree<KeyValue> firstKeys;
+
+  /**
+   * The keys that the compacted revision has changed. With that revision in the history, {@link
+   * #firstKeys} are those after it.
+   */
+  private List<KeyValue> replacedKeys = List.of();
+
+  private int replacedKey;
   private boolean started;
   private int lease;
   private int key;
@@ -68,7 +76,11 @@ public final class ImageWriter {
   public ImageWriter(Keyspace keyspace) {
     this.keyspace = keyspace;
     this.entries = keyspace.history().entries();
-    this.firstKeys = (entries.size() == 0 ? keyspace.keys() : entries.get(0).before()).tree();
+    this.firstKeys = keyspace.keysAt(Math.max(firstRevision(), keyspace.compactRevision())).tree();
+  }
+
+  private long firstRevision() {
+    return keyspace.revision() - entries.size();
   }
 
   /**
@@ -81,9 +93,12 @@ public final class ImageWriter {
     while (!ended && out.length() < minBytes) {
       if (!started) {
         started = true;
+        if (firstRevision() < keyspace.compactRevision()) {
+          replacedKeys = CompactedEvents.replacedBy(entries.get(0).events());
+        }
         out.writeByte(BEGIN);
         out.writeByte(FORMAT);
-        out.writeLong(keyspace.revision() - entries.size());
+        out.writeLong(firstRevision());
         out.writeLong(keyspace.compactRevision());
         if (!keyspace.cluster().isEmpty()) {
           out.writeByte(CLUSTER);
@@ -96,9 +111,8 @@ public final class ImageWriter {
       } else if (lease < keyspace.leases().tree().size()) {
         out.writeByte(LEASE);
         keyspace.leases().tree().get(lease++).write(out);
-      } else if (key < firstKeys.size()) {
-        out.writeByte(KEY);
-        firstKeys.get(key++).write(out);
+      } else if (key < firstKeys.size() || replacedKey < replacedKeys.size()) {
+        writeKey(out);
       } else if (entry < entries.size()) {
         writeEvent(entries.get(entry), out);
       } else if (staged != null && stagedItem < itemCount(staged)) {
@@ -111,6 +125,18 @@ public final class ImageWriter {
       }
     }
     return !ended;
+  }
+
+  /** Merges the unchanged keys with the replaced ones. */
+  private void writeKey(JuteWriter out) {
+    boolean isReplaced =
+        replacedKey < replacedKeys.size()
+            && (key == firstKeys.size() || replacedKeys.get(replacedKey).compareTo(firstKeys.get(key)) < 0);
+    KeyValue kv = isReplaced ? replacedKeys.get(replacedKey++) : firstKeys.get(key++);
+    if (entries.size() == 0 || kv.modRevision() != firstRevision() + 1) {
+      out.writeByte(KEY);
+      kv.write(out);
+    }
   }
 
   private static int itemCount(StagedImport staged) {

@@ -336,18 +336,7 @@ public final class Keyspace {
       seen += entry.events().size();
     }
     long next = index < entries.size() ? entries.get(index).revision() : revision + 1;
-    // A view, because a revision can have an event for every key.
-    List<Event> readable =
-        fromRevision > history.compactRevision()
-            ? found.build()
-            : new MappedList<>(found.build(), this::withoutCompactedValue);
-    return new EventBatch(readable, Math.max(next, fromRevision));
-  }
-
-  private Event withoutCompactedValue(Event event) {
-    return event.kv().modRevision() > history.compactRevision()
-        ? event
-        : new Event(event.kv(), null);
+    return new EventBatch(found.build(), Math.max(next, fromRevision));
   }
 
   /** A key at the current revision, or null. */
@@ -435,7 +424,7 @@ public final class Keyspace {
 
   /**
    * The estimated memory when the history is as small as the leader makes it: an eighth of the
-   * rest, or the last revision, which can't be compacted.
+   * rest, or the last revision, which compaction doesn't remove.
    */
   public long compactedBytes() {
     return sizeBytes() + Math.max(sizeBytes() / 8, history.lastRevisionBytes());

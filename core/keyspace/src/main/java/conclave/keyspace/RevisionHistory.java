@@ -31,7 +31,7 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
    *
    * @param timeMs milliseconds since 1970; never less than that of the revision before
    * @param bytesBefore {@link RevisionHistory#totalBytes} before this entry
-   * @param before the keys at the revision before
+   * @param before the keys at the revision before; none if that is compacted
    * @param events the changes in their order
    */
   record Entry(long revision, long timeMs, long bytesBefore, Keys before, List<Event> events)
@@ -65,7 +65,15 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
 
   /** Discards what happened before a revision. What happened at it can still be watched. */
   RevisionHistory compact(long revision) {
-    return new RevisionHistory(entries.without(0, indexOf(revision)), revision, totalBytes);
+    SortedTree<Entry> kept = entries.without(0, indexOf(revision));
+    if (kept.size() > 0 && kept.get(0).revision == revision) {
+      Entry first = kept.get(0);
+      CompactedEvents rest = CompactedEvents.of(first.events, revision);
+      long bytesAfter = kept.size() > 1 ? kept.get(1).bytesBefore : totalBytes;
+      long bytesBefore = bytesAfter - ENTRY_BYTES - rest.sizeBytes();
+      kept = kept.with(new Entry(revision, first.timeMs, bytesBefore, Keys.EMPTY, rest.events()));
+    }
+    return new RevisionHistory(kept, revision, totalBytes);
   }
 
   /** The estimated memory that would be free without this history. */
