@@ -52,6 +52,7 @@ final class Arguments {
       arguments.replaceByFile(file);
     }
     arguments.checkSupport();
+    arguments.checkGates();
     arguments.check();
     return arguments;
   }
@@ -137,6 +138,8 @@ final class Arguments {
           if (flag.support() == Support.REFUSED && !asksNothing) {
             // The value may be a secret.
             problems.add(value.place() + " is not supported: " + flag.note().replace('`', '"'));
+          } else if (FlagTable.NOTICEABLE.contains(name) && !asksNothing) {
+            warnOfNoEffect(value.place(), flag);
           } else if (flag.support() == Support.WITHOUT_EFFECT && !asksNothing) {
             withoutEffect.add(name);
           }
@@ -146,6 +149,20 @@ final class Arguments {
           "These flags have no effect in Conclave (docs/reference/commands/etcd.md): "
               + String.join(", ", withoutEffect));
     }
+  }
+
+  private void checkGates() {
+    for (String gate : list("feature-gates")) {
+      String[] parts = gate.split("\\s*=\\s*", 2);
+      String name = FlagTable.NOTICEABLE_GATES.get(parts[0]);
+      if (name != null && parts.length == 2 && TRUE.contains(parts[1].toLowerCase(Locale.ROOT))) {
+        warnOfNoEffect("The feature gate " + parts[0], flag(name));
+      }
+    }
+  }
+
+  private void warnOfNoEffect(String subject, Flag flag) {
+    warnings.add(subject + " has no effect: " + flag.note());
   }
 
   private static Flag flag(String name) {

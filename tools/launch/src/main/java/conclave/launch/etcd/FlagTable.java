@@ -23,6 +23,14 @@ final class FlagTable {
   /** Each version of etcd has other flags with this prefix, so all accept it. */
   static final String EXPERIMENTAL = "experimental-";
 
+  /** Clients can notice that these flags have no effect, so each gets a warning of its own. */
+  static final Set<String> NOTICEABLE =
+      Set.of("auth-token-ttl", "enable-lease-checkpoint", "enable-lease-checkpoint-persist");
+
+  /** The feature gates by which etcd 3.6 replaces such flags. */
+  static final Map<String, String> NOTICEABLE_GATES =
+      Map.of("LeaseCheckpoint", "enable-lease-checkpoint", "LeaseCheckpointPersist", "enable-lease-checkpoint-persist");
+
   static final FlagTable ALL = new FlagTable();
 
   private final Map<String, Flag> flags = new LinkedHashMap<>();
@@ -45,7 +53,7 @@ final class FlagTable {
     honour("advertise-client-urls", "", "URLs in the member list; by default the first port");
     honour("listen-metrics-urls", "", "ports for probes and metrics");
     honour("listen-peer-urls", "http://localhost:2380", "ports for the other members");
-    honour("initial-advertise-peer-urls", "http://localhost:2380", "this member's one peer URL");
+    honour("initial-advertise-peer-urls", "http://localhost:2380", "this member's peer URLs");
     honour("initial-cluster", "", "`NAME=URL` of all members; by default only this one");
     honour("initial-cluster-state", "new", "`existing` joins after `etcdctl member add`");
     honour(
@@ -114,8 +122,9 @@ final class FlagTable {
         "strict-reconfig-check? initial-corrupt-check? corrupt-check-time"
             + " compact-hash-check-enabled? compact-hash-check-time");
     accept(
-        "a new leader renews each lease",
+        "each election and each restart of the ensemble renews all leases to their full time to live",
         "enable-lease-checkpoint? enable-lease-checkpoint-persist?");
+    accept("tokens don't expire, and are valid until their user's password changes", "auth-token-ttl");
     accept(
         "connections have fixed settings",
         "grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout"
@@ -154,7 +163,6 @@ final class FlagTable {
         "client-cert-allowed-hostname peer-cert-allowed-cn peer-cert-allowed-hostname");
     refuse("replace the authority to revoke a certificate", "client-crl-file peer-crl-file");
     refuse("remove it: tokens are signed, and valid on all members", "auth-token", "simple");
-    refuse("remove it: a token is valid until its password changes", "auth-token-ttl");
     refuse("remove it: send `hashedPassword` to choose a cost", "bcrypt-cost", "10");
     refuse("use TLS, or a firewall", "host-whitelist", "*");
     refuse("let clients connect to the members", "proxy", "off");

@@ -145,7 +145,6 @@ class EtcdStartTest {
         "--client-crl-file=a",
         "--peer-auto-tls",
         "--auth-token=jwt,priv-key=secret",
-        "--auth-token-ttl=60",
         "--host-whitelist=a",
         "--discovery-srv=example.com"
       })
