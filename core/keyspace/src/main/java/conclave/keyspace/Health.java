@@ -13,7 +13,7 @@ public interface Health {
   List<Check> LIVE = List.of(Check.SERIALIZABLE_READ);
 
   /** A server that fails these checks shouldn't get clients. */
-  List<Check> READY = List.of(Check.values());
+  List<Check> READY = List.of(Check.DATA_CORRUPTION, Check.SERIALIZABLE_READ, Check.LINEARIZABLE_READ);
 
   /** The checks, by etcd's names. */
   enum Check {
@@ -22,7 +22,10 @@ public interface Health {
     /** The server's replica responds, or waits for a disk. */
     SERIALIZABLE_READ,
     /** The server serves clients, and has applied everything committed before the check. */
-    LINEARIZABLE_READ;
+    LINEARIZABLE_READ,
+
+    /** The server is no learner that was started as etcd. Only {@code /readyz} has this check. */
+    NON_LEARNER;
 
     /** The name in paths and answers. */
     public String label() {

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 class HealthTest {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private static final String HEALTHY = "200 {\"health\":\"true\"}";
-  private static final String UNHEALTHY = "503 {\"health\":\"false\"}";
+  private static final String HEALTHY = "200 {\"health\":\"true\",\"reason\":\"\"}";
+  private static final String UNHEALTHY = "503 {\"health\":\"false\",\"reason\":\"%s\"}";
   private static final String CHECK = "grpc.health.v1.Health/Check";
   private static final String WATCH = "grpc.health.v1.Health/Watch";
 
@@ -67,12 +67,13 @@ class HealthTest {
             503 [+]data_corruption ok
             [+]serializable_read ok
             [-]linearizable_read failed: no leader
+            [+]non_learner ok
 
             """);
     assertThat(get("/readyz?exclude=unknown&exclude=linearizable_read")).isEqualTo("200 ok\n");
     assertThat(get("/readyz/linearizable_read?exclude=linearizable_read")).startsWith("503");
-    assertThat(get("/health")).isEqualTo(UNHEALTHY);
-    assertThat(get("/health?serializable=false")).isEqualTo(UNHEALTHY);
+    assertThat(get("/health")).isEqualTo(UNHEALTHY, "RAFT NO LEADER");
+    assertThat(get("/health?serializable=false")).isEqualTo(UNHEALTHY, "RAFT NO LEADER");
     assertThat(get("/health?exclude=NOSPACE&serializable=true")).isEqualTo(HEALTHY);
   }
 
@@ -82,8 +83,24 @@ class HealthTest {
 
     assertThat(get("/livez")).isEqualTo("200 ok\n");
     assertThat(get("/readyz")).startsWith("503 [-]data_corruption failed: differs\n");
-    assertThat(get("/health?serializable=true")).isEqualTo(UNHEALTHY);
+    assertThat(get("/health?serializable=true")).isEqualTo(UNHEALTHY, "ALARM CORRUPT");
     assertThat(get("/health?exclude=CORRUPT")).isEqualTo(HEALTHY);
+  }
+
+  @Test
+  void otherFailuresAreQuotedInTheReason() throws Exception {
+    keyspace.failures.put(Check.SERIALIZABLE_READ, "a \"b\"");
+
+    assertThat(get("/health")).isEqualTo(UNHEALTHY, "RANGE ERROR:a \\\"b\\\"");
+  }
+
+  @Test
+  void learnerIsHealthyButNotReady() throws Exception {
+    keyspace.failures.put(Check.NON_LEARNER, "learner");
+
+    assertThat(get("/readyz")).startsWith("503");
+    assertThat(get("/readyz?exclude=non_learner")).isEqualTo("200 ok\n");
+    assertThat(get("/health")).isEqualTo(HEALTHY);
   }
 
   @Test

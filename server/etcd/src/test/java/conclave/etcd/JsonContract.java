@@ -157,13 +157,13 @@ abstract class JsonContract extends LockContract {
   void serverTellsItsVersionAndHealth() throws Exception {
     assertThat(get("/version"))
         .matches("200 \\{\"etcdserver\":\"3\\.\\d+\\.\\d+\",\"etcdcluster\":\"3\\.\\d+\\.0\"\\}");
-    assertThat(get("/health")).isEqualTo("200 {\"health\":\"true\"}");
+    assertThat(get("/health")).startsWith("200 {\"health\":\"true\"");
     assertThat(get("/metrics"))
         .startsWith("200 ")
         .contains("\netcd_server_has_leader 1\n", "\netcd_debugging_mvcc_keys_total ");
     raiseAlarm();
-    assertThat(get("/health")).isEqualTo("503 {\"health\":\"false\"}");
-    assertThat(get("/health?exclude=NOSPACE")).isEqualTo("200 {\"health\":\"true\"}");
+    assertThat(get("/health")).startsWith("503 {\"health\":\"false\"");
+    assertThat(get("/health?exclude=NOSPACE")).startsWith("200 {\"health\":\"true\"");
     clearAlarm();
     assertThat(post("/v3/cluster/member/list", ""))
         .startsWith("200 " + HEADER + ",\"members\":[{\"ID\":\"");

@@ -176,7 +176,7 @@ class TlsTest {
                   .send(
                       HttpRequest.newBuilder(health).build(), HttpResponse.BodyHandlers.ofString())
                   .body())
-          .isEqualTo("{\"health\":\"true\"}");
+          .startsWith("{\"health\":\"true\"");
       SSLContext withoutKeys = SSLContext.getInstance("TLS");
       withoutKeys.init(null, trust.getTrustManagers(), null);
       assertThatThrownBy(

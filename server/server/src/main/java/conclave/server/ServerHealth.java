@@ -1,5 +1,6 @@
 package conclave.server;
 
+import conclave.server.config.ServerConfig;
 import conclave.keyspace.Health;
 import conclave.keyspace.Keyspace;
 import conclave.replica.KeyCall;
@@ -49,10 +50,18 @@ final class ServerHealth implements Health {
         }
       }
       case LINEARIZABLE_READ -> catchUp(finish);
+      case NON_LEARNER -> finish.accept(isEtcdLearner() ? "not supported for learner" : null);
     }
     return result
         .orTimeout(TIMEOUT_S, TimeUnit.SECONDS)
         .exceptionally(timeout -> new Result(check, whyLate(check)));
+  }
+
+  /** An observer with a zoo.cfg is meant to serve clients permanently. */
+  private boolean isEtcdLearner() {
+    ServerConfig config = view.config();
+    ServerConfig.EnsembleServer self = config.ensemble().servers().get(config.directories().serverId());
+    return config.ports().etcd().member() != null && self != null && self.observer();
   }
 
   /** A replica that waits for its disk is live, because a restart would only wait for it, too. */

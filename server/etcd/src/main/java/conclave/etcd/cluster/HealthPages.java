@@ -1,5 +1,6 @@
 package conclave.etcd.cluster;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import conclave.http.Exchange;
 import conclave.http.Page;
 import conclave.http.RequestHead;
@@ -22,7 +23,7 @@ public final class HealthPages {
   public void addTo(Routes routes) {
     routes.add(Routes.GET, "/health"::equals, this::health);
     addProbe(routes, "/livez", Health.LIVE);
-    addProbe(routes, "/readyz", Health.READY);
+    addProbe(routes, "/readyz", List.of(Check.values()));
   }
 
   private void addProbe(Routes routes, String path, List<Check> checks) {
@@ -75,8 +76,28 @@ public final class HealthPages {
         service
             .health()
             .runAll(checks)
-            .thenApply(results -> hasSpace && results.stream().allMatch(Result::hasPassed))
-            .thenApply(
-                ok -> new Page(ok ? 200 : 503, "application/json", "{\"health\":\"" + ok + "\"}")));
+            .thenApply(results -> healthPage(hasSpace ? reason(results) : "ALARM NOSPACE")));
+  }
+
+  /** Returns etcd's words for the first failure; empty if there is none. */
+  private String reason(List<Result> results) {
+    return results.stream().filter(result -> !result.hasPassed()).findFirst().map(this::reason).orElse("");
+  }
+
+  private String reason(Result failed) {
+    if (failed.check() == Check.DATA_CORRUPTION) {
+      return "ALARM CORRUPT";
+    }
+    return failed.check() == Check.LINEARIZABLE_READ && service.status().leader() == 0
+        ? "RAFT NO LEADER"
+        : "RANGE ERROR:" + failed.failure();
+  }
+
+  private static Page healthPage(String reason) {
+    String quoted = new String(JsonStringEncoder.getInstance().quoteAsString(reason));
+    return new Page(
+        reason.isEmpty() ? 200 : 503,
+        "application/json",
+        "{\"health\":\"" + reason.isEmpty() + "\",\"reason\":\"" + quoted + "\"}");
   }
 }

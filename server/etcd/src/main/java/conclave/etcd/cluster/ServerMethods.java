@@ -73,12 +73,14 @@ public final class ServerMethods {
   private void status(StatusRequest request, ReplyStream replies) {
     KeyspaceService.Status status = service.status();
     Keyspace keyspace = service.applied();
+    // etcd's file is never empty, so tools divide by these sizes.
+    long usedBytes = Math.max(1, keyspace.sizeBytes());
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(Responses.header(status, keyspace.revision()))
             .setVersion(VERSION)
-            .setDbSize(keyspace.sizeBytes() + keyspace.historyBytes())
-            .setDbSizeInUse(keyspace.sizeBytes())
+            .setDbSize(usedBytes + keyspace.historyBytes())
+            .setDbSizeInUse(usedBytes)
             .setDbSizeQuota(status.quotaBytes())
             .setLeader(status.leader())
             .setRaftIndex(status.index())

@@ -89,7 +89,7 @@ public final class Gateway {
   }
 
   /** Clients take from it which path the API has. */
-  private static Page version() {
+  public static Page version() {
     String version = ServerMethods.VERSION;
     String cluster = version.substring(0, version.lastIndexOf('.')) + ".0";
     return new Page(

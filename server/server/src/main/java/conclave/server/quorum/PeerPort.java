@@ -84,11 +84,9 @@ final class PeerPort {
             .writeAndFlush(Unpooled.wrappedBuffer(answer))
             .addListener(ChannelFutureListener.CLOSE);
       } else if (in.toString(in.readerIndex(), 4, StandardCharsets.US_ASCII)
-          .matches("GET |POST|PRI ")) {
-        isAnswered = true;
-        context.refuse(
-            channel,
-            "it speaks HTTP. Clients need a client URL, and etcd can't be a member of this ensemble");
+          .matches("GET |HEAD|POST|PRI ")) {
+        PeerPages.serve(context, channel);
+        handler.pipeline().remove(this);
       } else {
         unidentified.remove(channel);
         if (first == ElectionGreeting.ONE_ADDRESS || first == ElectionGreeting.MANY_ADDRESSES) {
