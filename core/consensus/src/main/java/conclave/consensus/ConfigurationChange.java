@@ -4,6 +4,7 @@ import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.PromotionRequest;
 import conclave.protocol.QuorumFeatures;
+import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's part in a reconfiguration: whether it is possible, and the next leader. */
@@ -76,14 +77,19 @@ record ConfigurationChange(Learners learners) {
     return leader;
   }
 
+  /** A server with one peer port listens where its flags say, whatever its line has. */
+  private static boolean staysReachable(EnsembleMember before, EnsembleMember after) {
+    return after.hasOnePeerPort()
+        ? !Collections.disjoint(
+            before.withoutSchemes().addresses(), after.withoutSchemes().addresses())
+        : after.addresses().equals(before.addresses());
+  }
+
   /** This server if it stays a voter at the same address, else the voter with the most ACKs. */
   private long leaderBy(Membership next) {
     EnsembleMember self = next.member(learners.settings.self());
     EnsembleMember before = learners.memberships.current().member(learners.settings.self());
-    if (self != null
-        && !self.observer()
-        && before != null
-        && self.addresses().equals(before.addresses())) {
+    if (self != null && !self.observer() && before != null && staysReachable(before, self)) {
       return learners.settings.self();
     }
     LearnerLink best = null;

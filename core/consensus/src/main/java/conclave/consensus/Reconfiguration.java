@@ -5,6 +5,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.HostPort;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
+import conclave.protocol.PeerScheme;
 import conclave.protocol.PromotionRequest;
 import conclave.protocol.Request;
 import java.util.ArrayList;
@@ -57,7 +58,8 @@ public record Reconfiguration(ErrorCode error, @Nullable Membership next) {
               ? replaced(members, standaloneEnabled)
               : changed(current.config(), request.joiningServers(), request.leavingServers());
       checkPorts(made, current.config().hasOnePeerPort());
-      if (!multiAddressEnabled) {
+      checkSchemes(made);
+      if (!multiAddressEnabled && !made.hasOnePeerPort()) {
         checkSingleAddresses(made, current.config());
       }
     } catch (MalformedRecordException e) {
@@ -92,6 +94,15 @@ public record Reconfiguration(ErrorCode error, @Nullable Membership next) {
             "the quorum port and the election port of server %d must %s"
                 .formatted(member.serverId(), hasOnePeerPort ? "be equal" : "differ"));
       }
+    }
+  }
+
+  /** Members with different schemes would disagree about an address without one. */
+  private static void checkSchemes(MembershipText made) {
+    if (made.statesSchemes()
+        && (!made.hasOnePeerPort() || made.schemes().contains(PeerScheme.UNSTATED))) {
+      throw new MalformedRecordException(
+          "schemes need one peer port, and belong before all addresses");
     }
   }
 

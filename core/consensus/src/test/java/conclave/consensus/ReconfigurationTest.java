@@ -66,6 +66,19 @@ class ReconfigurationTest {
   }
 
   @Test
+  void schemesNeedOnePeerPortAndBelongBeforeAllAddresses() {
+    String stated = "server.1=https://[::1]:1:1|http://h1:2:2,server.2=http://h2:1:1";
+    assertThat(error("", "", "server.1=https://h1:1:2,server.2=http://h2:1:2"))
+        .isEqualTo(BAD_ARGUMENTS);
+
+    known = known(THREE.replace(":1:2:", ":1:1:"));
+    multiAddressEnabled = false;
+    assertThat(error("", "", stated + ",server.3=h3:1:1")).isEqualTo(BAD_ARGUMENTS);
+    assertThat(text(ask("", "", stated, -1)))
+        .startsWith("server.1=https://[0:0:0:0:0:0:0:1]:1:1|http://h1:2:2:participant\n");
+  }
+
+  @Test
   void aNewMemberHasAsManyPeerPortsAsTheOthers() {
     assertThat(error("server.4=h4:1:1;3", "", "")).isEqualTo(BAD_ARGUMENTS);
 

@@ -63,6 +63,8 @@ final class Deletions extends AbstractList<Event> {
   @Override
   public Event get(int index) {
     KeyValue old = deleted.get(index);
-    return old.version() == 0 ? new Event(old, null) : new Event(KeyValue.deleted(old.key(), revision), old);
+    return old.version() == 0
+        ? new Event(old, null)
+        : new Event(KeyValue.deleted(old.key(), revision), old);
   }
 }

@@ -13,7 +13,8 @@ public interface Health {
   List<Check> LIVE = List.of(Check.SERIALIZABLE_READ);
 
   /** A server that fails these checks shouldn't get clients. */
-  List<Check> READY = List.of(Check.DATA_CORRUPTION, Check.SERIALIZABLE_READ, Check.LINEARIZABLE_READ);
+  List<Check> READY =
+      List.of(Check.DATA_CORRUPTION, Check.SERIALIZABLE_READ, Check.LINEARIZABLE_READ);
 
   /** The checks, by etcd's names. */
   enum Check {

@@ -131,7 +131,8 @@ public final class ImageWriter {
   private void writeKey(JuteWriter out) {
     boolean isReplaced =
         replacedKey < replacedKeys.size()
-            && (key == firstKeys.size() || replacedKeys.get(replacedKey).compareTo(firstKeys.get(key)) < 0);
+            && (key == firstKeys.size()
+                || replacedKeys.get(replacedKey).compareTo(firstKeys.get(key)) < 0);
     KeyValue kv = isReplaced ? replacedKeys.get(replacedKey++) : firstKeys.get(key++);
     if (entries.size() == 0 || kv.modRevision() != firstRevision() + 1) {
       out.writeByte(KEY);

@@ -62,6 +62,47 @@ class KeyspaceTest {
     assertThat(bytes / (count - keyspace.keyCount())).isLessThan(24);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10_000})
+  void compactionAtADeletionReleasesAllButTheNames(int valueBytes) {
+    for (int i = 100; i < 500; i++) {
+      put("k" + i, "v".repeat(valueBytes));
+    }
+    run(new Request.DeleteRange(ALL, false));
+    run(new Request.Compact(keyspace.revision()));
+
+    assertThat(keyspace.historyBytes()).isLessThan(400 * 32);
+    assertThat(Images.of(keyspace).length).isLessThan(400 * 80);
+    assertThat(Images.reload(keyspace).historyBytes()).isEqualTo(keyspace.historyBytes());
+  }
+
+  @Test
+  void compactedRevisionKeepsItsEventsInAnImage() {
+    for (int i = 100; i < 500; i++) {
+      put("k" + i, "v" + i);
+    }
+    List<Request.Operation> operations =
+        List.of(
+            Request.Put.of(bytes("k250"), bytes("changed")),
+            new Request.DeleteRange(new KeyRange(bytes("k3"), bytes("k4")), false),
+            new Request.DeleteRange(new KeyRange(bytes("k1"), bytes("k2")), false),
+            Request.Put.of(bytes("a"), bytes("new")));
+    run(new Request.Txn(List.of(), operations, List.of()));
+    long revision = keyspace.revision();
+    List<Event> expected =
+        keyspace.events(ALL, revision, 1).events().stream()
+            .map(event -> new Event(event.kv(), null))
+            .toList();
+    put("k250", "later");
+    run(new Request.Compact(revision));
+
+    for (Keyspace each : List.of(keyspace, Images.reload(keyspace))) {
+      assertThat(each.events(ALL, revision, 1).events()).isEqualTo(expected);
+      assertThat(each.events(KeyRange.of(bytes("k150")), revision, 1).events()).hasSize(1);
+      assertThat(Images.of(each)).isEqualTo(Images.of(keyspace));
+    }
+  }
+
   /** An image has a deletion for each key, so the reloaded events are no views. */
   @Test
   void eventsOfLargeDeletionsEqualThoseOfSingleOnes() {

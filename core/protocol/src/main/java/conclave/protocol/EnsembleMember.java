@@ -4,13 +4,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A server of an ensemble, as a {@code server.N} line describes it.
  *
- * @param addresses more than one only if {@code multiAddress.enabled} is set
+ * @param addresses more than one only if {@code multiAddress.enabled} is set, or with one peer port
  * @param client the client port's address; null if the configuration doesn't contain it
  */
 public record EnsembleMember(
@@ -21,7 +22,26 @@ public record EnsembleMember(
   }
 
   /** The addresses of a server's quorum port and election port. */
-  public record Address(String host, int quorumPort, int electionPort) {}
+  public record Address(String host, int quorumPort, int electionPort, PeerScheme scheme) {
+    /** An address without a scheme. */
+    public Address(String host, int quorumPort, int electionPort) {
+      this(host, quorumPort, electionPort, PeerScheme.UNSTATED);
+    }
+  }
+
+  /** A copy whose addresses state no scheme. */
+  public EnsembleMember withoutSchemes() {
+    return withSchemes(scheme -> PeerScheme.UNSTATED);
+  }
+
+  EnsembleMember withSchemes(UnaryOperator<PeerScheme> change) {
+    List<Address> changed =
+        addresses.stream()
+            .map(
+                at -> new Address(at.host, at.quorumPort, at.electionPort, change.apply(at.scheme)))
+            .toList();
+    return new EnsembleMember(serverId, changed, observer, client);
+  }
 
   /** Whether the quorum port is also the election port. */
   public boolean hasOnePeerPort() {
@@ -37,7 +57,14 @@ public record EnsembleMember(
     sorted.sort(Comparator.comparing(Address::host));
     String text =
         sorted.stream()
-            .map(at -> AddressText.printed(at.host) + ":" + at.quorumPort + ":" + at.electionPort)
+            .map(
+                at ->
+                    at.scheme.prefix()
+                        + AddressText.printed(at.host)
+                        + ":"
+                        + at.quorumPort
+                        + ":"
+                        + at.electionPort)
             .collect(Collectors.joining("|"));
     text += observer ? ":observer" : ":participant";
     return client == null
@@ -45,7 +72,7 @@ public record EnsembleMember(
         : text + ";" + AddressText.printed(client.host()) + ":" + client.port();
   }
 
-  /** Reads {@code host:quorumPort:electionPort[:role][|…][;[address:]clientPort]}. */
+  /** Reads {@code [scheme]host:quorumPort:electionPort[:role][|…][;[address:]clientPort]}. */
   static EnsembleMember parse(long serverId, String text) {
     String[] halves = text.split(";", -1);
     if (halves.length > 2) {
@@ -54,11 +81,13 @@ public record EnsembleMember(
     List<Address> addresses = new ArrayList<>();
     Boolean observer = null;
     for (String address : halves[0].split("\\|", -1)) {
-      String[] parts = AddressText.split(address);
+      PeerScheme scheme = PeerScheme.in(address);
+      String[] parts = AddressText.split(address.substring(scheme.prefix().length()));
       if (parts.length < 3 || parts.length > 4 || parts[0].isEmpty()) {
         throw new MalformedRecordException("server." + serverId + "=" + text);
       }
-      addresses.add(new Address(parts[0], AddressText.port(parts[1]), AddressText.port(parts[2])));
+      addresses.add(
+          new Address(parts[0], AddressText.port(parts[1]), AddressText.port(parts[2]), scheme));
       if (parts.length == 4) {
         boolean saysObserver = isObserver(parts[3]);
         if (observer != null && observer != saysObserver) {

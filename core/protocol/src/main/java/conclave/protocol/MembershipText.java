@@ -1,12 +1,15 @@
 package conclave.protocol;
 
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * An ensemble's configuration as the znode {@code /zookeeper/config}, {@code zoo.cfg.dynamic} and
@@ -80,6 +83,41 @@ public record MembershipText(
    */
   public boolean hasOnePeerPort() {
     return !members.isEmpty() && members.values().stream().allMatch(EnsembleMember::hasOnePeerPort);
+  }
+
+  /** The schemes of all addresses. */
+  public Set<PeerScheme> schemes() {
+    Set<PeerScheme> all = EnumSet.noneOf(PeerScheme.class);
+    members.values().forEach(member -> member.addresses().forEach(at -> all.add(at.scheme())));
+    return all;
+  }
+
+  /** Whether any address states its scheme. */
+  public boolean statesSchemes() {
+    return schemes().stream().anyMatch(scheme -> scheme != PeerScheme.UNSTATED);
+  }
+
+  /** A copy in which the addresses without a scheme have this one. */
+  public MembershipText withImplied(PeerScheme implied) {
+    return withEach(member -> member.withSchemes(scheme -> scheme.orElse(implied)));
+  }
+
+  /** A copy whose addresses state no scheme. */
+  public MembershipText withoutSchemes() {
+    return withEach(EnsembleMember::withoutSchemes);
+  }
+
+  private MembershipText withEach(UnaryOperator<EnsembleMember> change) {
+    TreeMap<Long, EnsembleMember> changed = new TreeMap<>(members);
+    changed.replaceAll((id, member) -> change.apply(member));
+    return new MembershipText(version, changed, groups, weights);
+  }
+
+  /** Whether only servers with {@link QuorumFeatures#PEER_URLS} can start with these lines. */
+  public boolean needsPeerUrls() {
+    return statesSchemes()
+        || hasOnePeerPort()
+            && members.values().stream().anyMatch(member -> member.addresses().size() > 1);
   }
 
   /** Whether quorums depend on groups and weights. */

@@ -80,6 +80,11 @@ public final class QuorumFeatures {
   /** The server checks withdrawn certificates, and the passwords of bound sessions. */
   public static final int WITHDRAWALS = 1 << 17;
 
+  /**
+   * With one peer port, the server reads lines that have a {@link PeerScheme} or several addresses.
+   */
+  public static final int PEER_URLS = 1 << 18;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -97,7 +102,8 @@ public final class QuorumFeatures {
           | MEMBER_RECORD
           | PROMOTION
           | WAITING
-          | WITHDRAWALS;
+          | WITHDRAWALS
+          | PEER_URLS;
 
   private static final int MAGIC = 0x434e434c;
 

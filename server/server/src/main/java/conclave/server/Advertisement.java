@@ -2,6 +2,7 @@ package conclave.server;
 
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Request;
+import conclave.protocol.PeerScheme;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 record Advertisement(List<String> clientUrls, String name) {
   /** Stored under the negated id of an observer that was added as a voter. */
   private static final String AWAITS_VOTE = "voter";
+
+  /** Added to a member's id for the key of its scheme. */
+  private static final long SCHEME_KEYS = Long.MIN_VALUE;
 
   /** Returns null if the member has stored nothing. */
   static @Nullable Advertisement of(Keyspace keyspace, long member) {
@@ -37,6 +41,17 @@ record Advertisement(List<String> clientUrls, String name) {
 
   static Request awaitVote(long cluster, long member, boolean awaits) {
     return store(cluster, -member, awaits ? AWAITS_VOTE : "");
+  }
+
+  /**
+   * Whether a member has reported this scheme for its peer port, in this version of the members.
+   */
+  static boolean listensWith(Keyspace keyspace, long member, PeerScheme scheme, long version) {
+    return (scheme.prefix() + version).equals(keyspace.clientUrl(SCHEME_KEYS + member));
+  }
+
+  static Request listenWith(long cluster, long member, PeerScheme scheme, long version) {
+    return store(cluster, SCHEME_KEYS + member, scheme.prefix() + version);
   }
 
   private static Request store(long cluster, long key, String text) {

@@ -257,7 +257,9 @@ final class DynamicConfiguration implements MembershipFiles {
         member.serverId(),
         member.addresses().stream()
             .map(
-                at -> new ServerConfig.QuorumAddress(at.host(), at.quorumPort(), at.electionPort()))
+                at ->
+                    new ServerConfig.QuorumAddress(
+                        at.host(), at.quorumPort(), at.electionPort(), at.scheme()))
             .toList(),
         member.observer(),
         client == null ? null : new Listener(client.host(), client.port()));

@@ -133,17 +133,16 @@ sealed interface EtcdMemberCall {
       @Nullable EnsembleMember model,
       MembershipText current) {
     if (current.hasOnePeerPort()) {
-      PeerUrl url = urls.get(0);
-      return urls.size() > 1
-          ? new Impossible(new Refused("a member has one peer URL"))
-          : planned(
-              new EnsembleMember(
-                  id,
-                  List.of(
-                      new EnsembleMember.Address(url.host(), url.quorumPort(), url.quorumPort())),
-                  isObserver,
-                  null),
-              current);
+      List<EnsembleMember.Address> addresses =
+          urls.stream()
+              .sorted(Comparator.comparing(PeerUrl::host).thenComparing(PeerUrl::quorumPort))
+              .map(
+                  url ->
+                      new EnsembleMember.Address(
+                          url.host(), url.quorumPort(), url.quorumPort(), url.scheme()))
+              .distinct()
+              .toList();
+      return planned(new EnsembleMember(id, addresses, isObserver, null), current);
     }
     int electionPort = model == null ? 0 : model.addresses().get(0).electionPort();
     List<EnsembleMember.Address> addresses =

@@ -5,6 +5,7 @@ import conclave.keyspace.KeyspaceService;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
+import conclave.protocol.PeerScheme;
 import conclave.protocol.Zxid;
 import conclave.replica.RoleView;
 import conclave.server.admin.ServerView;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Describes this server and its ensemble for clients of etcd. Thread-safe. */
@@ -120,22 +122,19 @@ final class EtcdMembers {
   private KeyspaceService.Member member(ServerConfig.EnsembleServer server) {
     long id = id(server.id());
     Advertisement known = server.id() == ownId() ? own() : advertisementOf(server);
-    String scheme = peerScheme(status.config());
+    PeerScheme implied = StatedSchemes.implied(status.config()).orElse(PeerScheme.HTTP);
+    Stream<String> urls =
+        server.addresses().stream()
+            .map(
+                at ->
+                    at.scheme().orElse(implied).prefix()
+                        + new HostPort(at.host(), at.quorumPort()));
     return new KeyspaceService.Member(
         id,
         known == null ? "" : known.name().isEmpty() ? "server." + server.id() : known.name(),
-        server.addresses().stream()
-            .map(at -> scheme + new HostPort(at.host(), at.quorumPort()))
-            .toList(),
+        (config.member() == null ? urls : urls.sorted()).toList(),
         known == null ? List.of() : known.clientUrls(),
         server.observer() && !Advertisement.awaitsVote(tree.keyspace(), id));
-  }
-
-  /** Only members that are started as etcd show TLS in their peer URLs. */
-  static String peerScheme(ServerConfig config) {
-    boolean hasTls =
-        config.ports().etcd().member() != null && config.ensemble().security().sslQuorum();
-    return hasTls ? "https://" : "http://";
   }
 
   /**
@@ -152,7 +151,9 @@ final class EtcdMembers {
         : new Advertisement(List.of(url(server.addresses().get(0).host())), "");
   }
 
-  /** Returns the members, with their ports for etcd as client ports. */
+  /**
+   * Returns the members, with their ports for etcd as client ports. Tools of 0.4.0 read no schemes.
+   */
   MembershipText withClientUrls() {
     SortedMap<Long, EnsembleMember> all = new TreeMap<>();
     for (ServerConfig.EnsembleServer server : status.config().ensemble().servers().values()) {
@@ -161,7 +162,7 @@ final class EtcdMembers {
       EnsembleMember line =
           new EnsembleMember(
               server.id(),
-              server.toMember().addresses(),
+              server.toMember().withoutSchemes().addresses(),
               server.observer(),
               url == null ? null : url.address());
       all.put(server.id(), line);

@@ -136,12 +136,14 @@ final class EtcdPort implements AutoCloseable {
     memory.measure(MemoryBudget.Use.ETCD_PORT, server::memoryBytes);
     server.limitMemory(() -> memory.bufferLimitBytes(MemoryBudget.Use.ETCD_PORT));
     members.bound(port());
+    StatedSchemes schemes = new StatedSchemes(replica, tree, status, keyspace);
     eventLoops.scheduleWithFixedDelay(
         metrics::checkVoters, 0, EtcdHostMetrics.CHECK_MS, TimeUnit.MILLISECONDS);
     eventLoops.scheduleWithFixedDelay(
         () -> {
           members.advertise(keyspace);
           reconfig.promoteAwaitedVoter();
+          schemes.removeIfEqual();
         },
         0,
         ADVERTISE_MS,

@@ -12,13 +12,13 @@ import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MemberRecord;
 import conclave.protocol.MembershipText;
+import conclave.protocol.PeerScheme;
 import conclave.protocol.Request;
 import conclave.replica.role.LeaderFigures;
 import conclave.server.loop.OwnSession;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +36,9 @@ final class EtcdReconfig implements EtcdHost.Members {
   private static final Refused FIXED =
       new Refused(
           "changes of members need an ensemble with reconfigEnabled=true on all servers; otherwise edit their server.N lines and restart them");
+  private static final Refused OLDER_MEMBER =
+      new Refused(
+          "a second peer URL, or another scheme than the other members have, needs Conclave 0.5.0 or later on all members");
 
   private final ReplicaLoop replica;
   private final SharedTree tree;
@@ -60,12 +63,6 @@ final class EtcdReconfig implements EtcdHost.Members {
       return CompletableFuture.completedStage(
           new Refused("this leader has leaderServes=no: send the command to another member"));
     }
-    String scheme = EtcdMembers.peerScheme(status.config());
-    if (current.hasOnePeerPort()
-        && !peerUrls(change).stream().allMatch(url -> url.strip().startsWith(scheme))) {
-      return CompletableFuture.completedStage(
-          new Refused("use " + scheme + " in the peer URL, as the other members do"));
-    }
     // A quorum of two needs the new member, which can't start before it has been added.
     boolean awaitsVote =
         change instanceof MemberChange.Add add
@@ -77,7 +74,7 @@ final class EtcdReconfig implements EtcdHost.Members {
             awaitsVote && change instanceof MemberChange.Add add
                 ? new MemberChange.Add(add.peerUrls(), true)
                 : change,
-            current,
+            current.withImplied(StatedSchemes.implied(status.config())),
             this::uses);
     if (!(call instanceof EtcdMemberCall.Planned planned)) {
       return CompletableFuture.completedStage(((EtcdMemberCall.Impossible) call).refusal());
@@ -92,13 +89,6 @@ final class EtcdReconfig implements EtcdHost.Members {
           run.attempt();
           return run.result;
         });
-  }
-
-  private static List<String> peerUrls(MemberChange change) {
-    if (change instanceof MemberChange.Add add) {
-      return add.peerUrls();
-    }
-    return change instanceof MemberChange.Update update ? update.peerUrls() : List.of();
   }
 
   @Override
@@ -148,12 +138,26 @@ final class EtcdReconfig implements EtcdHost.Members {
 
     void attempt() {
       MembershipText current = Objects.requireNonNull(status.changeableMembers());
-      MemberStep step = procedure.next(current, presumedUp(current), nowMs());
+      PeerScheme implied = StatedSchemes.implied(status.config());
+      MembershipText stated = current.withImplied(implied);
+      MemberStep step = procedure.next(stated, presumedUp(current), nowMs());
       if (!(step instanceof MemberStep.Reconfig change)) {
         proceed(step);
         return;
       }
-      Request.Reconfig request = change.request(current);
+      // The lines state their schemes only from the first one that differs.
+      boolean statesSchemes =
+          current.statesSchemes() || !change.appliedTo(stated).schemes().equals(Set.of(implied));
+      MemberStep.Reconfig written = statesSchemes ? change : change.withoutSchemes();
+      MembershipText base = statesSchemes ? stated : current;
+      if (replica.announced().permits(current, written.appliedTo(base))) {
+        send(change, written.request(base));
+      } else {
+        result.complete(OLDER_MEMBER);
+      }
+    }
+
+    private void send(MemberStep.Reconfig change, Request.Reconfig request) {
       if (!request.equals(logged)) {
         logged = request;
         LOG.info(

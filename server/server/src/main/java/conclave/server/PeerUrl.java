@@ -1,6 +1,7 @@
 package conclave.server;
 
 import conclave.protocol.EnsembleMember;
+import conclave.protocol.PeerScheme;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -11,7 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A peer URL in a member command of etcd. Numbers that its query doesn't have are 0. */
-record PeerUrl(String host, int quorumPort, int electionPort, int clientPort, int id) {
+record PeerUrl(
+    PeerScheme scheme, String host, int quorumPort, int electionPort, int clientPort, int id) {
   private static final Pattern PARAMETER =
       Pattern.compile("(electionPort|clientPort|id)=([1-9]\\d{0,4})");
   private static final int MAX_PORT = 65_535;
@@ -48,6 +50,7 @@ record PeerUrl(String host, int quorumPort, int electionPort, int clientPort, in
       query.put(parameter.group(1), Integer.valueOf(parameter.group(2)));
     }
     return new PeerUrl(
+        PeerScheme.in(text.strip()),
         uri.getHost().replace("[", "").replace("]", ""),
         uri.getPort(),
         query.getOrDefault("electionPort", 0),

@@ -1,12 +1,12 @@
 package conclave.server;
 
-import conclave.server.config.ServerConfig;
 import conclave.keyspace.Health;
 import conclave.keyspace.Keyspace;
 import conclave.replica.KeyCall;
 import conclave.replica.RoleView;
 import conclave.replica.identity.Conflict;
 import conclave.server.admin.ServerView;
+import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.state.StateMachine;
@@ -60,7 +60,8 @@ final class ServerHealth implements Health {
   /** An observer with a zoo.cfg is meant to serve clients permanently. */
   private boolean isEtcdLearner() {
     ServerConfig config = view.config();
-    ServerConfig.EnsembleServer self = config.ensemble().servers().get(config.directories().serverId());
+    ServerConfig.EnsembleServer self =
+        config.ensemble().servers().get(config.directories().serverId());
     return config.ports().etcd().member() != null && self != null && self.observer();
   }
 

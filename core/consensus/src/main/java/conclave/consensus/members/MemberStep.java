@@ -5,7 +5,6 @@ import conclave.protocol.EnsembleMember;
 import conclave.protocol.MembershipText;
 import conclave.protocol.PromotionRequest;
 import conclave.protocol.Request;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -58,11 +57,28 @@ public sealed interface MemberStep {
             config.version());
       }
       // A leader adds a single line only if it has a client port.
-      Map<Long, EnsembleMember> members = new TreeMap<>(config.members());
+      return replacingBy(appliedTo(config));
+    }
+
+    /** The same step for lines that state no schemes. */
+    public Reconfig withoutSchemes() {
+      return joining == null ? this : new Reconfig(joining.withoutSchemes(), leaving);
+    }
+
+    /** Returns the members after this step, with the same version. */
+    public MembershipText appliedTo(MembershipText config) {
+      TreeMap<Long, EnsembleMember> members = new TreeMap<>(config.members());
       members.keySet().removeAll(leaving);
-      members.put(joining.serverId(), joining);
+      if (joining != null) {
+        members.put(joining.serverId(), joining);
+      }
+      return new MembershipText(config.version(), members);
+    }
+
+    /** Returns a request that replaces all lines of that version by these. */
+    public static Request.Reconfig replacingBy(MembershipText config) {
       String lines =
-          members.values().stream().map(MemberPlan::line).collect(Collectors.joining(","));
+          config.members().values().stream().map(MemberPlan::line).collect(Collectors.joining(","));
       return new Request.Reconfig(null, null, lines, config.version());
     }
   }

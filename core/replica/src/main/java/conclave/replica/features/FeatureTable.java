@@ -2,6 +2,7 @@ package conclave.replica.features;
 
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.MembershipText;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Zxid;
 import java.util.Collection;
@@ -45,6 +46,14 @@ public record FeatureTable(long version, SortedMap<Long, Integer> features) {
   /** As {@link #allHave}, without the members that have never run. */
   public boolean allStartedHave(Collection<Long> members, int feature) {
     return allHave(members.stream().filter(sid -> !isUnstarted(sid)).toList(), feature);
+  }
+
+  /** Whether a change of members introduces no kind of line that a started member can't read. */
+  public boolean permits(MembershipText current, MembershipText next) {
+    boolean introduces =
+        next.statesSchemes() && !current.statesSchemes()
+            || next.needsPeerUrls() && !current.needsPeerUrls();
+    return !introduces || allStartedHave(current.members().keySet(), QuorumFeatures.PEER_URLS);
   }
 
   public byte[] toBytes() {

@@ -56,7 +56,15 @@ record LeaderDecisions(ReplicaContext context, Leading leading, LeaderHandOver h
             of ->
                 leading.defersPromotion(of, context.ensemble().observerMasters(), context.nowMs()));
     Membership next = decided.next();
-    return next == null ? new Txn.Error(decided.error()) : Configurations.toTxn(next);
+    if (next == null) {
+      return new Txn.Error(decided.error());
+    }
+    return context
+            .announcements
+            .table()
+            .permits(context.memberships.current().config(), next.config())
+        ? Configurations.toTxn(next)
+        : new Txn.Error(ErrorCode.BAD_ARGUMENTS);
   }
 
   LoggedTxn refusal(Caller caller, long zxid, ErrorCode error) {

@@ -81,7 +81,11 @@ public final class HealthPages {
 
   /** Returns etcd's words for the first failure; empty if there is none. */
   private String reason(List<Result> results) {
-    return results.stream().filter(result -> !result.hasPassed()).findFirst().map(this::reason).orElse("");
+    return results.stream()
+        .filter(result -> !result.hasPassed())
+        .findFirst()
+        .map(this::reason)
+        .orElse("");
   }
 
   private String reason(Result failed) {

@@ -1,5 +1,6 @@
 package conclave.server.config;
 
+import conclave.protocol.PeerScheme;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.Listener;
 import conclave.server.config.ServerConfig.QuorumAddress;
@@ -69,18 +70,19 @@ final class EnsembleLines {
       throw new Malformed(SERVER_FORM);
     }
     List<String> addressTexts = splitDroppingEmptyTail(halves.get(0), '|');
-    if (addressTexts.size() > 1 && !rules.multiAddressEnabled()) {
+    if (addressTexts.size() > 1 && !rules.multiAddressEnabled() && !rules.hasOnePeerPort()) {
       throw new Malformed("several addresses require multiAddress.enabled=true");
     }
     List<QuorumAddress> addresses = new ArrayList<>();
     Set<Boolean> observerRoles = new LinkedHashSet<>();
     for (String addressText : addressTexts) {
-      List<String> parts = hostAndPorts(addressText);
+      PeerScheme scheme = rules.hasOnePeerPort() ? PeerScheme.in(addressText) : PeerScheme.UNSTATED;
+      List<String> parts = hostAndPorts(addressText.substring(scheme.prefix().length()));
       if (parts.size() < 3 || parts.size() > 4) {
         throw new Malformed(SERVER_FORM);
       }
       QuorumAddress address =
-          new QuorumAddress(parts.get(0), port(parts.get(1)), port(parts.get(2)));
+          new QuorumAddress(parts.get(0), port(parts.get(1)), port(parts.get(2)), scheme);
       if (rules.hasOnePeerPort() != (address.quorumPort() == address.electionPort())) {
         throw new Malformed(
             "the quorum port and the election port must "

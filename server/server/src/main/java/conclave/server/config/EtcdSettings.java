@@ -96,14 +96,18 @@ final class EtcdSettings {
       name.refuse("set etcdClientUrls and standaloneEnabled=false as well");
     }
     List<EtcdUrl> urls = urls(peers);
-    if (urls.stream().anyMatch(url -> url.tls() != options.get(Settings.SSL_QUORUM))) {
-      peers.refuse("use https:// with sslQuorum=true, and http:// without it");
+    boolean needsTls = options.get(Settings.SSL_QUORUM);
+    boolean mayMix = !needsTls && options.get(Settings.PORT_UNIFICATION);
+    if (!mayMix && urls.stream().anyMatch(url -> url.tls() != needsTls)) {
+      peers.refuse(
+          "use https:// with sslQuorum=true, and http:// without it; both need portUnification=true instead");
     }
     return new EtcdMember(
         name.text(""),
         token.text(""),
         options.get(Settings.ETCD_CLUSTER_EXISTS),
-        urls.stream().map(url -> url.listener().address()).toList());
+        urls.stream().map(url -> url.listener().address()).toList(),
+        urls.stream().filter(EtcdUrl::tls).map(url -> url.listener().address()).toList());
   }
 
   private static int maxRequestBytes(SettingLookup options) {

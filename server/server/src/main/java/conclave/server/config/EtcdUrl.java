@@ -2,9 +2,11 @@ package conclave.server.config;
 
 import conclave.protocol.HostPort;
 import conclave.server.config.ServerConfig.Listener;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A URL as etcd's settings have them: a scheme, a host and a port. */
@@ -25,6 +27,11 @@ public record EtcdUrl(boolean tls, String host, int port) {
         parts.group(1).toLowerCase(Locale.ROOT).equals("https"),
         host.isEmpty() ? "0.0.0.0" : host,
         Integer.parseInt(parts.group(4)));
+  }
+
+  /** Returns the URLs with commas between them. */
+  public static String joined(List<EtcdUrl> urls) {
+    return urls.stream().map(EtcdUrl::toString).collect(Collectors.joining(","));
   }
 
   public HostPort address() {

@@ -3,6 +3,7 @@ package conclave.server.config;
 import conclave.keyspace.Retention;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
+import conclave.protocol.PeerScheme;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -836,7 +837,10 @@ public record ServerConfig(
       return new EnsembleMember(
           id,
           addresses.stream()
-              .map(at -> new EnsembleMember.Address(at.host(), at.quorumPort(), at.electionPort()))
+              .map(
+                  at ->
+                      new EnsembleMember.Address(
+                          at.host(), at.quorumPort(), at.electionPort(), at.scheme()))
               .toList(),
           observer,
           client == null
@@ -846,7 +850,12 @@ public record ServerConfig(
   }
 
   /** An address of a server for the other servers. */
-  public record QuorumAddress(String host, int quorumPort, int electionPort) {}
+  public record QuorumAddress(String host, int quorumPort, int electionPort, PeerScheme scheme) {
+    /** An address without a scheme. */
+    public QuorumAddress(String host, int quorumPort, int electionPort) {
+      this(host, quorumPort, electionPort, PeerScheme.UNSTATED);
+    }
+  }
 
   /** Timeouts and delays between servers. */
   public record QuorumTiming(

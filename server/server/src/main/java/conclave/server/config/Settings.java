@@ -850,7 +850,7 @@ public final class Settings {
       ALL.inFile("sslQuorum", flag(false))
           .help(
               "This enables [TLS between servers](../operate/security/tls.md#tls-between-servers).");
-  static final Setting<Boolean> PORT_UNIFICATION =
+  public static final Setting<Boolean> PORT_UNIFICATION =
       ALL.inFile("portUnification", flag(false))
           .help(
               "The ports between servers accept both TLS and plain connections, to introduce TLS.");

@@ -51,7 +51,7 @@ public final class ZooCfg {
 
   /** The keys that {@link #quorumSecurity} reads. */
   private static final String QUORUM_SECURITY =
-      "sslQuorum.*|(ssl\\.quorum|quorum\\.auth|kerberos)\\..*|fips-mode|pathsRelativeToFile";
+      "sslQuorum.*|portUnification|(ssl\\.quorum|quorum\\.auth|kerberos)\\..*|fips-mode|pathsRelativeToFile";
 
   private final @Nullable Path file;
   private final boolean mustResolve;
@@ -116,9 +116,23 @@ public final class ZooCfg {
       @Nullable Path named, Map<String, String> systemProperties, Environment environment)
       throws IOException, ConfigException {
     Path file = named == null ? null : ServerPaths.configFile(named);
+    return quorumSecurity(
+        file, file == null ? "" : decoded(Files.readAllBytes(file)), systemProperties, environment);
+  }
+
+  /** Reads the settings for TLS and SASL between servers from these lines alone. */
+  public static ServerConfig.QuorumSecurity quorumSecurity(String lines) throws ConfigException {
+    return quorumSecurity(null, lines, Map.of(), new Environment(Map.of()));
+  }
+
+  private static ServerConfig.QuorumSecurity quorumSecurity(
+      @Nullable Path file,
+      String lines,
+      Map<String, String> systemProperties,
+      Environment environment)
+      throws ConfigException {
     String name = file == null ? "the configuration" : file.toString();
-    PropertiesText text =
-        PropertiesText.parse(name, file == null ? "" : decoded(Files.readAllBytes(file)));
+    PropertiesText text = PropertiesText.parse(name, lines);
     text.entries().removeIf(entry -> !entry.key().matches(QUORUM_SECURITY));
     SettingLookup options =
         new SettingLookup(

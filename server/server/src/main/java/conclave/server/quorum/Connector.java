@@ -4,6 +4,7 @@ import conclave.consensus.members.FoundingRule;
 import conclave.protocol.HostPort;
 import conclave.server.auth.QuorumTls;
 import conclave.server.names.LookUp;
+import conclave.server.quorum.PeerEncryption.Mode;
 import conclave.server.transport.SocketErrors;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -49,9 +50,10 @@ final class Connector {
 
   /** One address of a host, with the look-up that it comes from. */
   private record Candidate(
-      InetSocketAddress address, String host, LookUp<List<InetAddress>> lookUp) {}
+      InetSocketAddress address, String host, LookUp<List<InetAddress>> lookUp, Mode mode) {}
 
   private final PeerTransport context;
+  private final long sid;
   private final int timeoutMs;
   private final Outcome outcome;
   private final ArrayDeque<Candidate> untried = new ArrayDeque<>();
@@ -74,7 +76,8 @@ final class Connector {
    * @param timeoutMs until a process accepts the connection; also for the TLS handshake, unless
    *     {@link #withHandshakesUpTo} allows more
    */
-  Connector(PeerTransport context, int timeoutMs, Outcome outcome) {
+  Connector(PeerTransport context, long sid, int timeoutMs, Outcome outcome) {
+    this.sid = sid;
     this.context = context;
     this.timeoutMs = timeoutMs;
     this.outcome = outcome;
@@ -152,7 +155,9 @@ final class Connector {
     for (InetAddress each : addresses) {
       InetSocketAddress address = new InetSocketAddress(each, target.port());
       if (listed.add(address)) {
-        untried.add(new Candidate(address, target.host(), lookUp));
+        untried.add(
+            new Candidate(
+                address, target.host(), lookUp, context.encryption().modeFor(sid, target)));
       }
     }
     return listed.size() > before;
@@ -234,7 +239,10 @@ final class Connector {
     } else {
       hasReachedPort = true;
       context.hosts().confirm(channel, candidate.host(), candidate.lookUp());
-      var secured = context.security().connected(channel, candidate.address());
+      var secured =
+          context
+              .security()
+              .connected(channel, candidate.address(), candidate.mode() != Mode.PLAIN);
       if (secured == null) {
         taken(channel);
       } else {
@@ -249,6 +257,11 @@ final class Connector {
                 taken(channel);
               } else {
                 channel.close();
+                if (candidate.mode() == Mode.TLS_FIRST) {
+                  untried.add(
+                      new Candidate(
+                          candidate.address(), candidate.host(), candidate.lookUp(), Mode.PLAIN));
+                }
                 refused(channel, secured.cause());
               }
             });

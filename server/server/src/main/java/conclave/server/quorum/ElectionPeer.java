@@ -313,7 +313,7 @@ final class ElectionPeer {
         };
     attemptBeganNanos = context.nanos();
     attempt =
-        new Connector(context, cnxTimeoutMs, outcome)
+        new Connector(context, sid, cnxTimeoutMs, outcome)
             .withHandshakesUpTo(QuorumTls.HANDSHAKE_LIMIT_MS)
             .connect(at);
   }

@@ -180,6 +180,7 @@ final class ElectionPort implements QuorumPort.MemberAddresses {
       context.report(listener -> listener.calledByUnlisted(claimed));
     }
     if (member != null) {
+      context.encryption().greeted(claimed, connection.channel());
       List<HostPort> listensAt = claimedAddresses(connection, said);
       if (!member.isConfiguredAt(connection, listensAt)) {
         notices.claimedElsewhere(claimed, connection, listensAt);

@@ -8,6 +8,7 @@ import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MembershipText;
+import conclave.protocol.PeerScheme;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
@@ -54,8 +55,9 @@ public final class MemberQuery {
   }
 
   /** Asks one member. Blocks. */
-  public static Answer ask(QuorumDialer dialer, HostPort peer) throws IOException {
-    try (QuorumDialer.Link link = dialer.dial(peer)) {
+  public static Answer ask(QuorumDialer dialer, HostPort peer, PeerScheme scheme)
+      throws IOException {
+    try (QuorumDialer.Link link = dialer.dial(peer, scheme)) {
       link.send(ByteBuffer.allocate(Long.BYTES).putLong(MAGIC).array());
       JuteReader in = new JuteReader(readAll(link));
       if (in.readLong() != MAGIC) {

@@ -39,8 +39,10 @@ final class PeerPages extends SimpleChannelInboundHandler<HttpObject> {
       return;
     }
     isAnswered = true;
-    if (request.decoderResult().isSuccess() && request.uri().split("\\?", 2)[0].equals("/version")) {
-      send(handler, request.method().equals(HttpMethod.GET) ? Gateway.version() : Page.WRONG_METHOD);
+    if (request.decoderResult().isSuccess()
+        && request.uri().split("\\?", 2)[0].equals("/version")) {
+      send(
+          handler, request.method().equals(HttpMethod.GET) ? Gateway.version() : Page.WRONG_METHOD);
     } else {
       context.refuse(
           handler.channel(),
@@ -51,7 +53,9 @@ final class PeerPages extends SimpleChannelInboundHandler<HttpObject> {
   private static void send(ChannelHandlerContext handler, Page page) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), Unpooled.wrappedBuffer(page.body()));
+            HttpVersion.HTTP_1_1,
+            HttpResponseStatus.valueOf(page.status()),
+            Unpooled.wrappedBuffer(page.body()));
     page.allHeaders().forEach(response.headers()::set);
     HttpUtil.setContentLength(response, response.content().readableBytes());
     HttpUtil.setKeepAlive(response, false);

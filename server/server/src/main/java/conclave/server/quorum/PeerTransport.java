@@ -43,6 +43,7 @@ record PeerTransport(
     HostResolver hosts,
     DescriptorBudget descriptors,
     Security security,
+    PeerEncryption encryption,
     RefusalLog refusals,
     LongSupplier nanoClock,
     IntUnaryOperator random,
@@ -82,12 +83,13 @@ record PeerTransport(
   }
 
   /** Prepares an incoming connection. */
-  void secure(Channel channel) {
+  void secure(Channel channel, boolean mayBePlain) {
     security.accepted(
         channel,
+        mayBePlain,
         () ->
             refusals.refused(
-                "it uses TLS, and this server has neither sslQuorum=true nor portUnification=true",
+                "it uses TLS, and this server has neither sslQuorum=true nor portUnification=true (started as etcd: no --peer-cert-file)",
                 channel.remoteAddress()));
   }
 

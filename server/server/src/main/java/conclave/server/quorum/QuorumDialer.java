@@ -2,6 +2,7 @@ package conclave.server.quorum;
 
 import conclave.protocol.HostPort;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.PeerScheme;
 import conclave.protocol.QuorumPacket;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
@@ -50,6 +51,7 @@ public final class QuorumDialer implements AutoCloseable {
 
   private final HostResolver hosts;
   private final Security security;
+  private final List<PeerScheme> schemes;
   private final EventLoopGroup loop;
 
   /**
@@ -66,17 +68,47 @@ public final class QuorumDialer implements AutoCloseable {
       throws TlsException, SaslSetupException {
     hosts = new HostResolver(names);
     security = new Security(settings, Set.of(), hosts);
-    security.open();
+    schemes = openTls(security, settings);
+    security.openSasl();
     loop = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+  }
+
+  private static List<PeerScheme> openTls(Security security, QuorumSecurity settings)
+      throws TlsException {
+    try {
+      security.openTls();
+    } catch (TlsException e) {
+      if (settings.sslQuorum()) {
+        throw e;
+      }
+      // A tool may lack access to stores that the members don't require.
+      return List.of(PeerScheme.HTTP);
+    }
+    return !settings.sslQuorum() && settings.tls().portUnification()
+        ? List.of(PeerScheme.HTTP, PeerScheme.HTTPS)
+        : List.of(PeerScheme.of(settings.sslQuorum()));
+  }
+
+  /**
+   * The schemes to try, in this order. A member that has certificates but needs no TLS may belong
+   * to an ensemble that is changing its scheme.
+   */
+  public List<PeerScheme> schemes() {
+    return schemes;
   }
 
   /** Opens an authenticated connection to the first address of the host that accepts it. */
   public Link dial(HostPort target) throws IOException {
+    return dial(target, schemes.get(0));
+  }
+
+  /** Like {@link #dial(HostPort)}. Without certificates, the scheme has no effect. */
+  public Link dial(HostPort target, PeerScheme scheme) throws IOException {
     IOException failure = new UnknownHostException(target.host());
     LookUp<List<InetAddress>> lookUp = hosts.addresses(target.host());
     for (InetAddress address : lookUp.usable().join().orElse(List.of())) {
       try {
-        Link link = dial(new InetSocketAddress(address, target.port()), target.host());
+        Link link = dial(new InetSocketAddress(address, target.port()), target.host(), scheme);
         hosts.confirm(link.channel, target.host(), lookUp);
         return link;
       } catch (IOException e) {
@@ -87,7 +119,7 @@ public final class QuorumDialer implements AutoCloseable {
     throw failure;
   }
 
-  private Link dial(InetSocketAddress address, String host) throws IOException {
+  private Link dial(InetSocketAddress address, String host, PeerScheme scheme) throws IOException {
     ChannelFuture connecting =
         new Bootstrap()
             .group(loop)
@@ -102,7 +134,7 @@ public final class QuorumDialer implements AutoCloseable {
         connecting,
         ready,
         () -> {
-          var secured = security.connected(channel, address);
+          var secured = security.connected(channel, address, scheme == PeerScheme.HTTPS);
           channel.pipeline().addLast(new Handshaking(ready));
           after(
               secured == null ? connecting : secured,

@@ -125,6 +125,7 @@ public final class QuorumNetwork implements Peers {
             resolver,
             parts.descriptors(),
             new Security(settings.security(), settings.hosts(), resolver),
+            new PeerEncryption(() -> this.settings, member),
             new RefusalLog(LOG, parts.nanos(), parts.recorder().activity()),
             parts.nanos(),
             parts.random(),
@@ -159,17 +160,22 @@ public final class QuorumNetwork implements Peers {
   private List<PortBinding> listeners(
       List<HostPort> addresses, Consumer<Channel> accepted, int tries, String origin) {
     boolean everywhere = settings.sockets().listenOnAllIps();
-    ServerBootstrap acceptor =
-        context.acceptor(
-            channel -> {
-              context.secure(channel);
-              accepted.accept(channel);
-            });
     return addresses.stream()
         .map(address -> everywhere ? new HostPort("", address.port()) : address)
         .distinct()
-        .map(address -> new PortBinding(context, acceptor, address, everywhere, tries, origin))
+        .map(
+            address ->
+                new PortBinding(
+                    context, acceptor(address, accepted), address, everywhere, tries, origin))
         .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private ServerBootstrap acceptor(HostPort port, Consumer<Channel> accepted) {
+    return context.acceptor(
+        channel -> {
+          context.secure(channel, context.encryption().admitPlain(channel, port, election));
+          accepted.accept(channel);
+        });
   }
 
   /**
@@ -400,6 +406,7 @@ public final class QuorumNetwork implements Peers {
   void members(SortedMap<Long, EnsembleServer> members) {
     settings = settings.withMembers(members);
     context.security().hosts(settings.hosts());
+    context.encryption().membersChanged();
     election.membersChanged();
     listenWhereConfigured();
   }

@@ -272,7 +272,7 @@ final class QuorumPort {
       int timeoutMs =
           (int) Math.max(1, Math.min(leftMs, context.settings().sockets().cnxTimeoutMs()));
       latest =
-          new Connector(context, timeoutMs, this)
+          new Connector(context, sid, timeoutMs, this)
               .withHandshakesUpTo((int) leftMs)
               .trustingLastAddresses(addressesOfMembers.isConnected(sid));
       link.opening(latest.connect(addresses));

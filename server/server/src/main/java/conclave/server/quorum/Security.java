@@ -39,8 +39,8 @@ final class Security implements AutoCloseable {
   private @Nullable ExecutorService waiting;
 
   /**
-   * With {@code sslQuorum}, all connections use TLS. With {@code portUnification}, incoming ones
-   * may use it or not, so that servers can be converted one by one.
+   * The stores are loaded with {@code sslQuorum} or {@code portUnification}. {@link PeerEncryption}
+   * decides which connections use them.
    *
    * @param hosts of all members
    */
@@ -57,10 +57,18 @@ final class Security implements AutoCloseable {
    * @throws SaslSetupException if the JAAS configuration is unusable
    */
   void open() throws TlsException, SaslSetupException {
+    openTls();
+    openSasl();
+  }
+
+  void openTls() throws TlsException {
     if (settings.sslQuorum() || settings.tls().portUnification()) {
       tls = new QuorumTls(settings.tls(), () -> hosts, resolver);
       tls.checkBy(gate);
     }
+  }
+
+  void openSasl() throws SaslSetupException {
     if (settings.saslEnabled()) {
       sasl = QuorumSasl.open(settings, () -> hosts, resolver);
       if (sasl.proofsTakeTime()) {
@@ -95,7 +103,7 @@ final class Security implements AutoCloseable {
    *
    * @param tlsRefused called before a TLS connection is closed because this server doesn't use TLS
    */
-  void accepted(Channel channel, Runnable tlsRefused) {
+  void accepted(Channel channel, boolean mayBePlain, Runnable tlsRefused) {
     ChannelHandler first;
     if (tls == null) {
       // Without a detector, TLS would look like the greeting of an unknown server.
@@ -109,9 +117,8 @@ final class Security implements AutoCloseable {
                 }
               });
     } else {
-      boolean plainToo = settings.tls().portUnification() || !settings.sslQuorum();
       InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
-      first = plainToo ? tls.newDetector(remote) : tls.newAcceptor(channel.alloc(), remote);
+      first = mayBePlain ? tls.newDetector(remote) : tls.newAcceptor(channel.alloc(), remote);
     }
     channel.pipeline().addFirst(first);
   }
@@ -121,8 +128,8 @@ final class Security implements AutoCloseable {
    *
    * @return completes when the connection is ready; null if it is ready at once
    */
-  @Nullable Future<Channel> connected(Channel channel, InetSocketAddress address) {
-    if (tls == null || !settings.sslQuorum()) {
+  @Nullable Future<Channel> connected(Channel channel, InetSocketAddress address, boolean withTls) {
+    if (tls == null || !withTls) {
       return null;
     }
     SslHandler handler =

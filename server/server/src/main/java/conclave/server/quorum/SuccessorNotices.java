@@ -52,12 +52,12 @@ final class SuccessorNotices {
       incoming.send(current);
     } else if (!listensAt.isEmpty() && recentlyCalled.add(sid)) {
       context.after(INTERVAL_MS, () -> recentlyCalled.remove(sid));
-      callBack(listensAt, current);
+      callBack(sid, listensAt, current);
     }
   }
 
   /** A server with a smaller id reads only from connections that this one opens. */
-  private void callBack(List<HostPort> at, Notification current) {
+  private void callBack(long sid, List<HostPort> at, Notification current) {
     Connector.Outcome outcome =
         new Connector.Outcome() {
           @Override
@@ -84,6 +84,6 @@ final class SuccessorNotices {
             // The old member repeats its request.
           }
         };
-    new Connector(context, context.settings().sockets().cnxTimeoutMs(), outcome).connect(at);
+    new Connector(context, sid, context.settings().sockets().cnxTimeoutMs(), outcome).connect(at);
   }
 }

@@ -62,7 +62,8 @@ public record HealthProbe(String state, int timeoutMs) {
 
   /** Returns the lines of etcd's {@code /livez} or {@code /readyz}; none from another program. */
   private List<String> etcdChecks(HttpEndpoint server) throws IOException {
-    try (HttpEndpoint.Response answer = server.get("/" + state + "z?verbose&exclude=non_learner", timeoutMs)) {
+    try (HttpEndpoint.Response answer =
+        server.get("/" + state + "z?verbose&exclude=non_learner", timeoutMs)) {
       List<String> lines =
           new String(answer.body().readNBytes(MAX_CHECKS_BYTES), UTF_8).lines().toList();
       return lines.stream().anyMatch(line -> line.matches("\\[[+-]]serializable_read .*"))

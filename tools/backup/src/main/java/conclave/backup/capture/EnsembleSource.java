@@ -4,6 +4,7 @@ import conclave.backup.repository.Failures;
 import conclave.backup.repository.RefusedBackupException;
 import conclave.protocol.HostPort;
 import conclave.protocol.LearnerInfo;
+import conclave.protocol.PeerScheme;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import conclave.server.config.ServerConfig;
@@ -59,9 +60,10 @@ public final class EnsembleSource implements Source {
   @Override
   public End read(long afterZxid, Receiver receiver) throws IOException {
     List<String> failures = new ArrayList<>();
-    for (HostPort address : candidates()) {
+    for (Attempt attempt : attempts()) {
+      HostPort address = attempt.address();
       ObserverProtocol protocol = null;
-      try (QuorumDialer.Link link = dialer.dial(address)) {
+      try (QuorumDialer.Link link = dialer.dial(address, attempt.scheme())) {
         protocol = new ObserverProtocol(serverId, afterZxid, receiver, link::send);
         return observe(link, protocol, receiver);
       } catch (RefusedBackupException e) {
@@ -85,6 +87,15 @@ public final class EnsembleSource implements Source {
             + String.join("; ", failures)
             + "). The ensemble needs a quorum. If its members use TLS or SASL between them, check --config"
             + " (docs/operate/security/certificates.md#backups); the leader logs why it refuses");
+  }
+
+  private record Attempt(HostPort address, PeerScheme scheme) {}
+
+  private List<Attempt> attempts() throws IOException {
+    List<HostPort> candidates = candidates();
+    return dialer.schemes().stream()
+        .flatMap(scheme -> candidates.stream().map(address -> new Attempt(address, scheme)))
+        .toList();
   }
 
   /** Asks for the members again if the known ones have had no leader for a while. */

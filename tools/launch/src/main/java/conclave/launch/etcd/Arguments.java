@@ -57,6 +57,13 @@ final class Arguments {
     return arguments;
   }
 
+  /** Returns the same values, with separate problems and warnings. */
+  Arguments copyOfValues() {
+    Arguments copy = new Arguments();
+    copy.values.putAll(values);
+    return copy;
+  }
+
   private void addWords(List<String> words) {
     for (Iterator<String> rest = words.iterator(); rest.hasNext() && problems.isEmpty(); ) {
       String word = rest.next();

@@ -29,7 +29,11 @@ final class FlagTable {
 
   /** The feature gates by which etcd 3.6 replaces such flags. */
   static final Map<String, String> NOTICEABLE_GATES =
-      Map.of("LeaseCheckpoint", "enable-lease-checkpoint", "LeaseCheckpointPersist", "enable-lease-checkpoint-persist");
+      Map.of(
+          "LeaseCheckpoint",
+          "enable-lease-checkpoint",
+          "LeaseCheckpointPersist",
+          "enable-lease-checkpoint-persist");
 
   static final FlagTable ALL = new FlagTable();
 
@@ -124,7 +128,8 @@ final class FlagTable {
     accept(
         "each election and each restart of the ensemble renews all leases to their full time to live",
         "enable-lease-checkpoint? enable-lease-checkpoint-persist?");
-    accept("tokens don't expire, and are valid until their user's password changes", "auth-token-ttl");
+    accept(
+        "tokens don't expire, and are valid until their user's password changes", "auth-token-ttl");
     accept(
         "connections have fixed settings",
         "grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout"

@@ -4,9 +4,12 @@ import conclave.launch.LaunchException;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
+import conclave.protocol.PeerScheme;
 import conclave.server.config.EtcdUrl;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -15,67 +18,95 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The members that the flags name.
  *
- * @param urls of all members, in the order of their ids in a new ensemble
+ * @param members the URLs of each member, in the order of their ids in a new ensemble
  */
-record InitialCluster(List<EtcdUrl> urls, EtcdUrl own, String token) {
+record InitialCluster(List<List<EtcdUrl>> members, List<EtcdUrl> own, String token) {
   private static final String CLUSTER = "initial-cluster";
   private static final String ADVERTISE = "initial-advertise-peer-urls";
 
   /** Also compares this member's URL with the ports that it listens on. */
   static InitialCluster forStart(Arguments arguments) throws LaunchException {
     InitialCluster cluster = read(arguments);
-    boolean listensWithTls = arguments.urls("listen-peer-urls").stream().anyMatch(EtcdUrl::tls);
-    if (cluster.own().tls() != listensWithTls) {
-      arguments.refuse("listen-peer-urls", "use the scheme of this member's URL " + cluster.own());
+    List<EtcdUrl> ports = arguments.urls("listen-peer-urls");
+    for (EtcdUrl url : cluster.own()) {
+      if (ports.stream().noneMatch(port -> port.tls() == url.tls())) {
+        arguments.refuse("listen-peer-urls", "use the scheme of this member's URL " + url);
+      }
     }
     return cluster;
   }
 
-  static InitialCluster read(Arguments arguments) throws LaunchException {
-    List<EtcdUrl> advertised = arguments.urls(ADVERTISE);
-    if (advertised.size() > 1) {
-      arguments.refuse(ADVERTISE, "a member has one peer URL");
-    }
-    arguments.check();
-    String name = arguments.text("name");
-    Map<String, EtcdUrl> byName =
-        arguments.isGiven(CLUSTER) ? byName(arguments) : Map.of(name, advertised.get(0));
-    EtcdUrl own = byName.getOrDefault(name, advertised.get(0));
-    if (!byName.containsKey(name)) {
-      arguments.refuse(CLUSTER, "it has no member with the --name " + name);
-    } else if (arguments.isGiven(ADVERTISE) && !isSame(own, advertised.get(0))) {
-      arguments.refuse(ADVERTISE, "--initial-cluster has %s for %s".formatted(own, name));
-    }
-    // Each host may list the members in another order.
-    List<EtcdUrl> urls =
-        byName.values().stream().sorted(Comparator.comparing(InitialCluster::key)).toList();
-    if (urls.stream().map(InitialCluster::key).distinct().count() < urls.size()) {
-      arguments.refuse(CLUSTER, "two members have the same URL");
-    } else if (urls.stream().anyMatch(url -> url.tls() != own.tls())) {
-      arguments.refuse(CLUSTER, "use one scheme for all members");
-    }
-    arguments.check();
-    return new InitialCluster(urls, own, arguments.text("initial-cluster-token"));
+  /** Each host may list the members, and their URLs, in another order. */
+  static InitialCluster of(Collection<List<EtcdUrl>> members, List<EtcdUrl> own, String token) {
+    return new InitialCluster(
+        members.stream()
+            .map(InitialCluster::sorted)
+            .sorted(Comparator.comparing(urls -> key(urls.get(0))))
+            .toList(),
+        sorted(own),
+        token);
   }
 
-  private static Map<String, EtcdUrl> byName(Arguments arguments) {
-    Map<String, EtcdUrl> urls = new TreeMap<>();
+  private static List<EtcdUrl> sorted(List<EtcdUrl> urls) {
+    return urls.stream()
+        .sorted(Comparator.comparing(EtcdUrl::host).thenComparing(EtcdUrl::port))
+        .toList();
+  }
+
+  static InitialCluster read(Arguments arguments) throws LaunchException {
+    List<EtcdUrl> advertised = arguments.urls(ADVERTISE);
+    arguments.check();
+    String name = arguments.text("name");
+    Map<String, List<EtcdUrl>> byName =
+        arguments.isGiven(CLUSTER) ? byName(arguments) : Map.of(name, advertised);
+    List<EtcdUrl> own = byName.getOrDefault(name, advertised);
+    if (!byName.containsKey(name)) {
+      arguments.refuse(CLUSTER, "it has no member with the --name " + name);
+    } else if (arguments.isGiven(ADVERTISE)
+        && !(covers(own, advertised) && covers(advertised, own))) {
+      arguments.refuse(
+          ADVERTISE, "--initial-cluster has %s for %s".formatted(EtcdUrl.joined(own), name));
+    } else if (!arguments.isGiven(ADVERTISE) && own.size() > 1) {
+      // Two hosts with one name would otherwise both start as this member.
+      arguments.refuse(
+          CLUSTER,
+          "give each member a name of its own, or list all URLs of %s in --%s"
+              .formatted(name, ADVERTISE));
+    }
+    List<String> keys =
+        byName.values().stream().flatMap(List::stream).map(InitialCluster::key).toList();
+    if (Set.copyOf(keys).size() < keys.size()) {
+      arguments.refuse(
+          arguments.isGiven(CLUSTER) ? CLUSTER : ADVERTISE,
+          "two members have the same URL, or one has a port twice");
+    }
+    arguments.check();
+    return of(byName.values(), own, arguments.text("initial-cluster-token"));
+  }
+
+  private static Map<String, List<EtcdUrl>> byName(Arguments arguments) {
+    Map<String, List<EtcdUrl>> urls = new TreeMap<>();
     for (String member : arguments.list(CLUSTER)) {
       String[] parts = member.split("=", 2);
       EtcdUrl url = parts.length == 2 ? EtcdUrl.parse(parts[1]) : null;
       if (url == null) {
         arguments.refuse(CLUSTER, "use NAME=URL for each member, with " + EtcdUrl.FORM);
-      } else if (urls.put(parts[0], url) != null) {
-        arguments.refuse(CLUSTER, "a member has one peer URL, and a name of its own");
+      } else {
+        urls.computeIfAbsent(parts[0], name -> new ArrayList<>()).add(url);
       }
     }
     return urls;
+  }
+
+  private static boolean covers(List<EtcdUrl> some, List<EtcdUrl> others) {
+    return others.stream().allMatch(other -> some.stream().anyMatch(url -> isSame(url, other)));
   }
 
   private static String key(EtcdUrl url) {
@@ -100,31 +131,45 @@ record InitialCluster(List<EtcdUrl> urls, EtcdUrl own, String token) {
     }
   }
 
-  List<HostPort> others() {
-    return urls.stream().filter(url -> !url.equals(own)).map(EtcdUrl::address).toList();
+  List<EtcdUrl> others() {
+    return members.stream().filter(urls -> !urls.equals(own)).flatMap(List::stream).toList();
   }
 
   /** This member's place if the ensemble is new. */
   Place newPlace() {
-    TreeMap<Long, EnsembleMember> members = new TreeMap<>();
-    for (EtcdUrl url : urls) {
-      long id = members.size() + 1L;
-      var address = new EnsembleMember.Address(url.host(), url.port(), url.port());
-      members.put(id, new EnsembleMember(id, List.of(address), false, null));
+    TreeMap<Long, EnsembleMember> lines = new TreeMap<>();
+    for (List<EtcdUrl> urls : members) {
+      long id = lines.size() + 1L;
+      lines.put(
+          id,
+          new EnsembleMember(id, urls.stream().map(InitialCluster::address).toList(), false, null));
     }
-    return Place.in(new MembershipText(0, members), urls.indexOf(own) + 1L, token);
+    MembershipText config = new MembershipText(0, lines);
+    return Place.in(
+        config.schemes().size() > 1 ? config : config.withoutSchemes(),
+        members.indexOf(own) + 1L,
+        token);
+  }
+
+  private static EnsembleMember.Address address(EtcdUrl url) {
+    return new EnsembleMember.Address(url.host(), url.port(), url.port(), PeerScheme.of(url.tls()));
   }
 
   /** Finds this member in a running ensemble. Prefers its spelling to a name's addresses. */
   Optional<Long> idIn(MembershipText config) {
-    return config.members().values().stream()
-        .filter(member -> isSame(addressOf(member), own.address()))
-        .max(Comparator.comparing(member -> addressOf(member).host().equalsIgnoreCase(own.host())))
-        .map(EnsembleMember::serverId);
+    return idIn(config, (one, other) -> one.toString().equalsIgnoreCase(other.toString()))
+        .or(() -> idIn(config, InitialCluster::isSame));
   }
 
-  private static HostPort addressOf(EnsembleMember member) {
-    EnsembleMember.Address first = member.addresses().get(0);
-    return new HostPort(first.host(), first.quorumPort());
+  private Optional<Long> idIn(MembershipText config, BiPredicate<HostPort, HostPort> isSame) {
+    for (EnsembleMember member : config.members().values()) {
+      for (EnsembleMember.Address at : member.addresses()) {
+        HostPort listed = new HostPort(at.host(), at.quorumPort());
+        if (own.stream().anyMatch(url -> isSame.test(listed, url.address()))) {
+          return Optional.of(member.serverId());
+        }
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -3,14 +3,18 @@ package conclave.launch.etcd;
 import conclave.admin.connection.Queries;
 import conclave.launch.LaunchException;
 import conclave.protocol.HostPort;
+import conclave.protocol.PeerScheme;
 import conclave.server.ExitCode;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
+import conclave.server.config.EtcdUrl;
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import conclave.server.quorum.MemberQuery;
 import conclave.server.quorum.QuorumDialer;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -35,7 +39,7 @@ final class Joining {
 
   /** Blocks until a member with a leader knows this server, or all have answered or failed. */
   Place find(QuorumSecurity security) throws LaunchException {
-    List<HostPort> others = cluster.others();
+    List<EtcdUrl> others = cluster.others();
     Optional<Place> found = others.isEmpty() ? Optional.empty() : ask(others, security);
     if (found.isPresent()) {
       return found.get();
@@ -52,7 +56,7 @@ final class Joining {
     return cluster.newPlace();
   }
 
-  private Optional<Place> ask(List<HostPort> others, QuorumSecurity security)
+  private Optional<Place> ask(List<EtcdUrl> others, QuorumSecurity security)
       throws LaunchException {
     try (QuorumDialer dialer =
         new QuorumDialer(security, DaemonThreads.named("conclave-joining"))) {
@@ -69,10 +73,25 @@ final class Joining {
     }
   }
 
-  private Optional<Found> ask(QuorumDialer dialer, HostPort peer) {
+  /** The flags may have a member's former scheme, or it hasn't restarted with its new one yet. */
+  private static MemberQuery.Answer query(QuorumDialer dialer, EtcdUrl url) throws IOException {
+    try {
+      return MemberQuery.ask(dialer, url.address(), PeerScheme.of(url.tls()));
+    } catch (IOException e) {
+      boolean isAbsent =
+          e instanceof SocketTimeoutException || e.getCause() instanceof ConnectException;
+      if (isAbsent || url.tls() || !dialer.schemes().contains(PeerScheme.HTTPS)) {
+        throw e;
+      }
+      return MemberQuery.ask(dialer, url.address(), PeerScheme.HTTPS);
+    }
+  }
+
+  private Optional<Found> ask(QuorumDialer dialer, EtcdUrl url) {
+    HostPort peer = url.address();
     MemberQuery.Answer answer;
     try {
-      answer = MemberQuery.ask(dialer, peer);
+      answer = query(dialer, url);
     } catch (IOException e) {
       failures.add(peer + ": " + e.getMessage());
       return Optional.empty();
@@ -87,7 +106,7 @@ final class Joining {
     if (id.isEmpty()) {
       refusals.add(
           "The ensemble of %s has no member at %s. Run \"etcdctl member add NAME --peer-urls=%2$s\" first."
-              .formatted(peer, cluster.own()));
+              .formatted(peer, EtcdUrl.joined(cluster.own())));
     }
     return id.map(own -> Place.in(answer.members(), own, answer.clusterToken()))
         .map(place -> new Found(place, answer.hasData(), answer.hasLeader()));

@@ -1,6 +1,13 @@
 package conclave.launch.etcd;
 
+import conclave.launch.LaunchException;
+import conclave.server.admin.DaemonThreads;
+import conclave.server.auth.SaslSetupException;
+import conclave.server.auth.TlsException;
+import conclave.server.config.ConfigException;
 import conclave.server.config.Settings;
+import conclave.server.config.ZooCfg;
+import conclave.server.quorum.QuorumDialer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
@@ -30,8 +37,8 @@ final class TlsTranslation {
     settings.set(Settings.ETCD_CERTIFICATE_USERS, arguments.isOn("client-cert-auth"));
   }
 
-  void addForPeers() {
-    settings.set(Settings.SSL_QUORUM, true);
+  void addForPeers(boolean isOnAllPorts) {
+    settings.set(isOnAllPorts ? Settings.SSL_QUORUM : Settings.PORT_UNIFICATION, true);
     add("ssl.quorum.", "peer-");
     settings.set(Settings.SSL_QUORUM_RELOAD_CERT_FILES, true);
     if (arguments.isGiven("peer-client-cert-file") || arguments.isGiven("peer-client-key-file")) {
@@ -46,8 +53,27 @@ final class TlsTranslation {
     warnIfUnused("", "--listen-client-urls");
   }
 
-  void checkUnusedForPeers() {
+  /**
+   * As in etcd, the certificates serve to reach members with {@code https://}. This member needs
+   * none until there is one, so unusable certificates don't stop its start.
+   */
+  void addForPlainPeers() {
     warnIfUnused("peer-", "--listen-peer-urls");
+    if (!arguments.isGiven("peer-cert-file")) {
+      return;
+    }
+    Arguments trial = arguments.copyOfValues();
+    ConfigLines lines = new ConfigLines(trial);
+    new TlsTranslation(trial, lines).addForPeers(true);
+    try {
+      trial.check();
+      new QuorumDialer(
+              ZooCfg.quorumSecurity(lines.text()), DaemonThreads.named("conclave-tls-check"))
+          .close();
+      addForPeers(false);
+    } catch (LaunchException | ConfigException | TlsException | SaslSetupException e) {
+      arguments.warn("The flags for TLS between members are ignored: " + e.getMessage());
+    }
   }
 
   /** As in etcd, the scheme decides. */

@@ -7,7 +7,6 @@ import conclave.server.config.Setting;
 import conclave.server.config.Settings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Translates the flags into settings, except those for the members. */
@@ -43,7 +42,7 @@ final class Translation {
     settings.set(Settings.ADMIN_ENABLE_SERVER, false);
     settings.set(Settings.FOUR_LETTER_WORDS, "srvr,mntr");
     settings.set(Settings.AUTOPURGE_PURGE_INTERVAL, 1);
-    settings.set(Settings.ETCD_CLIENT_URLS, joined(clientUrls()), "listen-client-urls");
+    settings.set(Settings.ETCD_CLIENT_URLS, EtcdUrl.joined(clientUrls()), "listen-client-urls");
   }
 
   void addRest() {
@@ -93,19 +92,17 @@ final class Translation {
 
   private void addPeerPorts() {
     List<EtcdUrl> urls = addUrls(Settings.ETCD_PEER_URLS, "listen-peer-urls");
-    if (urls.stream().map(EtcdUrl::tls).distinct().count() > 1) {
-      arguments.refuse("listen-peer-urls", "use one scheme for all");
-    } else if (urls.stream().anyMatch(EtcdUrl::tls)) {
-      tls.addForPeers();
+    if (urls.stream().anyMatch(EtcdUrl::tls)) {
+      tls.addForPeers(urls.stream().allMatch(EtcdUrl::tls));
     } else {
-      tls.checkUnusedForPeers();
+      tls.addForPlainPeers();
     }
   }
 
   private List<EtcdUrl> addUrls(Setting<?> key, String flag) {
     List<EtcdUrl> urls = arguments.urls(flag);
     if (!urls.isEmpty()) {
-      settings.set(key, joined(urls), flag);
+      settings.set(key, EtcdUrl.joined(urls), flag);
     }
     return urls;
   }
@@ -122,10 +119,6 @@ final class Translation {
     settings.set(url.tls() ? Settings.SECURE_CLIENT_PORT : Settings.CLIENT_PORT, url.port());
     settings.set(
         url.tls() ? Settings.SECURE_CLIENT_PORT_ADDRESS : Settings.CLIENT_PORT_ADDRESS, url.host());
-  }
-
-  private static String joined(List<EtcdUrl> urls) {
-    return urls.stream().map(EtcdUrl::toString).collect(Collectors.joining(","));
   }
 
   private void addLimits() {
