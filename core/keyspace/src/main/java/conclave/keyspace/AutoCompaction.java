@@ -49,6 +49,8 @@ public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) 
         keyspace.historyBytes() > maxBytes
             ? keyspace.compactionDue(Long.MIN_VALUE, maxBytes / 8 * 7)
             : 0;
+    // Scripts compact at the current revision after a deletion, and fail if that has been done.
+    fitting = Math.min(fitting, keyspace.revision() - 1);
     long revision = Math.max(retained, fitting);
     return revision > Math.max(0, keyspace.compactRevision())
         ? new AutoCompaction(revision, fitting > retained, maxBytes)

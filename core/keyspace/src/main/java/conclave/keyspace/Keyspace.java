@@ -424,7 +424,7 @@ public final class Keyspace {
 
   /**
    * The estimated memory when the history is as small as the leader makes it: an eighth of the
-   * rest, or the last revision, which compaction doesn't remove.
+   * rest, or the last revision, which it doesn't compact.
    */
   public long compactedBytes() {
     return sizeBytes() + Math.max(sizeBytes() / 8, history.lastRevisionBytes());

@@ -68,6 +68,16 @@ class AutoCompactionTest {
   }
 
   @Test
+  void lackOfMemoryLeavesTheCurrentRevisionToClients() {
+    Limits limits = Limits.DEFAULT.within(1_000, 1_000);
+    assertThat(AutoCompaction.of(keyspace, limits, new Retention.All(), 0, 0).revision())
+        .isEqualTo(29);
+
+    run(new Request.Compact(29), 30);
+    assertThat(AutoCompaction.of(keyspace, limits, new Retention.All(), 0, 0).revision()).isZero();
+  }
+
+  @Test
   void revisionModeKeepsTheLastFiveMinutesWhileMemoryLasts() {
     Retention one = new Retention.Revisions(1);
     assertThat(due(one, NEVER, 30)).isEqualTo(24);

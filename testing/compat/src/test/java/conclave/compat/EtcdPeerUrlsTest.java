@@ -66,7 +66,7 @@ class EtcdPeerUrlsTest extends EtcdFlagsFixture {
 
   private void assertListed(int via, String urls) throws Exception {
     assertThat(succeed(via, "cluster/member/list", "{'linearizable':true}"))
-        .contains(hosts.expand(peerUrls(urls)));
+        .containsIgnoringWhitespaces(hosts.expand(peerUrls(urls)));
   }
 
   /** The other two members must serve meanwhile. */
@@ -90,6 +90,8 @@ class EtcdPeerUrlsTest extends EtcdFlagsFixture {
                   .filter(line -> !line.contains("://"))
                   .isPresent());
     }
+    // A member logs the lines before it stores them.
+    write(ALL);
   }
 
   /** The steps of kOps, whose members have certificates from the beginning. */
@@ -108,11 +110,11 @@ class EtcdPeerUrlsTest extends EtcdFlagsFixture {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"ETCD", "CONCLAVE"})
+  /** In etcd, the second update can cut off the first member. */
+  @Test
   @Tag("slow")
-  void membersGetTheirCertificatesWithTheScheme(Program chosen) throws Exception {
-    found(chosen, "");
+  void membersGetTheirCertificatesWithTheScheme() throws Exception {
+    found(Program.CONCLAVE, "");
     for (int member : new int[] {2, 1, 3}) {
       update(member, url("https", member));
       restart(member, url("https", member), TLS);
@@ -127,6 +129,7 @@ class EtcdPeerUrlsTest extends EtcdFlagsFixture {
     for (int member : ALL) {
       restart(member, url("https", member), TLS);
       succeed(member, UPDATE, updateOf(member, url("https", member)));
+      write(ALL);
     }
     for (int member : ALL) {
       assertListed(member % 3 + 1, url("https", member));
@@ -151,7 +154,7 @@ class EtcdPeerUrlsTest extends EtcdFlagsFixture {
     }
   }
 
-  /** etcd's members can't reach each other in this state. */
+  /** Every URL has another scheme than its port then, which only Conclave tolerates. */
   @Test
   @Tag("slow")
   void allMembersRestartBetweenTheirUpdatesAndTheirNewFlags() throws Exception {

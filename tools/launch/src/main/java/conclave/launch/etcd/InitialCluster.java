@@ -44,7 +44,8 @@ record InitialCluster(List<List<EtcdUrl>> members, List<EtcdUrl> own, String tok
   }
 
   /** Each host may list the members, and their URLs, in another order. */
-  static InitialCluster of(Collection<List<EtcdUrl>> members, List<EtcdUrl> own, String token) {
+  private static InitialCluster of(
+      Collection<List<EtcdUrl>> members, List<EtcdUrl> own, String token) {
     return new InitialCluster(
         members.stream()
             .map(InitialCluster::sorted)
