@@ -34,6 +34,11 @@ record InitialCluster(List<List<EtcdUrl>> members, List<EtcdUrl> own, String tok
   /** Also compares this member's URL with the ports that it listens on. */
   static InitialCluster forStart(Arguments arguments) throws LaunchException {
     InitialCluster cluster = read(arguments);
+    if (!arguments.isGiven(ADVERTISE) && cluster.own().size() > 1) {
+      // Two hosts with one name would otherwise both start as this member.
+      arguments.refuse(CLUSTER, "give each member a name of its own, or list this member's URLs in --" + ADVERTISE);
+      arguments.check();
+    }
     List<EtcdUrl> ports = arguments.urls("listen-peer-urls");
     for (EtcdUrl url : cluster.own()) {
       if (ports.stream().noneMatch(port -> port.tls() == url.tls())) {
@@ -74,12 +79,6 @@ record InitialCluster(List<List<EtcdUrl>> members, List<EtcdUrl> own, String tok
         && !(covers(own, advertised) && covers(advertised, own))) {
       arguments.refuse(
           ADVERTISE, "--initial-cluster has %s for %s".formatted(EtcdUrl.joined(own), name));
-    } else if (!arguments.isGiven(ADVERTISE) && own.size() > 1) {
-      // Two hosts with one name would otherwise both start as this member.
-      arguments.refuse(
-          CLUSTER,
-          "give each member a name of its own, or list all URLs of %s in --%s"
-              .formatted(name, ADVERTISE));
     }
     List<String> keys =
         byName.values().stream().flatMap(List::stream).map(InitialCluster::key).toList();
