@@ -36,7 +36,9 @@ record InitialCluster(List<List<EtcdUrl>> members, List<EtcdUrl> own, String tok
     InitialCluster cluster = read(arguments);
     if (!arguments.isGiven(ADVERTISE) && cluster.own().size() > 1) {
       // Two hosts with one name would otherwise both start as this member.
-      arguments.refuse(CLUSTER, "give each member a name of its own, or list this member's URLs in --" + ADVERTISE);
+      arguments.refuse(
+          CLUSTER,
+          "give each member a name of its own, or list this member's URLs in --" + ADVERTISE);
       arguments.check();
     }
     List<EtcdUrl> ports = arguments.urls("listen-peer-urls");

@@ -22,7 +22,10 @@ class PeerFlagsTest {
   private static Place place(String cluster, String own) throws LaunchException {
     return InitialCluster.forStart(
             read(
-                "--name=a", "--listen-peer-urls=http://h:1,https://h:2", "--initial-cluster=" + cluster, "--initial-advertise-peer-urls=" + own))
+                "--name=a",
+                "--listen-peer-urls=http://h:1,https://h:2",
+                "--initial-cluster=" + cluster,
+                "--initial-advertise-peer-urls=" + own))
         .newPlace();
   }
 

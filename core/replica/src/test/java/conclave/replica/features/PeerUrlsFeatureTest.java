@@ -1,0 +1,31 @@
+package conclave.replica.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.protocol.MembershipText;
+import conclave.protocol.QuorumFeatures;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PeerUrlsFeatureTest {
+  private static boolean permits(int features, String before, String after) {
+    return new FeatureTable(1, new TreeMap<>(Map.of(1L, features)))
+        .permits(
+            MembershipText.parse("server.1=" + before), MembershipText.parse("server.1=" + after));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a:1:1, https://a:1:1, false",
+    "a:1:1, a:1:1|b:1:1, false",
+    "a:1:1, b:1:1, true",
+    "https://a:1:1, a:1:1, true",
+    "a:1:2, a:1:2|b:1:2, true"
+  })
+  void olderMemberPreventsOnlyLinesThatItCannotRead(String before, String after, boolean reads) {
+    assertThat(permits(QuorumFeatures.ALL, before, after)).isTrue();
+    assertThat(permits(QuorumFeatures.MEMBER_RECORD - 1, before, after)).isEqualTo(reads);
+  }
+}
