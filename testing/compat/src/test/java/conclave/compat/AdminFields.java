@@ -99,7 +99,7 @@ final class AdminFields {
             + "|(max_)?(unread|request|tree|memory)_bytes|ensemble_conflicts"
             + "|unsynced_write_age_ms|dropped_log_lines|audit_queue_full|cut_off|leader_timeout_ms"
             + "|high_sequence_counter"
-            + "|silent_voters|attached_backups|slow_requests|recent_p99_.*|.*_etcd_latency"
+            + "|silent_voters|attached_backups|(slow|failed)_requests|recent_p99_.*|.*_etcd_latency"
             + "|purge_interval_hours|disk_full_in_seconds"
             + "|(data|log)_dir_(free|total)_bytes|applied_(epoch|counter)|.*certificate_expiry_.*");
   }

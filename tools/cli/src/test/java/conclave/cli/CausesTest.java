@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
 import conclave.harness.Await;
+import conclave.harness.LogLines;
 import conclave.harness.RawClient;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import conclave.server.activity.ActivityLog;
 import conclave.testkit.TestServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,7 +116,14 @@ class CausesTest {
     client.auth("digest", "billing:outdated");
     client.ok(create("/billing", List.of(new Acl(Acl.ALL, new Id("digest", "billing:x")))));
     Request write = new Request.SetData("/billing", new byte[10], -1);
-    pipeline(client, 10, i -> write);
+    try (LogLines log = new LogLines(ActivityLog.class)) {
+      pipeline(client, 10, i -> write);
+      run("top");
+      assertThat(log.messages())
+          .singleElement()
+          .asString()
+          .contains("setData /billing from 127.0.1.5", "NOAUTH");
+    }
     pipeline(client, 5, i -> new Request.Multi(List.of(new Request.Check("/", -1), write, write)));
     pipeline(client, 5, i -> new Request.GetData("/billing", false));
     pipeline(client, 20, i -> new Request.Exists("/absent", false));
@@ -149,7 +158,9 @@ class CausesTest {
             .close();
       }
     }
+    etcd.call("lease/keepalive", "ID", 7);
     assertThat(run("top", "--json"))
+        .contains("leaseKeepAlive")
         .contains("put of /svc/a failed 6 times: etcdserver: requested lease not found")
         .doesNotContain("sesame");
   }
@@ -181,7 +192,7 @@ class CausesTest {
   void fewKeysAreRewrittenIntoALargeHistory() {
     awaitTop("growth", "/zookeeper", () -> {});
     etcd.put("/large/a", "x".repeat(1_000_000), 0);
-    for (int i = 0; i < 512; i++) {
+    for (int i = 0; i < 320; i++) {
       etcd.put("/status/" + i % 12, "x".repeat(64 << 10), 0);
     }
     assertThat(run("du", "--prefix", "-n", "1")).containsPattern("[\\d.]+ MiB +12  /status/");

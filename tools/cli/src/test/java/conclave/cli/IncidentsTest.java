@@ -103,7 +103,7 @@ class IncidentsTest {
     Incidents.leakZnodes(port(follower));
     awaitTop(
         "causes",
-        "- /scheduler/tasks grew by 3,001 znodes .* come from 127.0.0.1:\\d+ \\(scheduler\\)");
+        ": /scheduler/tasks grew by 3,001 znodes .* come from 127.0.0.1:\\d+ \\(scheduler\\)");
     assertThat(run("top", "causes")).containsOnlyOnce("grew by");
     assertThat(run("du", "-d", "2", "-n", "2").lines().map(line -> line.replaceFirst(".*B +", "")))
         .containsSubsequence("3,003  /scheduler", "3,001  /scheduler/tasks");

@@ -38,6 +38,13 @@ class ActivityTest {
                   .ok()
                   .text())
           .contains("127.0.0.1:");
+      assertThat(fixture.api.get("activity?sinceMs=1").ok().text())
+          .contains("/app/closed/…")
+          .doesNotContain("hidden-name");
+      assertThat(fixture.api.get("activity?sinceMs=1&untilMs=2").ok().text())
+          .doesNotContain("/app");
+      fixture.api.get("activity?sinceMs=2&untilMs=1").refused("bad-request");
+      fixture.api.get("activity?untilMs=noon").refused("bad-request");
       fixture.api.get("authors?session=1").refused("bad-request");
     }
   }

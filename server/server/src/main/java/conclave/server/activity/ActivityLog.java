@@ -133,10 +133,13 @@ public final class ActivityLog {
   public synchronized Lists lists(long sizesNanos) {
     List<Event> happened = events();
     Map<Api, List<Growth.Trend>> trends = new EnumMap<>(Api.class);
-    growth.forEach((api, surveys) -> trends.put(api, surveys.trends(sizesNanos)));
+    TableView view = table.view(nanos.getAsLong());
+    if (sizesNanos - view.times().get(0).fromNanos() >= 0) {
+      growth.forEach((api, surveys) -> trends.put(api, surveys.trends(sizesNanos)));
+    }
     return new Lists(
         slowRequests.list(),
-        table.view(nanos.getAsLong()),
+        view,
         trends,
         Stream.concat(sessions.list(), leases.list())
             .sorted(Comparator.comparingLong(Ending::timeMs).reversed())

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * client, until they are large enough together. The sum of each operation and result stays.
  */
 final class Folding {
-  /** A row without a client must be this much larger, because it explains less. */
+  /** A deep row without a client must be this much larger: a shorter prefix may keep its client. */
   private static final int WITHOUT_CLIENT = 4;
 
   private static final int MAX_FAILURES = 32;
@@ -100,7 +100,9 @@ final class Folding {
       int at = depth;
       keepGroups(at, least, row -> row.flow.with(row.host, row.pathAt(at)));
       keepGroups(
-          at, WITHOUT_CLIENT * least, row -> row.flow.with(row.total.client(), row.pathAt(at + 1)));
+          at,
+          (at > 1 ? WITHOUT_CLIENT : 1) * least,
+          row -> row.flow.with(row.total.client(), row.pathAt(at + 1)));
     }
     keepGroups(0, 0, Row::total);
   }

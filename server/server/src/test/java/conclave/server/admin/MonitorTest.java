@@ -39,6 +39,7 @@ class MonitorTest {
         new ArrayList<>(
             List.of(
                 "slow_requests",
+                "failed_requests",
                 "applied_epoch",
                 "applied_counter",
                 "data_dir_free_bytes",

@@ -161,7 +161,7 @@ public record HotPath(
       HotPath other = of(top, rest);
       // The tools themselves send a few requests without a path.
       if (top.isPrefix()
-          ? !rest.isEmpty()
+          ? isReliable(rest)
           : other.failures() > 0 || other.reads() + other.writes() >= LEAST_WITHOUT_PATH) {
         listed.put(top, other);
       }
@@ -192,9 +192,7 @@ public record HotPath(
       List<Flow> flows = byPlace.getOrDefault(place, List.of());
       double cost = costOf.applyAsDouble(place);
       boolean isNegligible = !isTop && sum(flows, Flow::perSecond) < 1 && cost < NEGLIGIBLE * whole;
-      if (flows.stream().mapToLong(Flow::samples).sum() >= Flow.RELIABLE_SAMPLES
-          && cost >= least
-          && !isNegligible) {
+      if (isReliable(flows) && cost >= least && !isNegligible) {
         named.add(place);
         listed.put(place, of(place, flows));
         listBelow(place, byPlace, children, listed);
@@ -205,6 +203,10 @@ public record HotPath(
       }
     }
     return named;
+  }
+
+  private static boolean isReliable(List<Flow> flows) {
+    return flows.stream().mapToLong(Flow::samples).sum() >= Flow.RELIABLE_SAMPLES;
   }
 
   private static double failures(List<Flow> flows) {

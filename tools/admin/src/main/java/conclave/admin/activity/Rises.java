@@ -49,6 +49,9 @@ final class Rises {
   /** A rise lasts while its total is above one of these shares of its peak. */
   private static final List<Double> CUTS = List.of(0.1, 0.3, 0.55, 0.75, 0.88);
 
+  /** An explanation of a gain must have this much of the least rise. */
+  private static final double LEAST_SHARE = 0.8;
+
   private static final int MAX_PEAKS = 8;
   private static final int SLOTS_AFTER = 6;
   private static final int REGULAR_BURSTS = 3;
@@ -283,7 +286,11 @@ final class Rises {
     }
 
     private double floorOf(Explanation part) {
-      return quantity.floor * (part.isCrowd() && !part.columns().isReplicated() ? CROWD_FACTOR : 1);
+      return quantity.floor * crowdFactor(part);
+    }
+
+    private double crowdFactor(Explanation part) {
+      return part.isCrowd() && !part.columns().isReplicated() ? CROWD_FACTOR : 1;
     }
 
     /** Judges each gain within the range. A gain has ended when half of it is lost. */
@@ -354,7 +361,10 @@ final class Rises {
         double past = Math.max(own[base], table.quantile(own, 0, base + 1, HIGH));
         if (own[peak] >= quantity.levelFactor() * past
             && (part.columns().isReplicated() || !hasOnlyMoved(part, total[peak] - total[base]))
-            && (hasPast || part.amount() >= floorOf(part))) {
+            && part.amount()
+                >= (hasPast
+                    ? LEAST_SHARE * quantity.leastRise * crowdFactor(part)
+                    : floorOf(part))) {
           // Small changes before and after the gain don't prolong it.
           double margin = part.amount() / 100;
           int top =

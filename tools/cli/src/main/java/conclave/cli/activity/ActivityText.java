@@ -63,10 +63,12 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
             : "from " + age(range.sinceMs()) + " to " + age(range.untilMs()) + " ago";
   }
 
-  /** A sum that is still high or rising has no time. */
   private String time(Cause cause) {
-    if (cause.sinceMs() == 0 || cause.untilMs() == 0 && cause.list().matches("hot|growth")) {
+    if (cause.sinceMs() == 0) {
       return "";
+    }
+    if (cause.untilMs() == 0 && cause.list().matches("hot|growth")) {
+      return "In the last " + age(cause.sinceMs()) + ": ";
     }
     return cause.untilMs() == 0
         ? age(cause.sinceMs()) + " ago: "
@@ -107,7 +109,9 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
           top.client().name()
               + " "
               + (top.operation() + " " + top.result()).strip()
-              + (hot.failures() > 0 ? "; " + rate(hot.failures()) + " failures/s" : ""));
+              + (hot.failures() > 0
+                  ? "; " + rate(Math.max(0.01, hot.failures())) + " failures/s"
+                  : ""));
     }
     return table;
   }
