@@ -3,7 +3,6 @@ package conclave.server.activity;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,13 +68,22 @@ final class Endings {
           .put(id, contact);
     }
     (hasWritten || writers.get(id) != null ? writers : readers).put(id, contact);
-    Ending ending =
-        endings.stream().map(each -> each.get(id)).filter(Objects::nonNull).findAny().orElse(null);
+    Ending ending = ending(id);
     // A client that returns after the end says nothing about its cause.
     if (ending != null && (ending.contact() == null || ending.api() == Api.ZNODES)) {
       endings.forEach(each -> each.remove(id));
       keep(explained(ending, contact));
     }
+  }
+
+  private @Nullable Ending ending(Long id) {
+    for (Latest<Long, Ending> each : endings) {
+      Ending ending = each.get(id);
+      if (ending != null) {
+        return ending;
+      }
+    }
+    return null;
   }
 
   @Nullable Contact contact(long id) {

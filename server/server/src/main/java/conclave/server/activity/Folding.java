@@ -27,6 +27,12 @@ final class Folding {
   private static final int CHARACTERS_OF_A_ROW = 150;
 
   private record Row(Flow flow, Flow total, Origin host, List<String> prefixes, double weight) {
+    boolean sharesPath(Row other, int depth) {
+      return depth < prefixes.size()
+          ? other.flow.path().startsWith(prefixes.get(depth))
+          : other.flow.path().equals(flow.path());
+    }
+
     String pathAt(int depth) {
       return depth < prefixes.size() ? prefixes.get(depth) + Names.MORE : flow.path();
     }
@@ -94,9 +100,10 @@ final class Folding {
   }
 
   private void keep(double least) {
-    keepGroups(0, least, row -> row.flow);
+    small.removeIf(row -> row.weight >= least * size(row.flow));
     keepGroups(0, least, row -> row.flow.with(row.host, row.flow.path()));
-    for (int depth = Prefixes.MAX_DEPTH; depth >= 0; depth--) {
+    int deepest = small.stream().mapToInt(row -> row.prefixes.size() - 1).max().orElse(0);
+    for (int depth = deepest; depth >= 0; depth--) {
       int at = depth;
       keepGroups(at, least, row -> row.flow.with(row.host, row.pathAt(at)));
       keepGroups(
@@ -134,13 +141,15 @@ final class Folding {
   }
 
   private static Flow common(List<Row> rows) {
-    Flow common = rows.get(0).flow;
-    for (Row row : rows.subList(1, rows.size())) {
-      common =
-          common.with(
-              common.client().commonWith(row.flow.client()),
-              Prefixes.common(common.path(), row.flow.path()));
+    Row first = rows.get(0);
+    Origin client = first.flow.client();
+    int depth = first.prefixes.size();
+    for (Row row : rows) {
+      client = client.isOther() ? client : client.commonWith(row.flow.client());
+      while (depth >= 0 && !first.sharesPath(row, depth)) {
+        depth--;
+      }
     }
-    return common;
+    return first.flow.with(client, depth < 0 ? Names.MORE : first.pathAt(depth));
   }
 }

@@ -3,6 +3,7 @@ package conclave.server.transport;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.HostPort;
+import conclave.protocol.Id;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
@@ -77,8 +78,12 @@ final class ConnectionProbe {
   /** The client as the lists name it; any thread. */
   Origin origin() {
 
+    // Without a login, a client has only the identity of its address.
+    List<Id> ids = session.ids();
     String user =
-        identities.names(session.ids().stream().filter(id -> !id.scheme().equals("ip")).toList());
+        ids.size() == 1 && ids.get(0).scheme().equals("ip")
+            ? ""
+            : identities.names(ids.stream().filter(id -> !id.scheme().equals("ip")).toList());
     return new Origin(
         Api.ZNODES, addressOf(remote), user, session.tenantKey().toString(), session.sessionId());
   }
