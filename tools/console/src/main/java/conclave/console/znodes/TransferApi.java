@@ -51,7 +51,7 @@ public final class TransferApi {
               }
             });
     return file.finish()
-        .withHeaders(export.changedPath() == null ? Map.of() : Map.of("Conclave-Changed", "true"));
+        .withHeaders(Map.of("Conclave-Changed", Boolean.toString(export.changedPath() != null)));
   }
 
   private Page importAll(Call call) {

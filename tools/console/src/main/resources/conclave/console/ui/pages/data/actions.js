@@ -73,7 +73,7 @@ function useExport(store, path) {
   return async () => {
     const response = await send("GET", store.locate("export", path));
     const file = await response.blob();
-    if (response.headers.has("Conclave-Changed") && !isWarned.current) {
+    if (response.headers.get("Conclave-Changed") === "true" && !isWarned.current) {
       isWarned.current = true;
       throw new Problem({
         title: "The tree changed while it was read",
