@@ -73,6 +73,9 @@ final class EtcdHosts implements AutoCloseable {
     String classPath =
         version == Program.CONCLAVE ? Target.CONCLAVE.classPath() : ReleaseBuild.V0_4_0.classPath();
     List<String> command = Jvm.shortLived("-Xmx512m");
+    if (version == Program.CONCLAVE) {
+      command.addAll(ClassArchive.flags(Target.CONCLAVE));
+    }
     command.addAll(List.of("-cp", classPath, "conclave.cli.Main"));
     return command;
   }
