@@ -150,7 +150,10 @@ final class Rises {
       return rises;
     }
 
-    private record Stretch(int from, int end) {}
+    /**
+     * @param seen the slot within the range around which it was found
+     */
+    private record Stretch(int from, int end, int seen) {}
 
     private Stretch around(int peak, double cut) {
       int from = peak;
@@ -161,7 +164,7 @@ final class Rises {
       while (end < total.length && total[end] >= cut * total[peak]) {
         end++;
       }
-      return new Stretch(from, end);
+      return new Stretch(from, end, peak);
     }
 
     /** Is highest for the stretch that has all of a rise, and nothing else. */
@@ -231,27 +234,25 @@ final class Rises {
           Explanation.of(rows, row -> excess(quantity.valuesOf(row), time, calm))) {
         double[] own = table.sum(part.rows(), quantity::valuesOf);
         int peak = highest(own, IntStream.range(time.from, time.end));
-        if (table.mean(own, time.from, time.end)
-                >= RATE_FACTOR * table.quantile(own, 0, pastEnd, HIGH)
-            && !hasOnlyMoved(part, mean - usual)
+        double before = table.quantile(own, usualFrom, pastEnd, 0.5);
+        double past =
+            Math.max(Math.max(before, own[pastEnd - 1] / 2), table.quantile(own, 0, pastEnd, HIGH));
+        // A stretch of ordinary load may contain a rise outside of the range.
+        boolean isSeen = own[time.seen] >= Math.max(RATE_FACTOR * past, part.amount() / 4);
+        if (isSeen
+            && table.mean(own, time.from, time.end) >= RATE_FACTOR * past
+            && !hasOnlyMoved(own[time.seen] - before, total[time.seen] - usual)
             && !hasRecurred(own, pastEnd, own[peak])
             && (!needsFloor || own[peak] >= floorOf(part))) {
-          rises.add(
-              new Rise(
-                  quantity,
-                  part,
-                  time.from,
-                  time.end,
-                  peak,
-                  table.quantile(own, usualFrom, pastEnd, 0.5)));
+          rises.add(new Rise(quantity, part, time.from, time.end, peak, before));
         }
       }
       return rises;
     }
 
     /** Whether other rows have lost most of what these have gained, as after a deployment. */
-    private boolean hasOnlyMoved(Explanation part, double totalRise) {
-      return totalRise < part.amount() / 2;
+    private boolean hasOnlyMoved(double ownRise, double totalRise) {
+      return totalRise < ownRise / 2;
     }
 
     /** Whether earlier bursts came near this peak, as those of a regular job do. */
@@ -273,7 +274,9 @@ final class Rises {
           Explanation.of(rows, row -> table.mean(quantity.valuesOf(row), time.from, time.end))) {
         double[] own = table.sum(part.rows(), quantity::valuesOf);
         int peak = highest(own, IntStream.range(time.from, time.end));
-        if (own[peak] >= floorOf(part) && isEnough(part.amount(), time)) {
+        if (own[peak] >= floorOf(part)
+            && own[time.seen] >= floorOf(part) / 2
+            && isEnough(part.amount(), time)) {
           rises.add(new Rise(quantity, part, time.from, time.end, peak, Double.NaN));
         }
       }
@@ -360,7 +363,8 @@ final class Rises {
         double[] own = table.sum(part.rows(), quantity::valuesOf);
         double past = Math.max(own[base], table.quantile(own, 0, base + 1, HIGH));
         if (own[peak] >= quantity.levelFactor() * past
-            && (part.columns().isReplicated() || !hasOnlyMoved(part, total[peak] - total[base]))
+            && (part.columns().isReplicated()
+                || !hasOnlyMoved(part.amount(), total[peak] - total[base]))
             && part.amount()
                 >= (hasPast
                     ? LEAST_SHARE * quantity.leastRise * crowdFactor(part)

@@ -146,6 +146,17 @@ class RisesTest {
   }
 
   @Test
+  void ordinaryLoadDoesNotProlongAnEarlierRise() {
+
+    assertThat(
+            causes(
+                new Member(25)
+                    .with("read getData /a steady", ago -> ago > 21 && ago < 21.2 ? 400 : 800)
+                    .with("read getData /b h", between(20, 19, 12_000))))
+        .isEmpty();
+  }
+
+  @Test
   void riseThatContinuesStaysACause() {
     assertThat(
             causes(
