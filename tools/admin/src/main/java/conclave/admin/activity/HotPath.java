@@ -41,6 +41,9 @@ public record HotPath(
   /** A path with less than one request a second isn't listed with so little of its prefix. */
   private static final double NEGLIGIBLE = 0.05;
 
+  /** Nor with so little of all traffic, unless it has failures. */
+  private static final double NEGLIGIBLE_OF_ALL = 0.001;
+
   /** Among so many siblings, a path is listed only if it has several times their median. */
   private static final int MANY_SIBLINGS = 10;
 
@@ -166,6 +169,14 @@ public record HotPath(
         listed.put(top, other);
       }
     }
+    double least = NEGLIGIBLE_OF_ALL * sum(flows, Flow::cost);
+    listed
+        .values()
+        .removeIf(
+            each ->
+                each.reads + each.writes + each.events < 1
+                    && each.failures == 0
+                    && each.cost() < least);
     return Measure.LOAD.rank(
         Stream.of(Measure.values())
             .flatMap(each -> each.rank(listed.values()).stream().limit(KEPT_OF_A_MEASURE))

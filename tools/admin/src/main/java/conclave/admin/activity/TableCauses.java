@@ -2,6 +2,8 @@ package conclave.admin.activity;
 
 import conclave.admin.text.Amounts;
 import conclave.admin.text.Sizes;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,11 +86,7 @@ record TableCauses(Timeline table, TimeRange range) {
     String text =
         "%s: %s%s failed %s: %s."
             .formatted(
-                part.clientsText(),
-                operations,
-                of(part),
-                Amounts.counted(Math.round(part.amount()), "time"),
-                result);
+                part.clientsText(), operations, of(part), times(Math.round(part.amount())), result);
     return Optional.of(
         cause(
             "failures",
@@ -326,6 +324,13 @@ record TableCauses(Timeline table, TimeRange range) {
     boolean hasRisen =
         rows.stream().mapToDouble(excess).sum() > rows.stream().mapToDouble(during).sum() / 5;
     return Explanation.of(rows, hasRisen ? excess : during).stream().findFirst();
+  }
+
+  /** Many failures are estimated from samples. */
+  private static String times(long count) {
+    return count < 100
+        ? Amounts.counted(count, "time")
+        : "about " + Amounts.counted(new BigDecimal(count, new MathContext(2)).longValue(), "time");
   }
 
   private static String subtree(Explanation part) {
