@@ -79,10 +79,11 @@ class PagesTest {
   void theOverviewContinuesWithoutTheLeaderAndWithoutAQuorum() throws Exception {
     browser.driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
     open("overview").sees("3 of 3", "follower").has("canvas");
+    // The answers of the API grow with the age of the console, and so with the order of the tests.
     long bytes =
         (Long)
             browser.driver.executeScript(
-                "return performance.getEntries().reduce((sum, each) => sum + (each.decodedBodySize ?? 0), 0)");
+                "return performance.getEntries().filter(({name}) => !name.includes('/api/')).reduce((sum, each) => sum + (each.decodedBodySize ?? 0), 0)");
     System.out.println("First page without compression: " + bytes + " bytes");
     assertThat(bytes).isBetween(100_000L, 300_000L);
     List<ChildServer> servers = ensemble.servers;

@@ -103,9 +103,7 @@ function waits({ waitsMs, durationMs }) {
     .map(
       ([cause, ms], index) =>
         html`<div>
-          ${index ? WAITS[cause] : html`<strong>${WAITS[cause]}</strong>`}<small>
-            ${number(ms)} ms</small
-          >
+          ${[index ? WAITS[cause] : html`<strong>${WAITS[cause]}</strong>`, " ", html`<small>${number(ms)} ms</small>`]}
         </div>`,
     );
 }
