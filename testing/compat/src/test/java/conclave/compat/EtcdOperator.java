@@ -138,14 +138,18 @@ final class EtcdOperator implements AutoCloseable {
   }
 
   void add(int member, boolean isLearner) throws Exception {
-    cluster.add(voters().get(0), cluster.peerUrl(member), isLearner);
+    add(member, List.of(cluster.peerUrl(member)), isLearner);
+  }
+
+  private void add(int member, List<String> urls, boolean isLearner) throws Exception {
+    cluster.add(voters().get(0), String.join("','", urls), isLearner);
     // etcd compares the flags with the list of the first member that answers.
     for (int voter : voters()) {
       cluster.await(
           "the new member",
-          () -> cluster.call(voter, "cluster/member/list", "{}").contains(cluster.peerUrl(member)));
+          () -> cluster.call(voter, "cluster/member/list", "{}").contains(urls.get(0)));
     }
-    peerUrls.put(member, List.of(cluster.peerUrl(member)));
+    peerUrls.put(member, urls);
     if (isLearner) {
       learners.add(member);
     }
@@ -179,9 +183,10 @@ final class EtcdOperator implements AutoCloseable {
   }
 
   void replace(int member) throws Exception {
+    List<String> urls = peerUrls(member);
     cluster.kill(member);
     remove(member);
-    add(member, false);
+    add(member, urls, false);
   }
 
   void update(int member, List<String> urls) throws Exception {
