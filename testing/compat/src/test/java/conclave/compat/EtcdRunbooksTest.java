@@ -63,6 +63,23 @@ class EtcdRunbooksTest {
     operator.write();
   }
 
+  /** Member 2 listens at 127.0.0.2, but its connections come from 127.0.0.1. */
+  @OnBoth
+  void aRemovedLeaderExits(Program program) throws Exception {
+    found(program, 3);
+    String request = "{'targetID':'%s'}".formatted(operator.id(2));
+    cluster.await(
+        "m2 as the leader",
+        () -> {
+          operator
+              .members()
+              .forEach(each -> cluster.call(each, "maintenance/transfer-leadership", request));
+          return cluster.leads(2);
+        });
+    operator.remove(2);
+    operator.check();
+  }
+
   @OnBoth
   void etcdsRestoreIsServedAndHappensOnce(Program program) throws Exception {
     found(program, 3);

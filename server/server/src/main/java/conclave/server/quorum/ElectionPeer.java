@@ -151,6 +151,10 @@ final class ElectionPeer {
         : wasReached || attempt != null && attempt.hasReachedPort();
   }
 
+  List<HostPort> addresses() {
+    return addresses;
+  }
+
   void addresses(List<HostPort> known) {
     if (!known.equals(addresses)) {
       addresses = known;
@@ -418,7 +422,7 @@ final class ElectionPeer {
   /**
    * Handles an incoming connection that claims to be this peer.
    *
-   * @param listensAt the election addresses in its greeting
+   * @param listensAt where to connect back if its known addresses fail
    */
   void claimed(ElectionConnection incoming, List<HostPort> listensAt) {
     if (opensConnection) {

@@ -30,6 +30,10 @@ final class ElectionPort implements QuorumPort.MemberAddresses {
   private final SuccessorNotices notices;
   private final Map<Long, ElectionPeer> members = new HashMap<>();
   private final LinkedHashMap<Long, ElectionPeer> nonMembers = new LinkedHashMap<>();
+
+  /** Where the last removed members listen, which may not be the address that they connect from. */
+  private final LinkedHashMap<Long, List<HostPort>> removed = new LinkedHashMap<>();
+
   private final UnidentifiedConnections unidentified;
   private byte[] greeting;
   private boolean hasBegun;
@@ -100,6 +104,7 @@ final class ElectionPort implements QuorumPort.MemberAddresses {
     for (ElectionPeer peer : List.copyOf(members.values())) {
       if (!changed.members().containsKey(peer.sid())) {
         members.remove(peer.sid());
+        rememberRemoved(peer);
         peer.close();
       }
     }
@@ -120,6 +125,13 @@ final class ElectionPort implements QuorumPort.MemberAddresses {
       }
       wantIfUseful(peer);
     }
+  }
+
+  private void rememberRemoved(ElectionPeer peer) {
+    if (removed.size() >= MAX_NON_MEMBERS) {
+      removed.remove(removed.keySet().iterator().next());
+    }
+    removed.put(peer.sid(), peer.addresses());
   }
 
   void probe(long sid) {
@@ -195,7 +207,8 @@ final class ElectionPort implements QuorumPort.MemberAddresses {
     } else if (claimed < 0) {
       connection.refuse("it claims to be server " + claimed + ", which isn't a valid id");
     } else {
-      known(claimed, claimedAddresses(connection, said)).claimed(connection, List.of());
+      known(claimed, claimedAddresses(connection, said))
+          .claimed(connection, removed.getOrDefault(claimed, List.of()));
     }
   }
 

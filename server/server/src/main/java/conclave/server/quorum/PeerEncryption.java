@@ -55,7 +55,9 @@ final class PeerEncryption {
     if (hasTls(listed.isEmpty() ? all : listed, implied)) {
       return Mode.TLS;
     }
-    return greetedWithTls.contains(sid) || hasTls(addressesOf(now.sid()), implied)
+    // A removed member must reach a leader to learn that, and no line has its scheme.
+    boolean isUnlisted = all.isEmpty() || addressesOf(now.sid()).isEmpty();
+    return isUnlisted || greetedWithTls.contains(sid) || hasTls(addressesOf(now.sid()), implied)
         ? Mode.TLS_FIRST
         : Mode.PLAIN;
   }
