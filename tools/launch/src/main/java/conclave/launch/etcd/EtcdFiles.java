@@ -58,9 +58,9 @@ record EtcdFiles(MemberDirectory directory, Arguments arguments) {
     if (!directory.isFlat() && awaitsImport()) {
       throw MemberDirectory.refusal(
           """
-          %s has the data of etcd, which hasn't been imported. Run:
+          %s has the data of etcd, which hasn't been imported as far as this user can read. To import it, run:
             %s
-          To start without that data, rename or delete the folder.\
+          If you are replacing this member, or want to start without that data, move the folder away.\
           """,
           setAside(), restoreCommand());
     }

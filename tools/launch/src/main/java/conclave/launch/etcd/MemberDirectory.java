@@ -16,10 +16,13 @@ import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -176,12 +179,12 @@ record MemberDirectory(Path path, Path home, Path logPath) {
     createPrivate(logPath);
   }
 
-  /** The folder is as accessible as the data directory, in which an operator may grant access. */
+  /** Only the group of the data directory keeps its access, for example for backups. */
   void createMemberFolder() throws IOException {
     if (!Files.isDirectory(memberFolder())) {
-      Files.createDirectory(
-          memberFolder(),
-          PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(path)));
+      Set<PosixFilePermission> permitted = new HashSet<>(Files.getPosixFilePermissions(path));
+      permitted.retainAll(PosixFilePermissions.fromString("rwxrwx---"));
+      Files.createDirectory(memberFolder(), PosixFilePermissions.asFileAttribute(permitted));
       FileOwners.copy(path, memberFolder());
       new RealDisk().forceDirectory(path);
     }

@@ -10,6 +10,7 @@ import conclave.storage.directory.ServerPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,16 @@ class MemberDirectoryTest extends DirectoryFixture {
         .isEqualTo(dir.resolve("b/member"));
     assertThat(startedId("a")).isEqualTo(1);
     assertThat(startedId("b")).isEqualTo(7);
+  }
+
+  @Test
+  void otherUsersCannotReadAMemberInAPublicDirectory() throws Exception {
+    Files.setPosixFilePermissions(
+        Files.createDirectory(dir.resolve("a")), PosixFilePermissions.fromString("rwxr-xr-x"));
+    start("a").prepare();
+    assertThat(
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("a/member"))))
+        .endsWith("---");
   }
 
   @Test
