@@ -269,6 +269,26 @@ class CopyCommandTest {
             "/switched/filled: children were created");
   }
 
+  @Test
+  void changesAtTheSourceAreNoSignOfLiveClients() {
+    FROM.queue("/running/lock", 3, 3);
+    try (Copy first =
+        new Copy(
+            new Place(session(FROM), "/running"),
+            new Place(session(TO), "/running"),
+            Kinds.MAKE_PERSISTENT)) {
+      FROM.client.setData("/running", new byte[] {1}).join();
+      first.write(100);
+    }
+    long copiedMs = System.currentTimeMillis();
+    do {
+      FROM.client.delete("/running/lock").join();
+      FROM.client.ensurePath("/running/lock").join();
+    } while (FROM.client.exists("/running/lock").join().orElseThrow().ctimeMs() <= copiedMs);
+    FROM.enqueue("/running/lock");
+    assertThat(copy(0, "/running", "--dry-run")).doesNotContain("live clients");
+  }
+
   /** Keeper's cversion also counts the changes of children's data. */
   @Test
   void aCounterIsRaisedAlthoughKeepersStatExceedsIt() {

@@ -3,6 +3,7 @@ package conclave.admin.subtree;
 import static java.util.Objects.requireNonNull;
 
 import conclave.protocol.Paths;
+import conclave.protocol.Stat;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -33,14 +34,18 @@ final class LiveClients implements AutoCloseable {
   /** Notes a znode that both sides have. */
   void addPair(Znode original, Znode copy, boolean hasOtherData) {
     String path = copy.path();
-    if (hasOtherData
-        && requireNonNull(copy.stat()).mtimeMs() >= requireNonNull(original.stat()).mtimeMs()) {
+    Stat from = requireNonNull(original.stat());
+    Stat to = requireNonNull(copy.stat());
+    // An original that was deleted and created again has a new counter.
+    boolean comparesCounters = hasCounters && from.ctimeMs() <= to.ctimeMs();
+    // At version 0, the time is that of the earlier copy, which may have written older data.
+    if (hasOtherData && to.version() != 0 && to.mtimeMs() >= from.mtimeMs()) {
       signs.add(path, "its data is newer than at the source");
-    } else if (hasCounters && copy.counter() > original.counter()) {
+    } else if (comparesCounters && copy.counter() > original.counter()) {
       signs.add(path, "children were created at the destination");
     }
     leaveFinishedParents(path);
-    if (hasCounters && copy.counter() >= original.counter()) {
+    if (comparesCounters && copy.counter() >= original.counter()) {
       filledParents.push(path);
     }
   }

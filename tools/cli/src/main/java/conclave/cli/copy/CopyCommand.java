@@ -16,6 +16,7 @@ import conclave.cli.common.PlanOutput;
 import conclave.cli.common.Progress;
 import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
+import conclave.cli.common.Tty;
 import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectString;
@@ -101,6 +102,8 @@ public final class CopyCommand implements Callable<Integer> {
 
   @Mixin SessionOptions source = new SessionOptions();
 
+  boolean isInteractive = Tty.isInteractive();
+
   private final Progress progress = Progress.onTerminal();
 
   @Override
@@ -170,6 +173,11 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   private void confirm(Copy copy) throws CommandFailure {
+    // A script needs no --yes for a plan that only creates znodes.
+    if (!yes && isInteractive && !json && copy.comparison().liveClients().isPresent()) {
+      Confirmation.require("Write this plan, and undo the changes of the destination's clients?");
+      return;
+    }
     if (yes || !copy.destroys()) {
       return;
     }
