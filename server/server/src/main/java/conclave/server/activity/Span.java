@@ -21,6 +21,14 @@ public record Span(long fromNanos, long untilNanos) {
     return fromNanos - other.untilNanos <= 0 && other.fromNanos - untilNanos < 0;
   }
 
+  /** Returns the part of this span that an overlapping one covers; more than 0, and at most 1. */
+  double shareIn(Span other) {
+    long nanos = untilNanos - fromNanos;
+    long covered =
+        Math.min(nanos, other.untilNanos - fromNanos) - Math.max(0, other.fromNanos - fromNanos);
+    return (double) Math.max(1, covered) / Math.max(1, nanos);
+  }
+
   long millis() {
     return (untilNanos - fromNanos) / 1_000_000;
   }

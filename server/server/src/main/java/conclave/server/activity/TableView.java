@@ -24,17 +24,20 @@ public final class TableView {
     return periods.stream().map(Period::time).toList();
   }
 
-  /** Returns the requests and events in a second, of the periods that overlap a range. */
+  /** Returns the requests and events in a second. A period counts as far as the range covers it. */
   public Map<Flow, Amount> rates(Span range) {
     List<Period> inside = periods.stream().filter(each -> each.time().overlaps(range)).toList();
-    double seconds =
-        Math.max(1, inside.stream().mapToLong(each -> each.time().millis()).sum() / 1e3);
+    double most = inside.stream().mapToDouble(each -> each.time().shareIn(range)).max().orElse(1);
+    double millis = 0;
     Map<Flow, Amount> sums = new HashMap<>();
     for (Period period : inside) {
+      double weight = period.time().shareIn(range) / most;
+      millis += weight * (double) period.time().millis();
       period
           .rows(Flow.Kind::isTraffic)
-          .forEach((flow, amount) -> sums.merge(flow, amount, Amount::plus));
+          .forEach((flow, amount) -> sums.merge(flow, amount.scaled(weight), Amount::plus));
     }
+    double seconds = Math.max(1, millis / 1e3);
     Map<Flow, Amount> rates = new LinkedHashMap<>();
     Folding.fold(sums, MAX_RATES).entrySet().stream()
         .sorted(Comparator.comparingDouble(each -> -each.getValue().cost()))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.harness.Heap;
 import conclave.server.activity.Flow.Amount;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -73,6 +74,21 @@ class ActivityTableTest {
     assertThat(view.series(all).get(watches).values())
         .extracting(Amount::count)
         .containsOnlyOnce(900.0);
+  }
+
+  @Test
+  void neighbouringPeriodsCountOnlyAsFarAsTheRangeCoversThem() {
+    ActivityTable table = new ActivityTable(0);
+    Flow reads = get(1, 1, "/a", "");
+    table.add(reads, Amount.exactly(100, 0), 15 * SECOND);
+    TableView view = table.view(60 * SECOND);
+    for (Span range :
+        List.of(
+            new Span(10 * SECOND, 20 * SECOND),
+            new Span(10 * SECOND + SECOND / 20, 20 * SECOND + SECOND / 20),
+            new Span(15 * SECOND, 15 * SECOND))) {
+      assertThat(view.rates(range).get(reads).count()).isBetween(9.9, 10.0);
+    }
   }
 
   /** Each period is full, and shares no row with another one. */

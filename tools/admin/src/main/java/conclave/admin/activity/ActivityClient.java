@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,19 +55,21 @@ public record ActivityClient(
 
   /** Runs a command, which may have a query, on all members side by side. */
   public List<Answer> askAll(String command) {
-    return Queries.askAll(servers, server -> ask(server, command));
+    return Queries.askAll(servers, server -> ask(server, () -> command));
   }
 
   /** Asks all members for their lists. */
   public List<Answer> lists(TimeRange range) {
-    return askAll(range.command(System.currentTimeMillis()));
+    // The command has ages, so the search for a member's port must not come after it.
+    return Queries.askAll(
+        servers, server -> ask(server, () -> range.command(System.currentTimeMillis())));
   }
 
-  private Answer ask(HostPort server, String command) {
+  private Answer ask(HostPort server, Supplier<String> command) {
     String name = server.toString();
     HttpEndpoint named = given.apply(server);
     if (named != null) {
-      return read(name, target.withLogin(named), command);
+      return read(name, target.withLogin(named), command.get());
     }
     StateQuery query = new StateQuery(target, timeoutMs);
     MemberStatus status = query.ask(server);
@@ -77,7 +80,7 @@ public record ActivityClient(
     HttpEndpoint port = query.lists(status);
     return port == null
         ? failed(name, NO_LISTS + ", and an AdminServer that can be reached from here")
-        : read(name, port, command);
+        : read(name, port, command.get());
   }
 
   private static Answer failed(String name, String text) {
@@ -119,7 +122,7 @@ public record ActivityClient(
                 limit);
     List<Answer> others = new ArrayList<>();
     for (HostPort server : servers) {
-      Answer answer = ask(server, command);
+      Answer answer = ask(server, () -> command);
       if (answer.body().isTrue("serving")) {
         return answer;
       }
