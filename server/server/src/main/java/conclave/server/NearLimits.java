@@ -13,6 +13,7 @@ import conclave.state.QuotaUse;
 import conclave.state.StateMachine;
 import conclave.state.Subtrees;
 import java.net.InetAddress;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,9 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
 
   /** So would reading more quotas. */
   private static final int MAX_QUOTAS = 1_000;
+
+  /** More would displace the events of other limits. */
+  private static final int LISTED_QUOTAS = 10;
 
   /** The digits of a sequential name. */
   private static final int SHORT_NAME_LENGTH = 10;
@@ -76,11 +80,26 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
     }
     Map<String, QuotaUse> quotas =
         view.quotaCount() > MAX_QUOTAS ? Map.of() : tree.look(StateMachine::quotasByPath);
-    quotas.forEach(
-        (path, use) -> {
-          check(Api.ZNODES, "the quota count", use.countLimit(), use.count(), "znodes in " + path);
-          check(Api.ZNODES, "the quota bytes", use.bytesLimit(), use.bytes(), "znodes in " + path);
-        });
+    quotas.entrySet().stream()
+        .sorted(Comparator.comparingDouble(each -> -usedShare(each.getValue())))
+        .limit(LISTED_QUOTAS)
+        .forEach(
+            each -> {
+              String path = each.getKey();
+              QuotaUse use = each.getValue();
+              check(
+                  Api.ZNODES,
+                  "the quota count",
+                  use.countLimit(),
+                  use.count(),
+                  "znodes in " + path);
+              check(
+                  Api.ZNODES,
+                  "the quota bytes",
+                  use.bytesLimit(),
+                  use.bytes(),
+                  "znodes in " + path);
+            });
     for (Size size : znodes) {
       if (size.count() > FEW_CHILDREN) {
         // Java clients refuse a longer reply.
@@ -92,6 +111,12 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
             "the list of the children of " + size.path());
       }
     }
+  }
+
+  private static double usedShare(QuotaUse use) {
+    return Math.max(
+        use.countLimit() > 0 ? (double) use.count() / use.countLimit() : 0,
+        use.bytesLimit() > 0 ? (double) use.bytes() / use.bytesLimit() : 0);
   }
 
   private long listBytes(String path) {

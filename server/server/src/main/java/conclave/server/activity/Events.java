@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -46,10 +47,20 @@ final class Events {
 
   private static boolean continues(Event earlier, Event later) {
     return later.time().fromNanos() - earlier.time().untilNanos() < REPEAT_NANOS
-        && NUMBER
-            .matcher(earlier.text())
-            .replaceAll("")
-            .equals(NUMBER.matcher(later.text()).replaceAll(""));
+        && subject(earlier).equals(subject(later));
+  }
+
+  /** Returns what the repetitions of an event have in common. */
+  private static String subject(Event event) {
+    Origin client = event.client();
+    Matcher numbers = NUMBER.matcher(event.text());
+    if (client == null) {
+      return numbers.replaceAll("");
+    }
+    // Of a sum near its limit, only the percentage varies. Other digits belong to names.
+    return client.isOther()
+        ? numbers.replaceFirst("")
+        : client.host().describe() + numbers.replaceAll("");
   }
 
   private static Event joined(Event earlier, Event later) {

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,9 @@ final class Causes {
   private static final int LEAST_SLOW = 5;
 
   private static final long SLOW_WITHIN_MS = TimeUnit.MINUTES.toMillis(5);
+
+  private static final Pattern NEAR_LIMIT =
+      Pattern.compile("(?s)\\d % of (?<use>(?<setting>[^=]+)=.*)");
 
   private final long nowMs;
   private final TimeRange range;
@@ -43,9 +48,15 @@ final class Causes {
   }
 
   private void add(Cause cause, int most) {
-    if (causes.stream().filter(each -> each.kind().equals(cause.kind())).count() < most) {
+    if (causes.stream().filter(each -> group(each).equals(group(cause))).count() < most) {
       causes.add(cause);
     }
+  }
+
+  /** A limit can stay near for ever, so each setting has entries of its own. */
+  private static String group(Cause cause) {
+    Matcher near = NEAR_LIMIT.matcher(cause.text());
+    return cause.kind().equals("limit") && near.find() ? near.group("setting") : cause.kind();
   }
 
   void addSilentMembers(List<Answer> answers) {
@@ -70,17 +81,14 @@ final class Causes {
   }
 
   void addEvents(List<Event> events, List<Subtree> subtrees) {
-    Set<Long> elections = new HashSet<>();
+    Set<Object> seen = new HashSet<>();
     for (Event event : events) {
       boolean isDeletion = event.kind().equals("deletion");
       String advice = isDeletion && isRestored(event, subtrees) ? null : advice(event);
-      // Each member reports the same election, with a gap and a cause of its own.
-      ElectionText election = event.election();
-      boolean isRepeated = election != null && advice != null && !elections.add(election.epoch());
       if (advice != null
-          && !isRepeated
           && (range.overlaps(event.sinceMs(), event.timeMs())
-              || isDeletion && nowMs - event.timeMs() < RECENT_DELETION_MS)) {
+              || isDeletion && nowMs - event.timeMs() < RECENT_DELETION_MS)
+          && seen.add(subject(event))) {
         String text = isDeletion ? event.text() : "On " + event.server() + ": " + event.text();
         add(
             new Cause(
@@ -95,6 +103,16 @@ final class Causes {
                 event.client()));
       }
     }
+  }
+
+  /** Each member reports the same election or limit, with figures of its own. */
+  private static Object subject(Event event) {
+    ElectionText election = event.election();
+    if (election != null) {
+      return election.epoch();
+    }
+    Matcher near = NEAR_LIMIT.matcher(event.text());
+    return event.kind().equals("limit") && near.find() ? near.group("use") : event;
   }
 
   private static boolean isRestored(Event deletion, List<Subtree> subtrees) {
@@ -124,7 +142,7 @@ final class Causes {
       case "deletion" ->
           event.count() >= 10 ? "If that was a mistake, `conclave undo` brings it back." : null;
       case "limit" ->
-          event.text().matches("(?s)\\d+ % of .*")
+          NEAR_LIMIT.matcher(event.text()).find()
               ? "Requests fail beyond the limit. Reduce the use, or raise the limit."
               : "The member's log has the details.";
       default -> "The member's log has the details.";

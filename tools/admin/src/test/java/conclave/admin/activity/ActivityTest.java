@@ -181,4 +181,28 @@ class ActivityTest {
                 .causes())
         .isEmpty();
   }
+
+  @Test
+  void limitsThatStayNearHideNoOthers() {
+    String event = "{'kind':'limit','time_ms':%d,'text':'%s'}";
+    String events =
+        "'events':["
+            + IntStream.range(0, 6)
+                .mapToObj(
+                    i ->
+                        event.formatted(NOW_MS, "85 % of the quota count=100 is used by /t" + i)
+                            + ",")
+                .collect(Collectors.joining())
+            + event.formatted(NOW_MS - 1, "90 % of maxSessions=10 is used by sessions")
+            + ","
+            + event.formatted(NOW_MS - 2, "Refused a write")
+            + "]";
+    assertThat(
+            of(answer("a", NOW_MS, events), answer("b", NOW_MS, events.replace("90 %", "91 %")))
+                .causes()
+                .toString())
+        .containsOnlyOnce("/t0")
+        .containsOnlyOnce("maxSessions")
+        .contains("Refused a write");
+  }
 }

@@ -1,0 +1,30 @@
+package conclave.server.activity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class NearLimitEventsTest {
+  private final Events events = new Events();
+
+  private void add(Origin client, String text) {
+    events.add(new Event(Event.Kind.LIMIT, new Span(0, 0), 0, 0, text, client, ""));
+  }
+
+  @Test
+  void namesThatDifferOnlyInDigitsStayApart() {
+    for (int i = 0; i < 6; i++) {
+      add(Origin.other(Api.ZNODES), "8" + i + " % of the quota count=100 is used by /t" + i % 2);
+    }
+    assertThat(events.list(0)).hasSize(2);
+  }
+
+  @Test
+  void largeRequestsAreOneEventForEachHost() {
+    for (int i = 0; i < 6; i++) {
+      String address = "10.0.0." + i % 2 + ":" + i;
+      add(new Origin(Api.ZNODES, address, "", "", i), "90 % is used by " + address + " for /" + i);
+    }
+    assertThat(events.list(0)).hasSize(2);
+  }
+}
