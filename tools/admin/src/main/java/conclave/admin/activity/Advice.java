@@ -2,6 +2,9 @@ package conclave.admin.activity;
 
 /** What an operator can do about the causes from the table. */
 final class Advice {
+  static final String STUCK_WRITES =
+      "These writes succeeded before, and no other client wrote meanwhile. Look for stale state in the client.";
+
   private static final String QUOTA = "A quota for the client limits its load.";
 
   private Advice() {}

@@ -191,6 +191,7 @@ final class Causes {
         .ifPresentOrElse(
             table -> {
               found.addAll(table.failures());
+              found.addAll(table.stuckWrites());
               found.addAll(table.rises(all -> true));
             },
             () ->

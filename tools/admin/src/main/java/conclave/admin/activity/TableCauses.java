@@ -56,11 +56,11 @@ record TableCauses(Timeline table, TimeRange range) {
         .stream()
         .flatMap(rows -> Explanation.of(rows, count, LEAST_FAILURES).stream())
         .sorted(Comparator.comparingDouble(each -> -each.amount()))
-        .flatMap(part -> failure(part, slots, count).stream())
+        .flatMap(part -> failure(part, slots).stream())
         .toList();
   }
 
-  private Optional<Cause> failure(Explanation part, int[] slots, ToDoubleFunction<Series> count) {
+  private Optional<Cause> failure(Explanation part, int[] slots) {
     double[] rates = table.sum(part.rows(), row -> row.counts);
     int[] active = IntStream.of(slots).filter(slot -> rates[slot] > 0).toArray();
     if (IntStream.of(active)
@@ -75,9 +75,26 @@ record TableCauses(Timeline table, TimeRange range) {
                     >= LEAST_FAILURES)) {
       return Optional.empty();
     }
+    return Optional.of(
+        failure(
+            part,
+            active[0],
+            active[active.length - 1] + 1,
+            Advice.forFailure(part.columns().result())));
+  }
+
+  List<Cause> stuckWrites() {
+    return new StuckWrites(table, range)
+        .find().stream()
+            .sorted(Comparator.comparingDouble(each -> -each.part().amount()))
+            .map(each -> failure(each.part(), each.from(), each.end(), Advice.STUCK_WRITES))
+            .toList();
+  }
+
+  private Cause failure(Explanation part, int from, int end, String advice) {
     String operations =
         part.rows().stream()
-            .sorted(Comparator.comparingDouble(count).reversed())
+            .sorted(Comparator.comparingDouble(row -> -table.amount(row.counts, from, end)))
             .map(row -> row.columns.operation())
             .distinct()
             .limit(MAX_NAMED)
@@ -87,23 +104,16 @@ record TableCauses(Timeline table, TimeRange range) {
         "%s: %s%s failed %s: %s."
             .formatted(
                 part.clientsText(), operations, of(part), times(Math.round(part.amount())), result);
-    return Optional.of(
-        cause(
-            "failures",
-            active[0],
-            active[active.length - 1] + 1,
-            text,
-            Advice.forFailure(result),
-            part,
-            part.path(),
-            part.client()));
+    return cause("failures", from, end, text, advice, part, part.path(), part.client());
   }
 
   /** Rises of one kind that accompany each other are one cause. */
   List<Cause> rises(Predicate<Columns> isJudged) {
     List<List<Rise>> groups = new ArrayList<>();
-    for (Rise rise : new Rises(table, range).of(isJudged)) {
-      if (groups.stream().flatMap(List::stream).noneMatch(each -> repeats(rise, each))) {
+    List<Rise> all = new Rises(table, range).of(isJudged);
+    for (Rise rise : all) {
+      if (all.stream().noneMatch(each -> onlyFeeds(rise, each))
+          && groups.stream().flatMap(List::stream).noneMatch(each -> repeats(rise, each))) {
         groups.stream()
             .filter(
                 each ->
@@ -126,6 +136,20 @@ record TableCauses(Timeline table, TimeRange range) {
                     ? ofGain(each.get(0))
                     : ofRates(each))
         .toList();
+  }
+
+  /** Whether most of these requests have added to what clients hold. That cause names them. */
+  private boolean onlyFeeds(Rise requests, Rise gain) {
+    Columns held = gain.explanation().columns();
+    return held.kind().equals("held")
+        && requests.quantity().unit == Quantity.Unit.COUNT
+        && requests
+            .explanation()
+            .columns()
+            .operation()
+            .matches(SOURCES.getOrDefault(held.operation(), ""))
+        && requests.accompanies(gain)
+        && total(requests) < 2 * gain.explanation().amount();
   }
 
   /** Whether a rise shows the rows of another one, in another unit or at another time. */
@@ -187,9 +211,7 @@ record TableCauses(Timeline table, TimeRange range) {
             of(part),
             columns.result().isEmpty() ? "" : " with the result " + columns.result(),
             Amounts.number(count),
-            part.place().isEmpty() && bytes == 0 || count == 0
-                ? ""
-                : ", " + Sizes.text(Math.round(bytes / count)) + " each");
+            bytes == 0 || count == 0 ? "" : ", " + Sizes.text(Math.round(bytes / count)) + " each");
   }
 
   private double total(Rise rise) {

@@ -40,7 +40,7 @@ class ActivityTest {
         .containsExactly("/app/x 3000.0");
     assertThat(activity.causes())
         .extracting(Cause::text)
-        .endsWith("::1: getData of /app/x, 3,000 a second, 0 B each.");
+        .endsWith("::1: getData of /app/x, 3,000 a second.");
     assertThat(activity.gaps()).containsExactly("c: unreachable: no such host.");
   }
 

@@ -262,4 +262,41 @@ class RisesTest {
                         ago -> (ago < 30 ? 50_000 : 0) + random.nextInt(20))))
         .isEmpty();
   }
+
+  @Test
+  void writesThatHaveStoppedSucceedingAreFailures() {
+    for (String result : List.of("BADVERSION", "NONODE", "NODEEXISTS")) {
+      Member member =
+          new Member(30)
+              .withSteadyLoad()
+              .with("write setData /b h " + result, between(13, 10, 0.2));
+      assertThat(causes(member)).as("without earlier successes").isEmpty();
+      member.with("write setData /b h", ago -> ago > 13 || ago < 5 ? 0.2 : 0);
+      assertThat(causes(member))
+          .containsExactly("h: setData of /b failed 36 times: " + result + ".");
+      assertThat(causes(TimeRange.of(NOW_MS - 400_000, null, NOW_MS), member)).isEmpty();
+      assertThat(causes(member.with("write setData /b winner", ago -> 0.2))).isEmpty();
+    }
+  }
+
+  @Test
+  void usualConflictsAreNoFailuresWhenSamplingMissesTheWinner() {
+    assertThat(
+            causes(
+                new Member(30)
+                    .with("write setData /b h BADVERSION", ago -> 0.2)
+                    .with("write setData /b h", between(30, 10, 0.2))))
+        .isEmpty();
+  }
+
+  @Test
+  void requestsThatOnlySetWatchesAreNoSecondCause() {
+    Member member =
+        new Member(30)
+            .withSteadyLoad()
+            .with("held watches  h", between(10.8, 5, 30_000))
+            .with("read getData /b/… h", between(11, 10.5, 1_000));
+    assertThat(causes(member)).singleElement().asString().contains("watches rose", "/b/*");
+    assertThat(causes(member.with("read getData /b/… h", between(11, 10.5, 9_000)))).hasSize(2);
+  }
 }
