@@ -289,6 +289,17 @@ class CopyCommandTest {
     assertThat(copy(0, "/running", "--dry-run")).doesNotContain("live clients");
   }
 
+  @Test
+  void aLateWriteAtTheSourceHidesNoLiveClient() {
+    FROM.client.ensurePath("/offset").join();
+    copy(0, "/offset");
+    TO.client.setData("/offset", new byte[] {1}).join();
+    TO.client.setData("/offset", new byte[] {2}).join();
+    assertThat(copy(0, "/offset", "--dry-run")).contains("live clients");
+    FROM.client.setData("/offset", new byte[] {3}).join();
+    assertThat(copy(0, "/offset", "--dry-run")).contains("live clients");
+  }
+
   /** Keeper's cversion also counts the changes of children's data. */
   @Test
   void aCounterIsRaisedAlthoughKeepersStatExceedsIt() {

@@ -36,11 +36,14 @@ final class LiveClients implements AutoCloseable {
     String path = copy.path();
     Stat from = requireNonNull(original.stat());
     Stat to = requireNonNull(copy.stat());
-    // An original that was deleted and created again has a new counter.
-    boolean comparesCounters = hasCounters && from.ctimeMs() <= to.ctimeMs();
+    // An original that was deleted and created again has a new counter and version.
+    boolean isSameOriginal = from.ctimeMs() <= to.ctimeMs();
+    boolean comparesCounters = hasCounters && isSameOriginal;
     // At version 0, the time is that of the earlier copy, which may have written older data.
     if (hasOtherData && to.version() != 0 && to.mtimeMs() >= from.mtimeMs()) {
       signs.add(path, "its data is newer than at the source");
+    } else if (hasOtherData && isSameOriginal && to.version() > from.version()) {
+      signs.add(path, "its data was set more often than at the source");
     } else if (comparesCounters && copy.counter() > original.counter()) {
       signs.add(path, "children were created at the destination");
     }
