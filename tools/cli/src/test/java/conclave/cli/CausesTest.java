@@ -217,7 +217,7 @@ class CausesTest {
     assertThat(run("top", "causes"))
         .contains("by jute.maxbuffer): setData of /state")
         .containsPattern(
-            "86 % of jute.maxbuffer=1048575 is used by a setData from 127.0.1.9:\\d+ for /state");
+            "Up to 86 % of jute.maxbuffer=1048575 is used by a setData from 127.0.1.9:\\d+ for /state");
   }
 
   @Test
@@ -242,6 +242,6 @@ class CausesTest {
         "127.0.1.3: the number of watches rose from 0 to 6,000 .* went to /jobs/\\*",
         () -> {});
     assertThat(run("top", "causes"))
-        .contains("83 % of maxClientCnxns=60 is used by connections from 127.0.1.3");
+        .contains("Up to 83 % of maxClientCnxns=60 is used by connections from 127.0.1.3");
   }
 }

@@ -68,14 +68,15 @@ final class Events {
     boolean isSame =
         later.kind() == Kind.HUNG_DISK
             && later.time().fromNanos() - earlier.time().untilNanos() < 0;
+    Event peak = Limit.percentIn(earlier) > Limit.percentIn(later) ? earlier : later;
     return new Event(
         later.kind(),
         new Span(earlier.time().fromNanos(), later.time().untilNanos()),
         earlier.count() + (isSame ? 0 : later.count()),
         Math.max(earlier.longestMs(), later.longestMs()),
-        later.text(),
-        later.client(),
-        later.path());
+        peak.text(),
+        peak.client(),
+        peak.path());
   }
 
   /** The deletion of a subtree replaces those of its parts. */

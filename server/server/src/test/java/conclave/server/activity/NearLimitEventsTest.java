@@ -27,4 +27,14 @@ class NearLimitEventsTest {
     }
     assertThat(events.list(0)).hasSize(2);
   }
+
+  @Test
+  void peakIsKept() {
+    for (int percent : new int[] {85, 100, 90}) {
+      add(Origin.other(Api.ZNODES), "Up to " + percent + " % of maxCnxns=60");
+    }
+    assertThat(events.list(0))
+        .extracting(Event::text)
+        .containsExactly("Up to 100 % of maxCnxns=60");
+  }
 }

@@ -30,6 +30,9 @@ final class Causes {
   private static final Pattern NEAR_LIMIT =
       Pattern.compile("(?s)\\d % of (?<use>(?<setting>[^=]+)=.*)");
 
+  /** A member renews the event of a limit within this time while the limit is near. */
+  private static final long STILL_NEAR_MS = TimeUnit.MINUTES.toMillis(2);
+
   private final long nowMs;
   private final TimeRange range;
   private final List<Cause> causes = new ArrayList<>();
@@ -90,13 +93,14 @@ final class Causes {
               || isDeletion && nowMs - event.timeMs() < RECENT_DELETION_MS)
           && seen.add(subject(event))) {
         String text = isDeletion ? event.text() : "On " + event.server() + ": " + event.text();
+        boolean wasNear = NEAR_LIMIT.matcher(text).find() && nowMs - event.timeMs() > STILL_NEAR_MS;
         add(
             new Cause(
                 "events",
                 event.kind(),
                 event.sinceMs(),
-                0,
-                text,
+                wasNear && event.timeMs() > event.sinceMs() ? event.timeMs() : 0,
+                wasNear ? text.replaceFirst(" is used ", " was used ") : text,
                 advice,
                 event.api(),
                 event.path(),

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param path a prefix ends in a slash; empty for requests without a path, and for the prefix that
  *     has all paths too small for other rows
  * @param failures among the reads and writes
- * @param shares of its busiest clients, the heaviest first
+ * @param shares of its busiest clients, the heaviest first, and {@code mostFailing}
+ * @param mostFailing null without failures
  */
 public record HotPath(
     Api api,
@@ -30,7 +32,8 @@ public record HotPath(
     double events,
     double failures,
     double bytes,
-    List<Share> shares) {
+    List<Share> shares,
+    @Nullable Share mostFailing) {
   private static final int KEPT_OF_A_MEASURE = 20;
   private static final int KEPT_SHARES = 5;
   private static final int LEAST_WITHOUT_PATH = 5;
@@ -225,6 +228,9 @@ public record HotPath(
   }
 
   private static HotPath of(Place place, List<Flow> flows) {
+    Optional<Share> failing =
+        Share.of(flows.stream().filter(each -> each.columns().isFailure()).toList()).stream()
+            .max(Comparator.comparingDouble(Share::perSecond));
     return new HotPath(
         place.api(),
         place.path(),
@@ -234,7 +240,10 @@ public record HotPath(
         rate(flows, "event"),
         failures(flows),
         sum(flows, Flow::bytesPerSecond),
-        Share.of(flows).stream().limit(KEPT_SHARES).toList());
+        Stream.concat(Share.of(flows).stream().limit(KEPT_SHARES), failing.stream())
+            .distinct()
+            .toList(),
+        failing.orElse(null));
   }
 
   private static double rate(List<Flow> flows, String kind) {

@@ -205,4 +205,26 @@ class ActivityTest {
         .containsOnlyOnce("maxSessions")
         .contains("Refused a write");
   }
+
+  @Test
+  void limitThatIsNoLongerNearHasAnEnd() {
+    String events =
+        "'events':[{'kind':'limit','count':1,'since_ms':9300000,'time_ms':9400000,'text':'Up to 90 % of maxCnxns=60 is used by connections'}]";
+    Cause cause = of(answer("a", NOW_MS, events)).causes().get(0);
+    assertThat(cause.text()).contains("was used");
+    assertThat(cause.untilMs()).isEqualTo(9_400_000);
+  }
+
+  @Test
+  void failingClientIsKeptBesideBusierOnes() {
+    String flows =
+        IntStream.range(0, 6)
+                .mapToObj(i -> flow("/a", 100, false, "h" + i + ":1") + ",")
+                .collect(Collectors.joining())
+            + flow("/a", 1, false, "denied:1")
+                .replace("'kind'", "'result':'NOAUTH','failure':true,'kind'");
+    HotPath hot = of(answer("a", NOW_MS, "'traffic':[" + flows + "]")).hotPaths().get(0);
+    assertThat(hot.shares()).extracting(HotPath.Share::result).contains("NOAUTH");
+    assertThat(hot.mostFailing().client().name()).isEqualTo("denied:1");
+  }
 }

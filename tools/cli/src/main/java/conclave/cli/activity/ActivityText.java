@@ -98,7 +98,6 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
         new Table(
             List.of(">READS/S", ">WRITES/S", ">EVENTS/S", ">BYTES/S", "PATH", "BUSIEST CLIENT"));
     for (HotPath hot : first(measure.rank(activity.hotPaths()))) {
-      HotPath.Share top = hot.shares().get(0);
       add(
           table,
           rate(hot.reads()),
@@ -106,14 +105,25 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
           rate(hot.events()),
           Sizes.text(Math.round(hot.bytes())),
           narrow(hot.name()) + mark(hot.api()),
-          top.client().name()
-              + " "
-              + (top.operation() + " " + top.result()).strip()
-              + (hot.failures() > 0
-                  ? "; " + rate(Math.max(0.01, hot.failures())) + " failures/s"
-                  : ""));
+          clients(hot, measure));
     }
     return table;
+  }
+
+  private static String clients(HotPath hot, HotPath.Measure measure) {
+    HotPath.Share top = hot.shares().get(0);
+    HotPath.Share failing = hot.mostFailing();
+    if (failing == null) {
+      return share(top);
+    }
+    String failures = "; " + rate(Math.max(0.01, hot.failures())) + " failures/s";
+    return measure == HotPath.Measure.FAILURES || failing.equals(top)
+        ? share(failing) + failures
+        : share(top) + failures + ", most by " + share(failing);
+  }
+
+  private static String share(HotPath.Share share) {
+    return (share.client().name() + " " + share.operation() + " " + share.result()).strip();
   }
 
   private Table growth() {
