@@ -110,8 +110,9 @@ public final class ConclaveServer implements AutoCloseable {
   }
 
   static ConclaveServer start(
-      ServerConfig config, FatalErrorHandler fatalErrors, Disk disk, Supervisor supervisor)
+      ServerConfig config, FatalErrorHandler fatalErrors, Disk files, Supervisor supervisor)
       throws IOException {
+    Disk disk = new PinnedDisk(files);
     // First everything that can fail without changing the disk.
     ClientTls tls = usesTls(config) ? ClientTls.forClients(config) : null;
     SaslLogin sasl = SaslLogin.open(config.security());

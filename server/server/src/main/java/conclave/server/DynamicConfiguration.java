@@ -69,7 +69,12 @@ final class DynamicConfiguration implements MembershipFiles {
           "reconfigEnabled requires write permission for the directory of " + file);
     }
     this.current = configured(config);
-    this.disk = new WatchedDisk(RealDisk.withPermissionsOf(file));
+    PinnedDisk pinned = new PinnedDisk(RealDisk.withPermissionsOf(file));
+    if (config.ports().etcd().member() != null) {
+      // These files are replaced together with the data.
+      pinned.pin(file.resolveSibling(""));
+    }
+    this.disk = new WatchedDisk(pinned);
     Path proposed = beside("next");
     this.next = Files.exists(proposed) ? read(proposed) : null;
     this.clientAddressAtStart = ownClientAddress(current);

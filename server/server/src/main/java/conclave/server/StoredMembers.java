@@ -3,6 +3,7 @@ package conclave.server;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import conclave.consensus.Membership;
+import conclave.keyspace.Keyspace;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.Zxid;
 import conclave.server.config.ServerConfig;
@@ -35,6 +36,11 @@ public final class StoredMembers {
   /** Returns a configuration's lines, as they are in a file. */
   public static String lines(Membership members) {
     return DynamicConfiguration.withoutVersion(members);
+  }
+
+  /** Whether an observer was added as a voter, and gets its vote when it has caught up. */
+  public static boolean awaitsVote(Keyspace keys, long id) {
+    return Advertisement.awaitsVote(keys, id);
   }
 
   /** Returns the current configuration, followed by a pending one. */

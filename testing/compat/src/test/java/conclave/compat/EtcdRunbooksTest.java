@@ -141,6 +141,14 @@ class EtcdRunbooksTest {
     operator.check();
   }
 
+  @OnBoth
+  void forceRemovesASecondVoterThatHasNeverStarted(Program program) throws Exception {
+    found(program, 1);
+    cluster.add(1, cluster.peerUrl(2), false);
+    operator.restart(1, "--force-new-cluster");
+    operator.check();
+  }
+
   @Test
   @Tag("full")
   void aForgottenForceActsOnlyAfterAStartWithoutIt() throws Exception {

@@ -168,6 +168,11 @@ public final class EtcdStart {
 
   /** It may have been added again: older members remove a learner for a moment to promote it. */
   private Place rejoin(long id) throws LaunchException {
+    if (arguments.isOn("force-new-cluster")) {
+      throw MemberDirectory.refusal(
+          "--force-new-cluster is refused: this member has been removed, and lacks all later writes. If no other data is left, run \"conclave restore %s --data-dir NEW-DIR\" with its name and peer URL.",
+          ShellWords.quoted(directory.path()));
+    }
     String removed =
         "This member has been removed from its ensemble. To add it again, run \"etcdctl member add\" and delete %s."
             .formatted(directory.home());

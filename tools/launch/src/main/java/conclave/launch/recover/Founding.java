@@ -2,6 +2,7 @@ package conclave.launch.recover;
 
 import conclave.admin.member.MemberStatus;
 import conclave.consensus.Membership;
+import conclave.keyspace.Keyspace;
 import conclave.launch.LaunchException;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.MembershipText;
@@ -62,9 +63,27 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
             finder,
             dialog,
             new Choices(Set.of(), local.id, members, false, Margins.FIXED, true));
-    if (!own.unreachableVoters().isEmpty() || founding.files().isUnfinished()) {
+    if (!own.unreachableVoters().isEmpty()
+        || founding.files().isUnfinished()
+        || founding.awaitsSecondVoter(own)) {
       founding.run(List.of());
+    } else {
+      dialog.print("This member is the only voter, so nothing is changed. Remove the flag.");
     }
+  }
+
+  /** etcd's clients see such an observer as a voter. */
+  private boolean awaitsSecondVoter(Survey own) throws IOException {
+    List<Long> others =
+        Survey.membersOf(own.configurations()).stream()
+            .map(EnsembleMember::serverId)
+            .filter(id -> id != local.id)
+            .toList();
+    if (others.isEmpty()) {
+      return false;
+    }
+    Keyspace keys = Survivor.load(local.options).state().keys().keyspace();
+    return others.stream().anyMatch(id -> StoredMembers.awaitsVote(keys, id));
   }
 
   public void run(List<Directory> directories) throws LaunchException, IOException {
@@ -326,7 +345,8 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
 
   private void printNextSteps(JoinToken token) {
     if (choices.isAtStart()) {
-      dialog.print("Recovered. Remove the flag, empty the other members, and add them again.");
+      dialog.print(
+          "Recovered. Restart without the flag. Then empty the other members, and add them again.");
       return;
     }
     List<Long> others =
