@@ -49,7 +49,7 @@ fi
 # Only a directory of 0.4.0 has the member's files at its top.
 [ -e "$data/zoo.cfg" ] || data+=/member
 
-if is_on "$from_snapshot" && [ ! -e "$data/zoo.cfg" ] && [ ! -d "$data/snap" ]; then
+if is_on "$from_snapshot" && [[ -e $data/conclave.restoring || (! -e $data/zoo.cfg && ! -d $data/snap) ]]; then
   [ -z "${ETCD_CONFIG_FILE:-}" ] || die "ETCD_START_FROM_SNAPSHOT needs the members in variables, not in $ETCD_CONFIG_FILE."
   conclave restore "/init-snapshot/$snapshot" --data-dir "$ETCD_DATA_DIR" --wal-dir "${ETCD_WAL_DIR:-}" \
     --name "${ETCD_NAME:-}" --initial-cluster "${ETCD_INITIAL_CLUSTER:-}" --initial-cluster-token "${ETCD_INITIAL_CLUSTER_TOKEN:-}" \

@@ -188,7 +188,7 @@ public final class RestoreCommand implements Callable<Integer> {
     EmptyDirectories target =
         config == null ? null : new EmptyDirectories(new RealDisk(), ServerFiles.options(config));
     try {
-      if (target != null && !dryRun) {
+      if (target != null && !dryRun && (member == null || !member.isUnfinished())) {
         target.check();
       }
       Leftovers leftovers =

@@ -31,6 +31,7 @@ public final class EtcdStart {
   private final Disk disk;
   private final Configuration configuration;
   private final EtcdFiles etcdFiles;
+  private final RestoreMark restoreMark;
   private final MemberDirectory directory;
   private final ConfigLines settings;
   private final Translation translation;
@@ -57,6 +58,7 @@ public final class EtcdStart {
     this.configuration =
         new Configuration(arguments, settings, directory, properties, new Environment(variables));
     this.etcdFiles = new EtcdFiles(directory, arguments);
+    this.restoreMark = new RestoreMark(directory);
     if (movesLayout()) {
       requireOneOf("move-layout", Set.of("member", "flat"));
     }
@@ -97,6 +99,7 @@ public final class EtcdStart {
     return withFiles(
         () -> {
           etcdFiles.checkAbsent();
+          restoreMark.checkFinished();
           return new LayoutMove(directory, disk).run(arguments.text("move-layout").equals("flat"));
         });
   }
@@ -138,6 +141,8 @@ public final class EtcdStart {
     new RestoreImport(directory, arguments.text("initial-cluster-token"), configuration, disk)
         .runIfRestored();
     etcdFiles.checkAbsent();
+    restoreMark.checkFinished();
+    directory.checkHasGuard();
     Place place = findPlace();
     configuration.validated(place);
     configuration.write(place);
@@ -197,7 +202,10 @@ public final class EtcdStart {
     /** Is the same for all members, and differs for other members or another token. */
     String ensemble();
 
-    /** Creates the directories. */
+    /** Whether the directories have only what an interrupted restore has left. */
+    boolean isUnfinished() throws IOException;
+
+    /** Creates the directories, and deletes what an interrupted restore has left. */
     void begin() throws LaunchException;
 
     /** Writes the member's files, after its data. A start refuses the data without them. */
@@ -211,7 +219,9 @@ public final class EtcdStart {
         withFiles(
             () -> {
               etcdFiles.checkAbsent();
-              directory.storedPlace();
+              if (!restoreMark.isUnfinished()) {
+                directory.storedPlace();
+              }
               return InitialCluster.read(arguments).newPlace();
             });
     ServerConfig config = configuration.validated(place);
@@ -232,9 +242,14 @@ public final class EtcdStart {
       }
 
       @Override
+      public boolean isUnfinished() throws IOException {
+        return restoreMark.isUnfinished();
+      }
+
+      @Override
       public void begin() throws LaunchException {
         try {
-          directory.create();
+          restoreMark.begin();
         } catch (IOException e) {
           throw unusable(e);
         }
@@ -244,6 +259,7 @@ public final class EtcdStart {
       public void finish() throws LaunchException {
         try {
           configuration.write(place);
+          restoreMark.end();
         } catch (IOException e) {
           throw unusable(e);
         }

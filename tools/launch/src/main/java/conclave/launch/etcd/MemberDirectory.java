@@ -8,11 +8,13 @@ import conclave.server.FileOwners;
 import conclave.server.config.ConfigFile;
 import conclave.server.config.Settings;
 import conclave.server.config.StaticFile;
+import conclave.storage.FileNames;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.WholeFile;
 import conclave.storage.directory.DataFiles;
 import conclave.storage.directory.ServerPaths;
+import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,6 +95,29 @@ record MemberDirectory(Path path, Path home, Path logPath) {
       throw refusal(
           "%s has a member's files both at its top and in %s. If --move-layout was interrupted, repeat it. Otherwise move one of the two away: that folder, or all other files.",
           path, memberFolder());
+    }
+  }
+
+  /** A script that deletes etcd's {@code snap} and {@code wal} means to empty the member. */
+  void checkHasGuard() throws LaunchException {
+    if (!isFlat() && ServerPaths.hasServerFiles(home) && !Files.exists(guard())) {
+      throw refusal(
+          "%s was deleted, but the member's data remains. To empty the member, delete all of %s. To keep it, create that file again; it may be empty.",
+          guard(), home);
+    }
+  }
+
+  /** Deletes what an interrupted restore or import has written. Fails while that still runs. */
+  void deleteUnusedData() throws IOException {
+    try (Storage unused = Storage.open(files().options(), new RealDisk())) {
+      Files.deleteIfExists(configFile());
+      for (Path folder : List.of(home, logPath)) {
+        for (Path file : entries(folder.resolve(FileNames.VERSION_DIRECTORY), ".*")) {
+          if (!file.endsWith(FileNames.LOCK)) {
+            Files.delete(file);
+          }
+        }
+      }
     }
   }
 

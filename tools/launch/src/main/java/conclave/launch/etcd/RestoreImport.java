@@ -16,7 +16,6 @@ import conclave.server.config.ServerConfig;
 import conclave.state.Margins;
 import conclave.state.StateMachine;
 import conclave.storage.Disk;
-import conclave.storage.FileNames;
 import conclave.storage.directory.ServerPaths;
 import conclave.storage.recovery.EmptyDirectories;
 import java.io.IOException;
@@ -100,7 +99,11 @@ record RestoreImport(
     Place place = placeIn(log);
     ServerConfig config = configuration.validated(place);
     EmptyDirectories target = new EmptyDirectories(disk, ServerFiles.options(config));
-    LOG.info("Importing {}, which etcd's restore has written.", directory.home());
+    LOG.info(
+        "Importing {}, which etcd's restore has written. Its database has {} MiB. If the heap of {} MiB runs out, raise -Xmx in SERVER_JVMFLAGS.",
+        directory.home(),
+        Files.size(database()) >> 20,
+        Runtime.getRuntime().maxMemory() >> 20);
     // Older tools read a cluster id as a signed number.
     Loaded data =
         EtcdSource.forServer(database(), config)
@@ -108,7 +111,7 @@ record RestoreImport(
             .withClusterId(log.clusterId() & Long.MAX_VALUE);
     data.notes().forEach(LOG::info);
     if (isRepeated) {
-      deleteEarlierAttempt();
+      directory.deleteUnusedData();
     }
     target.check();
     StateMachine state =
@@ -143,15 +146,6 @@ record RestoreImport(
     } catch (LaunchException e) {
       throw new LaunchException(
           ExitCode.DATA_DIRECTORY, "Repeat the restore with other members: " + e.text(), e);
-    }
-  }
-
-  private void deleteEarlierAttempt() throws IOException {
-    Files.deleteIfExists(directory.configFile());
-    for (Path folder : List.of(directory.home(), directory.logPath())) {
-      for (Path file : MemberDirectory.entries(folder.resolve(FileNames.VERSION_DIRECTORY), ".*")) {
-        disk.delete(file);
-      }
     }
   }
 

@@ -24,6 +24,9 @@ class MemberDirectoryTest extends DirectoryFixture {
         "etcdName=a\npathsRelativeToFile=true\ndynamicConfigFile=zoo.cfg.dynamic.1\n");
     write(home + "/zoo.cfg.dynamic.1", "server.7=127.0.0.1:1:1");
     write(home + "/myid", "7");
+    if (home.endsWith("member")) {
+      write(home + "/snap", "");
+    }
     write(home + "/version-2/acceptedEpoch", "1");
   }
 
@@ -53,6 +56,36 @@ class MemberDirectoryTest extends DirectoryFixture {
     assertThat(
             PosixFilePermissions.toString(Files.getPosixFilePermissions(dir.resolve("a/member"))))
         .endsWith("---");
+  }
+
+  @Test
+  void deletingOnlyEtcdsNamesIsRefused() throws Exception {
+    writeMember("a/member");
+    Files.delete(dir.resolve("a/member/snap"));
+    assertThatThrownBy(start("a")::prepare).hasMessageContaining("To empty the member");
+  }
+
+  @Test
+  void anInterruptedRestoreIsRefusedAndCanBeRepeated() throws Exception {
+    start("a").forRestore().begin();
+    assertThatThrownBy(start("a")::prepare).hasMessageContaining("hasn't finished");
+    Path leftover = write("a/member/version-2/snapshot.5", "");
+
+    EtcdStart.RestoredMember again = start("a").forRestore();
+    again.begin();
+    again.finish();
+
+    assertThat(leftover).doesNotExist();
+    assertThat(startedId("a")).isEqualTo(1);
+  }
+
+  @Test
+  void aRepeatedRestoreKeepsTheDataOfAServer() throws Exception {
+    start("a").forRestore().begin();
+    writeMember("a/member");
+    Path log = write("a/member/version-2/log.1", "");
+    start("a").forRestore().begin();
+    assertThat(log).exists();
   }
 
   @Test
