@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import {
+  consoleTimeMs,
+  setConsoleTime,
+} from "../../main/resources/conclave/console/ui/lib/clock.js";
 import { rangeOf, selection } from "../../main/resources/conclave/console/ui/lib/range.js";
 
 test("a view has a moving range, a fixed one, or none", () => {
@@ -22,4 +26,12 @@ test("a selection covers the time that its points stand for", () => {
     since: 16_000,
     until: 26_000,
   });
+});
+
+test("the present follows the console's clock", (context) => {
+  let browserMs = 9_000_000;
+  context.mock.method(Date, "now", () => browserMs);
+  setConsoleTime(1_000_000);
+  browserMs += 5;
+  assert.equal(consoleTimeMs(), 1_000_005);
 });

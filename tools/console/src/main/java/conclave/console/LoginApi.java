@@ -43,6 +43,8 @@ record LoginApi(ConsoleOptions options, Visitors visitors, Gateway gateway) {
         options.etcd() != null,
         "hasHistory",
         options.archive() != null,
+        "timeMs",
+        System.currentTimeMillis(),
         "users",
         visitors.credentials(call).names());
   }

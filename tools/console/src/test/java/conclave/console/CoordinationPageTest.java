@@ -138,6 +138,13 @@ class CoordinationPageTest extends PageFixture {
           .sees("postgres-1")
           .inspect("coordination-leases");
       browser.open(own.api.url() + "#/coordination?path=/patroni").sees("postgres-1");
+      for (String prefix : new String[] {"/none", "none"}) {
+        browser
+            .open(own.api.url() + "#/coordination?path=" + prefix)
+            .sees("No locks")
+            .lacks("does not exist")
+            .lacks("Invalid path");
+      }
       open("coordination");
     }
   }

@@ -56,7 +56,7 @@ class TimeRangeTest extends PageFixture {
         .click("Overview")
         .sees("No charts for this range", "Nothing stands out")
         .click("24 h")
-        .sees("NOAUTH")
+        .sees("NOAUTH", "known only for the last")
         .inspect("overview-day")
         .click("Other…")
         .inspect("range-dialog")

@@ -1,6 +1,7 @@
 import { render } from "preact";
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
 import { get } from "./lib/api.js";
+import { setConsoleTime } from "./lib/clock.js";
 import { html } from "./lib/html.js";
 import { App, useLoad } from "./lib/load.js";
 import { rangeParameters } from "./lib/range.js";
@@ -46,7 +47,7 @@ function Console() {
   useEvent("hashchange");
   useEvent("visibilitychange");
   /** @type {Loaded<Api["Info"]>} */
-  const loaded = useLoad([], () => get("info"), { version: useEvent("login") });
+  const loaded = useLoad([], loadInfo, { version: useEvent("login") });
   const info = loaded.data;
   const [isPaused, setPaused] = useState(false);
   const [isLoggingIn, setLoggingIn] = useState(false);
@@ -110,3 +111,10 @@ addEventListener("keydown", (event) => {
 });
 document.body.replaceChildren();
 render(html`<${Console} />`, document.body);
+
+async function loadInfo() {
+  /** @type {Api["Info"]} */
+  const info = await get("info");
+  setConsoleTime(info.timeMs);
+  return info;
+}

@@ -1,4 +1,5 @@
 import { get } from "../lib/api.js";
+import { consoleTimeMs } from "../lib/clock.js";
 import { counted, duration, NONE, number, size } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { useLoad } from "../lib/load.js";
@@ -127,7 +128,7 @@ function sessions({ sessions, total, silentServers }) {
     ["Server", ({ connection }) => code(connection?.server)],
     [
       "Connected for",
-      ({ connection }) => (connection ? duration(Date.now() - connection.sinceMs) : NONE),
+      ({ connection }) => (connection ? duration(consoleTimeMs() - connection.sinceMs) : NONE),
       "number",
     ],
     ["Requests", ({ connection }) => number(connection?.requests), "number"],

@@ -24,11 +24,12 @@ const NOTHING = { recipes: [], next: null };
 export function Coordination({ view }) {
   const hasKeys = useContext(App).info?.hasKeys;
   const path = view.path ?? "/";
+  const isOnlyPrefix = hasKeys && !/^\/(.*[^/])?$/.test(path);
   /** @type {Loaded<Found>} */
   const listed = useLoad(
     [path, view.after, view.lease],
     async (signal) =>
-      view.lease
+      view.lease || isOnlyPrefix
         ? NOTHING
         : get(at("coordination", path), { after: view.after, limit: MOST_RECIPES }, signal),
     REFRESH,
@@ -51,11 +52,14 @@ export function Coordination({ view }) {
     ...(searched.data?.recipes ?? []).filter(({ kind }) => isFallback || kind === "queue"),
     ...(ofKeys.data?.recipes ?? leases.data?.recipes ?? []),
   ];
+  // A prefix of etcd's keys needs no znode.
+  const lacksZnode =
+    isOnlyPrefix || (hasKeys && [listed, searched].some(({ error }) => hasCode(error, "no-node")));
   const isEmpty =
     recipes.length === 0 &&
     !ofKeys.data?.next &&
     !view.lease &&
-    searched.data !== undefined &&
+    (lacksZnode ? ofKeys : searched).data !== undefined &&
     !searched.data?.next;
 
   return html`<div class="row">
@@ -70,7 +74,7 @@ export function Coordination({ view }) {
       </form>
     </div>
     ${isFallback && notice("", "This list is not live", "No server lists its ephemerals, so the tree is searched once. Enable the AdminServer, or the word dump.", html`<button onClick=${searched.reload}>Search again</button>`)}
-    ${whenLoaded(listed, () => isEmpty && html`<div class="card">${empty(["No locks, elections or services here. To see one, run ", code("conclave lock /demo sleep 60")])}</div>`)}
+    ${whenLoaded(lacksZnode ? { ...listed, data: NOTHING, error: null } : listed, () => isEmpty && html`<div class="card">${empty(["No locks, elections or services here. To see one, run ", code("conclave lock /demo sleep 60")])}</div>`)}
     ${sections(recipes).map(
       ([title, lines]) =>
         html`<${Card}
@@ -86,7 +90,7 @@ export function Coordination({ view }) {
       error=${leases.error}
       retry=${leases.reload}
     />${leases.data && leaseList(leases.data, view.lease)}
-    ${!listed.error && html`<${Failure} error=${searched.error} retry=${searched.reload} />`}${progress(searched.data)}`;
+    ${!listed.error && !lacksZnode && html`<${Failure} error=${searched.error} retry=${searched.reload} />`}${progress(searched.data)}`;
 }
 
 /**

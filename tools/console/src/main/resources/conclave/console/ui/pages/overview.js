@@ -1,4 +1,5 @@
 import { get } from "../lib/api.js";
+import { consoleTimeMs } from "../lib/clock.js";
 import { clock, counted, NONE, number } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { useLoad } from "../lib/load.js";
@@ -18,6 +19,9 @@ const SHOWN_MS = 30 * 60_000;
 const MOST_POINTS = 3000;
 const SHOWN_EVENTS = 8;
 const TIMEOUT_MS = 15_000;
+const MEMBER_EVENTS = ["election", "slow_disk", "hung_disk", "pause"];
+/** Two answers may give one event slightly different times. */
+const SAME_EVENT_MS = 5000;
 const HEADLINES = { ok: "Healthy", warning: "Needs attention", critical: "Critical" };
 
 /** @param {View} view @param {AbortSignal} signal @param {Sample | undefined} previous */
@@ -25,7 +29,7 @@ async function load(view, signal, previous) {
   // The console merges old points, so a fresh start has fewer.
   const known = previous && previous.points.length < MOST_POINTS ? previous : undefined;
   const points = [...(known?.points ?? [])];
-  const wanted = rangeOf(view, Date.now());
+  const wanted = rangeOf(view, consoleTimeMs());
   let afterMs = known?.timeMs ?? (wanted.sinceMs && wanted.sinceMs - 1);
   /** @type {Sample} */
   let next;
@@ -62,12 +66,18 @@ export function Overview({ view }) {
   function show(sample) {
     const { status } = sample;
     const range = rangeOf(view, sample.timeMs);
+    // A sample has only the newest events.
+    const oldestMs = sample.events.at(-1)?.timeMs ?? 0;
+    const older =
+      activity.data?.events.filter(
+        ({ kind, timeMs }) => MEMBER_EVENTS.includes(kind) && timeMs < oldestMs - SAME_EVENT_MS,
+      ) ?? [];
     const inRange = [
       html`<div class="row">${legend(status)}<${RangePicker} view=${view} /></div>`,
       html`<${Causes} activity=${activity} view=${view} />`,
-      charts(sample, limits, range),
+      charts(sample, [...older, ...limits], range),
     ];
-    const happened = sample.events.filter(({ sinceMs, timeMs }) =>
+    const happened = [...sample.events, ...older].filter(({ sinceMs, timeMs }) =>
       overlaps(range, sinceMs, timeMs),
     );
     const elected = sample.elections.filter(({ timeMs }) => overlaps(range, timeMs));
@@ -162,7 +172,7 @@ function withCode(text) {
 /** @param {Api["ServerEvent"][]} all @param {View} view */
 function events(all, view) {
   const more = html`<small
-    >shaded in the charts ·
+    >shaded in the charts ·${" "}
     <a href=${link("traffic", { list: "events", ...rangeParameters(view) })}>all events</a></small
   >`;
   return html`<${Card} title="Events" aside=${more}>${eventTable(all.slice(0, SHOWN_EVENTS))}<//>`;

@@ -1,4 +1,5 @@
 import { get } from "../lib/api.js";
+import { consoleTimeMs } from "../lib/clock.js";
 import { html } from "../lib/html.js";
 import { useLoad } from "../lib/load.js";
 import { rangeOf, rangeParameters } from "../lib/range.js";
@@ -30,7 +31,7 @@ const KINDS = {
 /** Loads the lists for a view's time range. @param {View} view @param {number} everyMs @returns {Loaded<Api["Activity"]>} */
 export function useActivity(view, everyMs) {
   const range = rangeParameters(view);
-  return useLoad([range], (signal) => get("activity", rangeOf(view, Date.now()), signal), {
+  return useLoad([range], (signal) => get("activity", rangeOf(view, consoleTimeMs()), signal), {
     // The members sum up the whole range for each request.
     everyMs: range.last || range.since ? 3 * everyMs : everyMs,
   });

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { Problem } from "../lib/api.js";
+import { consoleTimeMs } from "../lib/clock.js";
 import { dateTime, period } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { PRESETS, rangeOf, rangeParameters } from "../lib/range.js";
@@ -12,7 +13,7 @@ const SUGGESTED_MS = 15 * 60_000;
 export function RangePicker({ view }) {
   const [edited, setEdited] = useState(/** @type {number[] | null} */ (null));
   const { last = "", since } = rangeParameters(view);
-  const nowMs = Date.now();
+  const nowMs = consoleTimeMs();
   const { sinceMs = nowMs - SUGGESTED_MS, untilMs = nowMs } = rangeOf(view, nowMs);
   const presets = [["", "Now"], ...Object.entries(PRESETS)].map(
     ([id, title]) =>

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { at, get } from "../../lib/api.js";
+import { consoleTimeMs } from "../../lib/clock.js";
 import { counted, duration, NONE, number } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { useLoad } from "../../lib/load.js";
@@ -80,7 +81,7 @@ export function RecipeLine({ recipe, startsOpen }) {
       <span title=${recipe.path}>${pathCode(recipe.path)}${source && badge(source)}</span>
       <bdi title=${who(recipe)}>${who(recipe)}</bdi>
       <small class="number">${amount(recipe)}</small>
-      <small class="number">${sinceMs && duration(Date.now() - sinceMs)}</small>
+      <small class="number">${sinceMs && duration(consoleTimeMs() - sinceMs)}</small>
     </summary>
     ${isOpen && html`<${Entries} listed=${recipe} />`}
   </details>`;
@@ -157,7 +158,7 @@ function entryTable(recipe, addresses) {
         code(hasToken ? fencingToken : `0x${BigInt(fencingToken).toString(16)}`),
       "number",
     ],
-    ["Age", ({ sinceMs }) => (sinceMs ? duration(Date.now() - sinceMs) : NONE), "number"],
+    ["Age", ({ sinceMs }) => (sinceMs ? duration(consoleTimeMs() - sinceMs) : NONE), "number"],
   ]);
 }
 

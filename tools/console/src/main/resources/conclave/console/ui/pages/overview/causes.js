@@ -7,9 +7,10 @@ import { rangeParameters } from "../../lib/range.js";
 import { link } from "../../lib/route.js";
 import { historyOf, kindBadge } from "../../parts/activity.js";
 import { Card } from "../../parts/basics.js";
+import { Failure } from "../../parts/states.js";
 
 /** @param {{activity: Loaded<Api["Activity"]>, view: View}} props */
-export function Causes({ activity: { data, error }, view }) {
+export function Causes({ activity: { data, error, reload }, view }) {
   const { logIn } = useContext(App);
   if (hasCode(error, "forbidden", "unauthenticated")) {
     return html`<p class="row muted">
@@ -20,8 +21,11 @@ export function Causes({ activity: { data, error }, view }) {
   }
   const range = rangeParameters(view);
   const hasRange = Boolean(range.last || range.since);
+  // The overview itself reports a console that doesn't answer.
+  const failure =
+    !hasCode(error, "unavailable") && html`<${Failure} error=${error} retry=${reload} />`;
   if (!data || (data.causes.length === 0 && !hasRange)) {
-    return null;
+    return failure;
   }
   const items = data.causes.map(
     (cause) =>
@@ -35,11 +39,12 @@ export function Causes({ activity: { data, error }, view }) {
   );
   const traffic =
     hasRange && html`<small><a href=${link("traffic", range)}>Traffic in this range</a></small>`;
-  return html`<${Card} title="Worth a look" aside=${traffic}
-    ><ul class="list">
-      ${items.length ? items : html`<li class="muted">Nothing stands out in this range. ${data.gaps.join(" ")}</li>`}
-    </ul><//
-  >`;
+  return html`${failure}<${Card} title="Worth a look" aside=${traffic}
+      ><ul class="list">
+        ${items.length ? items : html`<li class="muted">Nothing stands out in this range.</li>`}
+        ${data.gaps.map((gap) => html`<li class="muted">${gap}</li>`)}
+      </ul><//
+    >`;
 }
 
 /** @param {Api["Cause"]} cause @param {View} view */

@@ -83,10 +83,10 @@ const CHARTS = [
 
 /**
  * @param {Omit<Api["Overview"], "status"> & {status: Status}} sample
- * @param {Api["ServerEvent"][]} limits further events to mark
+ * @param {Api["ServerEvent"][]} further other events to mark
  * @param {import("../../lib/range.js").Range} range
  */
-export function charts({ points, status, events, timeMs }, limits, { sinceMs, untilMs = timeMs }) {
+export function charts({ points, status, events, timeMs }, further, { sinceMs, untilMs = timeMs }) {
   if (points.length === 0) {
     return notice(
       "",
@@ -105,7 +105,7 @@ export function charts({ points, status, events, timeMs }, limits, { sinceMs, un
     );
   }
   const timesMs = points.map((point) => point.timeMs);
-  const marks = [...events, ...limits].map((event) => ({
+  const marks = [...events, ...further].map((event) => ({
     ...event,
     text: `${event.server}: ${event.text}`,
   }));
