@@ -53,7 +53,7 @@ public final class ActivityLog {
     this.inbox = inbox;
     this.pauses = pauses;
     this.nanos = nanos;
-    this.table = new ActivityTable(nanos.getAsLong());
+    this.table = new ActivityTable(nanos.getAsLong(), System.currentTimeMillis());
     this.nextLogNanos = nanos.getAsLong();
   }
 

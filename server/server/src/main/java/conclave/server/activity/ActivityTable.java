@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Not thread-safe.
  */
 final class ActivityTable {
-  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
+  static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long KEPT_NANOS = TimeUnit.DAYS.toNanos(1);
   private static final int MAX_OPEN_ROWS = 4096;
   private static final int MAX_LEVELS = 128;
@@ -29,13 +29,19 @@ final class ActivityTable {
   private final List<Period> closed = new ArrayList<>();
 
   private final long startNanos;
+
+  /** A full hour of the wall clock, so that all members join the same periods. */
+  private final long hourNanos;
+
   private long openNanos;
   private Map<Flow, Amount> sums = new HashMap<>();
   private Map<Flow, Amount> lastCensus = Map.of();
   private Map<Flow, Amount> levels = Map.of();
 
-  ActivityTable(long startNanos) {
+  ActivityTable(long startNanos, long startWallMs) {
     this.startNanos = startNanos;
+    this.hourNanos =
+        startNanos - TimeUnit.MILLISECONDS.toNanos(startWallMs % TimeUnit.HOURS.toMillis(1));
     this.openNanos = startNanos;
   }
 
@@ -90,8 +96,8 @@ final class ActivityTable {
       if (openNanos - later.untilNanos() >= TimeUnit.MINUTES.toNanos(tier.ageMinutes)) {
         long lengthNanos = TimeUnit.MINUTES.toNanos(tier.lengthMinutes);
         return earlier.millis() > 0
-            && (earlier.fromNanos() - startNanos) / lengthNanos
-                == (later.untilNanos() - 1 - startNanos) / lengthNanos;
+            && (earlier.fromNanos() - hourNanos) / lengthNanos
+                == (later.untilNanos() - PERIOD_NANOS - hourNanos) / lengthNanos;
       }
     }
     return false;

@@ -26,7 +26,7 @@ public record Flow(Origin client, Kind kind, String operation, String path, Stri
       return compareTo(EVENT) <= 0;
     }
 
-    boolean isLevel() {
+    public boolean isLevel() {
       return this == HELD || this == STORED;
     }
   }
@@ -53,9 +53,16 @@ public record Flow(Origin client, Kind kind, String operation, String path, Stri
    *
    * @param samples how many of them were seen
    * @param isExact whether each sample stands only for itself
+   * @param peakCount the part of the count from the ten seconds in which the {@link Flow#total} was
+   *     highest. Unlike the rows' own peaks, these parts can be added.
    */
-  public record Amount(double count, double bytes, int samples, boolean isExact) {
+  public record Amount(
+      double count, double bytes, int samples, boolean isExact, float peakCount, float peakBytes) {
     private static final int RELIABLE_SAMPLES = 5;
+
+    public Amount(double count, double bytes, int samples, boolean isExact) {
+      this(count, bytes, samples, isExact, (float) count, (float) bytes);
+    }
 
     public static Amount exactly(double count, double bytes) {
       return new Amount(count, bytes, 1, true);
@@ -71,7 +78,17 @@ public record Flow(Origin client, Kind kind, String operation, String path, Stri
           count + other.count,
           bytes + other.bytes,
           samples + other.samples,
-          isExact && other.isExact);
+          isExact && other.isExact,
+          peakCount + other.peakCount,
+          peakBytes + other.peakBytes);
+    }
+
+    public Amount peak() {
+      return new Amount(peakCount, peakBytes, samples, isExact);
+    }
+
+    Amount withoutPeak() {
+      return new Amount(count, bytes, samples, isExact, 0, 0);
     }
 
     /** Lets it stand for more requests. */

@@ -14,6 +14,7 @@ public final class Growth {
   static final SizeQuery SURVEY = new SizeQuery(8, 100, false);
 
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long MAX_GAP_NANOS = 90 * MINUTE_NANOS;
 
   /** How far the changes look back, at most. */
   private static final List<Duration> WINDOWS =
@@ -59,7 +60,8 @@ public final class Growth {
     surveys.add(new Survey(nowNanos, byPath));
     for (int i = surveys.size() - 2; i > 0; i--) {
       long gapNanos = surveys.get(i + 1).atNanos() - surveys.get(i - 1).atNanos();
-      if (gapNanos <= Math.max(MINUTE_NANOS, nowNanos - surveys.get(i).atNanos()) / 2) {
+      if (gapNanos <= MAX_GAP_NANOS
+          && gapNanos <= Math.max(MINUTE_NANOS, nowNanos - surveys.get(i).atNanos()) / 2) {
         surveys.remove(i);
       }
     }

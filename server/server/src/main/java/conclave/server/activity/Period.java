@@ -28,11 +28,14 @@ record Period(Span time, List<Flow> flows, List<Amount> amounts) {
         List.copyOf(rows.values()));
   }
 
-  /** Returns this period and the next one as one. */
+  /** Returns this period and the next one as one, with the higher peak of each total. */
   Period then(Period next) {
     Map<Flow, Amount> sums = rows(kind -> !kind.isLevel());
-    next.rows(kind -> !kind.isLevel())
-        .forEach((flow, amount) -> sums.merge(flow, amount, Amount::plus));
+    Map<Flow, Amount> later = next.rows(kind -> !kind.isLevel());
+    Predicate<Flow> hasFallen = fallen(sums, later);
+    sums.replaceAll((flow, amount) -> hasFallen.test(flow) ? amount : amount.withoutPeak());
+    later.replaceAll((flow, amount) -> hasFallen.test(flow) ? amount.withoutPeak() : amount);
+    later.forEach((flow, amount) -> sums.merge(flow, amount, Amount::plus));
     return of(
         new Span(time.fromNanos(), next.time.untilNanos()),
         sums,
@@ -52,10 +55,7 @@ record Period(Span time, List<Flow> flows, List<Amount> amounts) {
 
   /** Takes the rows of each level from the census in which their sum is higher. */
   static Map<Flow, Amount> higher(Map<Flow, Amount> earlier, Map<Flow, Amount> later) {
-    Map<Flow, Double> gains = new HashMap<>();
-    earlier.forEach((flow, amount) -> gains.merge(flow.total(), -amount.cost(), Double::sum));
-    later.forEach((flow, amount) -> gains.merge(flow.total(), amount.cost(), Double::sum));
-    Predicate<Flow> hasFallen = flow -> gains.getOrDefault(flow.total(), 0.0) < 0;
+    Predicate<Flow> hasFallen = fallen(earlier, later);
     Map<Flow, Amount> rows = new HashMap<>(later);
     rows.keySet().removeIf(hasFallen);
     earlier.forEach(
@@ -65,5 +65,14 @@ record Period(Span time, List<Flow> flows, List<Amount> amounts) {
           }
         });
     return rows;
+  }
+
+  /** Selects the rows whose total had its peak in the earlier time. */
+  private static Predicate<Flow> fallen(Map<Flow, Amount> earlier, Map<Flow, Amount> later) {
+    Map<Flow, Double> gains = new HashMap<>();
+    earlier.forEach(
+        (flow, amount) -> gains.merge(flow.total(), -amount.peak().cost(), Double::sum));
+    later.forEach((flow, amount) -> gains.merge(flow.total(), amount.peak().cost(), Double::sum));
+    return flow -> gains.getOrDefault(flow.total(), 0.0) < 0;
   }
 }

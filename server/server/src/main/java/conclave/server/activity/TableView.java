@@ -24,6 +24,19 @@ public final class TableView {
     return periods.stream().map(Period::time).toList();
   }
 
+  /** Returns the peaks of a row of {@link #series} in those periods that were joined. */
+  public Map<Integer, Amount> peaks(Map<Integer, Amount> amounts) {
+    Map<Integer, Amount> peaks = new HashMap<>();
+    amounts.forEach(
+        (index, amount) -> {
+          Span time = periods.get(index).time();
+          if (time.untilNanos() - time.fromNanos() > ActivityTable.PERIOD_NANOS) {
+            peaks.put(index, amount.peak());
+          }
+        });
+    return peaks;
+  }
+
   /** Returns the requests and events in a second. A period counts as far as the range covers it. */
   public Map<Flow, Amount> rates(Span range) {
     List<Period> inside = periods.stream().filter(each -> each.time().overlaps(range)).toList();
@@ -56,10 +69,13 @@ public final class TableView {
       double discount = period.time().overlaps(range) ? 1 : 10;
       for (int i = 0; i < period.flows().size(); i++) {
         Flow flow = period.flows().get(i);
+        Amount amount = period.amounts().get(i);
         peaks.merge(
             flow,
-            period.amounts().get(i).per(flow.kind().isLevel() ? 1 : length * discount),
-            (one, other) -> one.cost() > other.cost() ? one : other);
+            flow.kind().isLevel()
+                ? amount
+                : larger(amount.per(length), amount.peak()).per(discount),
+            TableView::larger);
       }
     }
     UnaryOperator<Flow> targetOf = Folding.plan(peaks, MAX_SERIES);
@@ -73,5 +89,9 @@ public final class TableView {
       }
     }
     return series;
+  }
+
+  private static Amount larger(Amount one, Amount other) {
+    return one.cost() > other.cost() ? one : other;
   }
 }

@@ -126,6 +126,9 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
               if (viewer.sees(flow.client().api())) {
                 Map<String, @Nullable Object> members = columns(flow);
                 members.put("amounts", changes(amounts, times.size()));
+                if (!flow.kind().isLevel()) {
+                  members.put("peaks", changes(table.peaks(amounts), times.size()));
+                }
                 rows.add(members);
               }
             });

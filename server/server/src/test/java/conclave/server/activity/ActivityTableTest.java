@@ -54,7 +54,7 @@ class ActivityTableTest {
 
   @Test
   void dayIsKeptMoreCoarselyWithItsSumsAndPeaks() {
-    ActivityTable table = new ActivityTable(0);
+    ActivityTable table = new ActivityTable(0, 0);
     Flow reads = get(1, 1, "/a", "");
     Flow watches = new Flow(reads.client(), Flow.Kind.HELD, "watches", "");
     long end = 30 * 3_600;
@@ -78,7 +78,7 @@ class ActivityTableTest {
 
   @Test
   void neighbouringPeriodsCountOnlyAsFarAsTheRangeCoversThem() {
-    ActivityTable table = new ActivityTable(0);
+    ActivityTable table = new ActivityTable(0, 0);
     Flow reads = get(1, 1, "/a", "");
     table.add(reads, Amount.exactly(100, 0), 15 * SECOND);
     TableView view = table.view(60 * SECOND);
@@ -96,7 +96,7 @@ class ActivityTableTest {
   @Tag("slow")
   void fullTableTakesAFewMegabytes() {
     long before = Heap.liveBytes();
-    ActivityTable table = new ActivityTable(0);
+    ActivityTable table = new ActivityTable(0, 0);
     for (int second = 0; second < 86_400; second += 10) {
       for (int i = 0; i < 160; i++) {
         table.add(
@@ -110,5 +110,29 @@ class ActivityTableTest {
     assertThat(bytes).isLessThan(8 << 20);
     assertThat(table.view(86_400 * SECOND).series(new Span(0, 86_400 * SECOND)))
         .hasSizeLessThan(1_600);
+  }
+
+  @Test
+  void joinedPeriodsFollowTheWallClock() {
+    ActivityTable table = new ActivityTable(0, 1_803_000);
+    for (long second = 0; second < 6 * 3_600; second += 10) {
+      table.add(get(1, 1, "/a", ""), ONE, second * SECOND);
+    }
+    assertThat(table.view(6 * 3_600 * SECOND).times())
+        .contains(new Span(1_800 * SECOND, 5_400 * SECOND));
+  }
+
+  @Test
+  void joinedPeriodKeepsTheRowsOfItsBusiestTenSeconds() {
+    ActivityTable table = new ActivityTable(0, 0);
+    for (int second = 0; second < 5 * 3_600; second += 10) {
+      table.add(get(1, second, "/a", ""), ONE.scaled(second == 700 ? 50 : 1), second * SECOND);
+    }
+    assertThat(
+            table.view(5 * 3_600 * SECOND).series(Span.NONE).values().stream()
+                .flatMap(each -> Stream.ofNullable(each.get(0)))
+                .mapToDouble(Amount::peakCount)
+                .sum())
+        .isEqualTo(50);
   }
 }

@@ -70,4 +70,17 @@ class SizesTest {
     return Stream.concat(Stream.of(total), sums.values().stream().sorted(Size.LARGEST_FIRST))
         .toList();
   }
+
+  @Test
+  void sizesAreKeptForEachHourOfADay() {
+    long minuteNanos = 60_000_000_000L;
+    Growth growth = new Growth();
+    for (long minute = 0; minute <= 1_440; minute++) {
+      growth.add(List.of(new Size("/clock", minute, 0)), minute * minuteNanos);
+    }
+    for (long minute = 0; minute <= 1_440; minute += 60) {
+      assertThat(growth.trends(minute * minuteNanos).get(0).size().count())
+          .isBetween(minute - 45, minute + 45);
+    }
+  }
 }

@@ -15,7 +15,7 @@ class TrafficTest {
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final TrafficSampler sampler = new TrafficSampler(random);
-  private final ActivityTable traffic = new ActivityTable(0);
+  private final ActivityTable traffic = new ActivityTable(0, 0);
   private int samples;
 
   private void request(Supplier<String> path, int bytes, long nowNanos) {

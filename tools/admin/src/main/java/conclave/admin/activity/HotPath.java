@@ -196,17 +196,20 @@ public record HotPath(
     ToDoubleFunction<Place> costOf =
         place -> sum(byPlace.getOrDefault(place, List.of()), Flow::cost);
     List<Place> siblings = children.getOrDefault(prefix, List.of());
-    double[] costs = siblings.stream().mapToDouble(costOf).sorted().toArray();
     double whole = costOf.applyAsDouble(prefix);
     boolean isTop = prefix.path().isEmpty();
-    double least =
-        costs.length < MANY_SIBLINGS || isTop ? 0 : OUTSTANDING * costs[costs.length / 2];
+    double least = isTop ? 0 : outstanding(siblings, costOf);
+    double leastFailures =
+        Math.max(
+            NEGLIGIBLE * failures(byPlace.getOrDefault(prefix, List.of())),
+            outstanding(siblings, place -> failures(byPlace.getOrDefault(place, List.of()))));
     List<Place> named = new ArrayList<>();
     for (Place place : siblings) {
       List<Flow> flows = byPlace.getOrDefault(place, List.of());
       double cost = costOf.applyAsDouble(place);
       boolean isNegligible = !isTop && sum(flows, Flow::perSecond) < 1 && cost < NEGLIGIBLE * whole;
-      if (isReliable(flows) && cost >= least && !isNegligible) {
+      if (isReliable(flows)
+          && (cost >= least && !isNegligible || failures(flows) > leastFailures)) {
         named.add(place);
         listed.put(place, of(place, flows));
         listBelow(place, byPlace, children, listed);
@@ -217,6 +220,12 @@ public record HotPath(
       }
     }
     return named;
+  }
+
+  /** Returns the amount with which a place stands out among its siblings. */
+  private static double outstanding(List<Place> siblings, ToDoubleFunction<Place> amountOf) {
+    double[] amounts = siblings.stream().mapToDouble(amountOf).sorted().toArray();
+    return amounts.length < MANY_SIBLINGS ? 0 : OUTSTANDING * amounts[amounts.length / 2];
   }
 
   private static boolean isReliable(List<Flow> flows) {

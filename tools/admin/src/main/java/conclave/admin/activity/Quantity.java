@@ -85,15 +85,21 @@ enum Quantity {
   }
 
   double[] valuesOf(Series row) {
+    return inUnit(row.counts, row.bytes);
+  }
+
+  double[] peaksOf(Series row) {
+    return inUnit(row.peakCounts, row.peakBytes);
+  }
+
+  private double[] inUnit(double[] counts, double[] bytes) {
     return switch (unit) {
-      case COUNT -> row.counts;
-      case BYTES -> row.bytes;
+      case COUNT -> counts;
+      case BYTES -> bytes;
       case LARGE_BYTES -> {
-        double[] large = new double[row.bytes.length];
+        double[] large = new double[bytes.length];
         Arrays.setAll(
-            large,
-            slot ->
-                row.bytes[slot] >= LARGE_REQUEST_BYTES * row.counts[slot] ? row.bytes[slot] : 0);
+            large, slot -> bytes[slot] >= LARGE_REQUEST_BYTES * counts[slot] ? bytes[slot] : 0);
         yield large;
       }
     };

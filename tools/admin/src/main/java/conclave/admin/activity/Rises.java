@@ -52,9 +52,13 @@ final class Rises {
   /** An explanation of a gain must have this much of the least rise. */
   private static final double LEAST_SHARE = 0.8;
 
+  /** Each long slot has a peak. It counts if it is this much further from its mean than usual. */
+  private static final double SWING_FACTOR = 2.5;
+
+  private static final double USUAL_SWING = 0.75;
+
   private static final int MAX_PEAKS = 8;
   private static final int SLOTS_AFTER = 6;
-  private static final int REGULAR_BURSTS = 3;
 
   private final Timeline table;
   private final int[] slots;
@@ -147,7 +151,58 @@ final class Rises {
         Arrays.fill(left, seen.from, seen.end, 0);
         found.forEach(each -> Arrays.fill(left, each.from(), each.end(), 0));
       }
+      double[] peaks = table.sum(rows, quantity::peaksOf);
+      IntStream.of(slots)
+          .filter(slot -> table.isJoined(slot) && table.sinceMs(slot) - usedMs >= LEAST_PAST_MS)
+          .filter(slot -> peaks[slot] - total[slot] >= quantity.leastRise)
+          .boxed()
+          .sorted(Comparator.comparingDouble(slot -> -peaks[slot]))
+          .flatMap(slot -> ofPeak(slot, peaks).stream())
+          .limit(MAX_PEAKS)
+          .filter(each -> rises.stream().noneMatch(each::accompanies))
+          .toList()
+          .forEach(rises::add);
       return rises;
+    }
+
+    /** Finds a rise that is too short for the mean of a long slot. Its past is earlier peaks. */
+    private List<Rise> ofPeak(int slot, double[] peaks) {
+      Stretch time = new Stretch(slot, slot + 1, slot);
+      int pastEnd = pastEnd(time);
+      int usualFrom = usualFrom(time);
+      double usual = table.quantile(peaks, usualFrom, pastEnd, 0.5);
+      double[] swings = new double[peaks.length];
+      Arrays.setAll(swings, each -> peaks[each] - total[each]);
+      if (swings[slot] < SWING_FACTOR * table.quantile(swings, 0, slot, USUAL_SWING)
+          || peaks[slot] < Math.max(totalFactor(time) * usual, usual + quantity.leastRise)) {
+        return List.of();
+      }
+      List<Rise> rises = new ArrayList<>();
+      for (Explanation part :
+          Explanation.of(rows, row -> quantity.peaksOf(row)[slot] - quantity.valuesOf(row)[slot])) {
+        double[] own = table.sum(part.rows(), quantity::peaksOf);
+        double[] means = table.sum(part.rows(), quantity::valuesOf);
+        double before = table.quantile(means, usualFrom, pastEnd, 0.5);
+        double past = Math.max(before, table.quantile(own, 0, pastEnd, HIGH));
+        double amount =
+            Math.max(
+                (means[slot] - before) * table.seconds(slot),
+                (own[slot] - before) * Timeline.LEAST_SECONDS);
+        Rise rise = new Rise(quantity, part, slot, slot + 1, slot, before);
+        if (own[slot] >= RATE_FACTOR * past
+            && own[slot] >= 2 * Math.max(means[slot], means[slot + 1])
+            && amount >= quantity.leastAmount()
+            && !hasOnlyMoved(own[slot] - before, swings[slot])
+            && !new Recurrence(table, rise).isRegular()) {
+          rises.add(rise);
+        }
+      }
+      return rises;
+    }
+
+    /** The clients of a member that has stopped arrive at the others without their past. */
+    private double totalFactor(Stretch time) {
+      return table.sinceMs(time.from) < table.completeSinceMs() ? RATE_FACTOR : TOTAL_FACTOR;
     }
 
     /**
@@ -186,15 +241,31 @@ final class Rises {
       boolean isSettled = lastedMs > (hasPast || !continues ? NORMAL_MS : SETTLED_MS);
       // A load that outlasts its past may be the normal one.
       List<Rise> rises =
-          hasPast && !isSettled ? againstPast(time, continues && lastedMs > pastMs) : List.of();
+          hasPast && (!isSettled || jumpsInRange(time))
+              ? againstPast(time, continues && lastedMs > pastMs)
+              : List.of();
       return rises.isEmpty() && (quantity.isNeverOrdinary() || !hasPast && !isSettled)
           ? againstFloor(time)
           : rises;
     }
 
-    /** The slot before a rise may have its beginning. */
+    /** A long load stays a cause at the time of its beginning, unless it rose gradually. */
+    private boolean jumpsInRange(Stretch time) {
+      return time.from >= slots[0]
+          && time.from + 1 < time.end
+          && total[time.from + 1] >= RATE_FACTOR * total[time.from - 1];
+    }
+
+    /**
+     * The slot before a rise may have its beginning, and is left out unless it is all of the past.
+     */
     private int pastEnd(Stretch time) {
-      return Math.max(1, time.from - 1);
+      int end = Math.max(1, time.from - 1);
+      return end < time.from
+              && table.isJoined(end)
+              && table.sinceMs(end) - table.sinceMs(0) < LEAST_PAST_MS
+          ? time.from
+          : end;
     }
 
     private int usualFrom(Stretch time) {
@@ -212,14 +283,11 @@ final class Rises {
     }
 
     private List<Rise> againstPast(Stretch time, boolean needsFloor) {
-      long sinceMs = table.sinceMs(time.from);
       int pastEnd = pastEnd(time);
       int usualFrom = usualFrom(time);
       double usual = table.quantile(total, usualFrom, pastEnd, 0.5);
       double mean = table.mean(total, time.from, time.end);
-      // The clients of a member that has stopped arrive at the others without their past.
-      double factor = sinceMs < table.completeSinceMs() ? RATE_FACTOR : TOTAL_FACTOR;
-      if (mean < factor * usual || !isEnough(mean - usual, time)) {
+      if (mean < totalFactor(time) * usual || !isEnough(mean - usual, time)) {
         return List.of();
       }
       // Earlier rises must not be subtracted from this one.
@@ -242,25 +310,17 @@ final class Rises {
         if (isSeen
             && table.mean(own, time.from, time.end) >= RATE_FACTOR * past
             && !hasOnlyMoved(own[time.seen] - before, total[time.seen] - usual)
-            && !hasRecurred(own, pastEnd, own[peak])
             && (!needsFloor || own[peak] >= floorOf(part))) {
           rises.add(new Rise(quantity, part, time.from, time.end, peak, before));
         }
       }
+      rises.removeIf(each -> new Recurrence(table, each).isRegular());
       return rises;
     }
 
     /** Whether other rows have lost most of what these have gained, as after a deployment. */
     private boolean hasOnlyMoved(double ownRise, double totalRise) {
       return totalRise < ownRise / 2;
-    }
-
-    /** Whether earlier bursts came near this peak, as those of a regular job do. */
-    private boolean hasRecurred(double[] rates, int end, double peak) {
-      return IntStream.range(0, end)
-              .filter(slot -> rates[slot] >= peak / 2 && (slot == 0 || rates[slot - 1] < peak / 2))
-              .count()
-          >= REGULAR_BURSTS;
     }
 
     private double excess(double[] rates, Stretch time, int[] calm) {

@@ -11,6 +11,11 @@ final class Series {
   final double[] counts;
   final double[] bytes;
 
+  /** The row in the busiest ten seconds that its operation and result had in each slot. */
+  final double[] peakCounts;
+
+  final double[] peakBytes;
+
   /** The address and the user, without the connection. */
   final String host;
 
@@ -21,6 +26,8 @@ final class Series {
     this.columns = columns;
     this.counts = new double[slots];
     this.bytes = new double[slots];
+    this.peakCounts = new double[slots];
+    this.peakBytes = new double[slots];
     this.host = columns.client().withoutConnection().name();
     this.places =
         Stream.concat(

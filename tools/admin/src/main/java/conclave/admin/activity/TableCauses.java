@@ -197,8 +197,12 @@ record TableCauses(Timeline table, TimeRange range) {
   private String rate(Rise rise) {
     Explanation part = rise.explanation();
     Columns columns = part.columns();
-    double count = table.sum(part.rows(), row -> row.counts)[rise.peak()];
-    double bytes = table.sum(part.rows(), row -> row.bytes)[rise.peak()];
+    boolean hasPeak =
+        table.sum(part.rows(), rise.quantity()::peaksOf)[rise.peak()]
+            > table.sum(part.rows(), rise.quantity()::valuesOf)[rise.peak()];
+    double count =
+        table.sum(part.rows(), row -> hasPeak ? row.peakCounts : row.counts)[rise.peak()];
+    double bytes = table.sum(part.rows(), row -> hasPeak ? row.peakBytes : row.bytes)[rise.peak()];
     if (rise.quantity() == Quantity.EXPIRIES) {
       return Amounts.counted(
               Math.round(total(rise)), columns.api() == Api.KEYS ? "lease" : "session")

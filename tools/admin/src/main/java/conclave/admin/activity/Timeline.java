@@ -17,9 +17,13 @@ import java.util.stream.LongStream;
 /** The tables of several members on common slots of time. The oldest slot has the index 0. */
 final class Timeline {
   /** A rate over a shorter time would overrate a short burst. */
-  private static final double LEAST_SECONDS = 10;
+  static final double LEAST_SECONDS = 10;
 
   private static final long OLDER_TRAFFIC_MS = 30_000;
+  private static final long JOINED_MS = 15_000;
+
+  /** The bounds of members differ by some seconds. So small a part of a period isn't split off. */
+  private static final double SLIVER = 0.02;
 
   private final long[] boundsMs;
   private final Map<Columns, Series> rows = new LinkedHashMap<>();
@@ -69,30 +73,58 @@ final class Timeline {
   }
 
   /** The part of a member's period that falls into a slot. */
-  private record Overlap(int period, int slot, double factor) {}
+  private record Overlap(int period, int slot, double factor, boolean hasPeak) {
+    /** Returns its part of the slot's mean, plus what its peak exceeds its own mean by. */
+    double peak(double[] amounts, double[] peaks, long[] boundsMs) {
+      double mean = 1000 * amounts[period] / (double) (boundsMs[period + 1] - boundsMs[period]);
+      return Math.max(
+          0, factor * amounts[period] + (hasPeak ? peaks[period] / LEAST_SECONDS - mean : 0));
+    }
+  }
+
+  private List<Overlap> spread(int period, long[] bounds) {
+    double lengthMs = (double) (bounds[period + 1] - bounds[period]);
+    double[] partsMs = new double[slots()];
+    for (int slot = 0; slot < slots(); slot++) {
+      long endMs = slot == slots() - 1 ? Long.MAX_VALUE : untilMs(slot);
+      double ms =
+          (double) (Math.min(endMs, bounds[period + 1]) - Math.max(sinceMs(slot), bounds[period]));
+      partsMs[slot] = ms > SLIVER * Math.min(lengthMs, 1000 * seconds(slot)) ? ms : 0;
+    }
+    double allMs = Arrays.stream(partsMs).sum();
+    return IntStream.range(0, slots())
+        .filter(slot -> partsMs[slot] > 0)
+        .mapToObj(
+            slot ->
+                new Overlap(
+                    period,
+                    slot,
+                    partsMs[slot] / allMs / seconds(slot),
+                    lengthMs > JOINED_MS && isJoined(slot) && partsMs[slot] > allMs / 2))
+        .toList();
+  }
+
+  /** Whether a slot is so old that it has several periods of ten seconds. */
+  boolean isJoined(int slot) {
+    return slot < slots() - 1 && untilMs(slot) - sinceMs(slot) > JOINED_MS;
+  }
 
   private void add(Answer member, boolean withReplicated) {
     long[] bounds = boundsOf(member);
     int periods = bounds.length - 1;
-    List<Overlap> sums = new ArrayList<>();
+    List<Overlap> sums =
+        IntStream.range(0, periods)
+            .boxed()
+            .flatMap(period -> spread(period, bounds).stream())
+            .toList();
     List<Overlap> levels = new ArrayList<>();
     for (int slot = 0; slot < slots(); slot++) {
       long endMs = slot == slots() - 1 ? Long.MAX_VALUE : untilMs(slot);
       long middleMs = slot == slots() - 1 ? bounds[periods] : (sinceMs(slot) + endMs) / 2;
       for (int period = 0; period < periods; period++) {
-        double ms =
-            (double)
-                (Math.min(endMs, bounds[period + 1]) - Math.max(sinceMs(slot), bounds[period]));
-        if (ms > 0) {
-          sums.add(
-              new Overlap(
-                  period,
-                  slot,
-                  ms / (double) (bounds[period + 1] - bounds[period]) / seconds(slot)));
-        }
         if (middleMs <= bounds[period + 1]
             && (middleMs > bounds[period] || period == 0 && middleMs == bounds[0])) {
-          levels.add(new Overlap(period, slot, 1));
+          levels.add(new Overlap(period, slot, 1, false));
         }
       }
     }
@@ -100,10 +132,13 @@ final class Timeline {
       Columns columns = Columns.of(item);
       if (withReplicated || !columns.isReplicated()) {
         double[][] amounts = amounts(item.text("amounts"), periods);
+        double[][] peaks = amounts(item.text("peaks"), periods);
         Series row = row(columns);
         for (Overlap each : columns.isLevel() ? levels : sums) {
           row.counts[each.slot] += each.factor * amounts[0][each.period];
           row.bytes[each.slot] += each.factor * amounts[1][each.period];
+          row.peakCounts[each.slot] += each.peak(amounts[0], peaks[0], bounds);
+          row.peakBytes[each.slot] += each.peak(amounts[1], peaks[1], bounds);
         }
       }
     }

@@ -227,4 +227,17 @@ class ActivityTest {
     assertThat(hot.shares()).extracting(HotPath.Share::result).contains("NOAUTH");
     assertThat(hot.mostFailing().client().name()).isEqualTo("denied:1");
   }
+
+  @Test
+  void failingPathStandsOutAmongEquallyBusySiblings() {
+    String flows =
+        IntStream.range(0, 12)
+                .mapToObj(i -> flow("/svc/n" + i, 2, false, "h" + i + ":1") + ",")
+                .collect(Collectors.joining())
+            + flow("/svc/denied", 2, false, "denied:1")
+                .replace("'kind'", "'result':'NOAUTH','failure':true,'kind'");
+    assertThat(of(answer("a", NOW_MS, "'traffic':[" + flows + "]")).hotPaths())
+        .extracting(HotPath::name)
+        .containsExactly("/svc/*", "/svc/denied");
+  }
 }
