@@ -54,6 +54,7 @@ class ExtensionBytesTest {
         new Request.FilteredList(
             OpCode.LIST_WITH_DATA, "/a", false, ChildFilter.PERSISTENT, false, true),
         "00 01 00 01");
+    checkRequest(new Request.GetOwner("/a"), "");
     checkRequest(new Request.ListRecursive("/a", 7), "00000007");
     checkRequest(
         new Request.GetChildrenPage("/a", false, "b", 7, true), "00 0000000162 00000007 01");
@@ -61,6 +62,7 @@ class ExtensionBytesTest {
 
   @Test
   void replies() {
+    checkReply(OpCode.GET_OWNER, new Reply.OfOwner(Long.MIN_VALUE), "8000000000000000");
     checkReply(
         OpCode.LIST_WITH_DATA,
         new Reply.OfChildren(List.of("b"), ANY, List.of(), List.of(new byte[] {9})),

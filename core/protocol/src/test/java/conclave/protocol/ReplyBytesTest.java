@@ -140,10 +140,10 @@ class ReplyBytesTest {
   /** Fails if the cases above lack a kind of reply; {@link Reply.Nothing} has no bytes. */
   @Test
   void everyKindOfReplyIsTested() {
-    // Without Nothing, and the two kinds of ExtensionBytesTest.
+    // Without Nothing, and the three kinds of ExtensionBytesTest.
 
     assertThat(replies().map(arguments -> arguments.get()[1].getClass()).distinct())
-        .hasSize(Reply.class.getPermittedSubclasses().length - 3);
+        .hasSize(Reply.class.getPermittedSubclasses().length - 4);
   }
 
   @Test
