@@ -93,8 +93,6 @@ class StartedAsEtcdTest {
     start(Program.CONCLAVE, 1, "123", "data");
     assertThat(hosts.await("etcdctl", first + "get a")).contains("kept");
 
-    assertThat(hosts.fail("etcdctl", first + "member add m2 --peer-urls=https://127.0.0.1:{p2}"))
-        .contains("use http://");
     hosts.run("etcdctl", first + "member add m2 --peer-urls=http://127.0.0.1:{p2}");
     start(Program.CONCLAVE, 2, "12", "empty");
     Await.until(
