@@ -175,8 +175,6 @@ public enum Target {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(this::takes)
         .filter(entry -> new File(entry).exists())
-        // It has only licences, and a directory would prevent a ClassArchive.
-        .filter(entry -> !Path.of(entry).endsWith("compat/target/classes"))
         .collect(Collectors.joining(File.pathSeparator));
   }
 
