@@ -296,7 +296,8 @@ class KindsOfEnsemblesTest {
 
   private void undo() throws Exception {
     String path = znode();
-    expect(Need.ZNODES, 0, "", path, "--from", ensemble.dataDir(), "--to", "0x1", "--dry-run");
+    // A member that has joined by a snapshot has no early moments.
+    expect(Need.ZNODES, 0, "", path, "--from", ensemble.dataDir(), "--to", "latest", "--dry-run");
   }
 
   private void console() throws Exception {
