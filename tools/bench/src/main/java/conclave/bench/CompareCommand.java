@@ -19,6 +19,8 @@ import conclave.bench.disturbance.PauseScenario;
 import conclave.bench.etcd.EtcdComparison;
 import conclave.bench.etcd.FirstPutsScenario;
 import conclave.bench.etcd.KubernetesComparison;
+import conclave.bench.everyday.Api;
+import conclave.bench.everyday.EverydayScenario;
 import conclave.bench.results.Metric;
 import conclave.bench.scenario.Bench;
 import conclave.bench.scenario.Scenario;
@@ -77,7 +79,8 @@ final class CompareCommand implements Callable<Integer> {
     FAILOVER,
     ELECTION,
     QUORUM,
-    PAUSES;
+    PAUSES,
+    EVERYDAY;
 
     String title() {
       return name().toLowerCase(Locale.ROOT);
@@ -97,8 +100,9 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "SCENARIO",
       description =
           "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK, NEIGHBOURS,"
-              + " OVERLOAD, SIZING, ZNODES, CONNECTIONS and PAUSES). PAUSES runs alone, beside"
-              + " ZooKeeper and etcd")
+              + " OVERLOAD, SIZING, ZNODES, CONNECTIONS, PAUSES and EVERYDAY). The last two run"
+              + " alone, beside ZooKeeper and etcd. EVERYDAY is a light load on new ensembles, for"
+              + " ten minutes")
   private List<Choice> only = List.of();
 
   @Option(
@@ -116,7 +120,8 @@ final class CompareCommand implements Callable<Integer> {
           "compare with etcd 3.5 (.ci/install-etcd, or on the PATH), by gRPC, with 10,000 and"
               + " 1,000,000 keys."
               + " Scenarios: GET, SET, WATCH; or only START (the first puts); or only ELECTION, with"
-              + " --ensemble; or only NEIGHBOURS, which compares Conclave's two APIs")
+              + " --ensemble; or only NEIGHBOURS, which compares Conclave's two APIs; or only"
+              + " EVERYDAY")
   private boolean etcd;
 
   @Option(
@@ -135,10 +140,14 @@ final class CompareCommand implements Callable<Integer> {
   @Option(names = "--soak", description = "also hold 10,000 idle sessions for five minutes")
   private boolean soak;
 
-  @Option(names = "--rounds", description = "rounds of each scenario (default: ${DEFAULT-VALUE})")
-  private int rounds = 3;
+  @Option(names = "--rounds", description = "rounds of each scenario (default: 3; for EVERYDAY: 1)")
+  private @Nullable Integer rounds;
 
-  @Option(names = "--quick", description = "a short, small trial run without meaningful results")
+  @Option(
+      names = "--quick",
+      description =
+          "a short, small trial run without meaningful results; for EVERYDAY, the first"
+              + " three minutes")
   private boolean quick;
 
   @Option(names = "--server", description = "servers to measure: ${COMPLETION-CANDIDATES}")
@@ -149,30 +158,27 @@ final class CompareCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     peers.checkDirectories();
-    if (rounds < 1) {
+    if (rounds() < 1) {
       throw peers.wrong("--rounds must be at least 1");
     }
-    if (!isPauses() && servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
+    if (!hasBothPeers() && servers == (etcd ? Servers.APACHE : Servers.ETCD)) {
       throw peers.wrong(servers + (etcd ? " is not available with --etcd" : " requires --etcd"));
     }
     if (kubernetes && (!etcd || soak || !only.isEmpty())) {
       throw peers.wrong("--kubernetes requires --etcd, and has no other scenarios");
     }
-    Comparison comparison =
-        isPauses()
-            ? pauses()
-            : baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
+    Comparison comparison = comparison();
     String etcdVersion = describeEtcd();
     Run run = new Run(peers, comparison.options(), quick);
     if (etcdVersion != null) {
       System.out.println(etcdVersion);
     }
-    if (ensemble) {
+    if (ensemble || isEveryday()) {
       System.out.println("Ensembles of three servers each; CPU is the sum of all three.");
     }
     boolean complete = runAll(comparison.scenarios(), run);
     comparison.report().accept(run);
-    if (quick) {
+    if (quick && !isEveryday()) {
       System.out.println("Quick run with less time and data: the results aren't meaningful.");
     }
     return run.finish(complete);
@@ -185,6 +191,49 @@ final class CompareCommand implements Callable<Integer> {
    */
   private record Comparison(
       Map<String, Scenario> scenarios, LaunchOptions options, Consumer<Run> report) {}
+
+  private Comparison comparison() {
+    if (isPauses()) {
+      return pauses();
+    }
+    if (isEveryday()) {
+      return everyday();
+    }
+    return baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
+  }
+
+  private int rounds() {
+    return rounds != null ? rounds : isEveryday() ? 1 : 3;
+  }
+
+  private boolean hasBothPeers() {
+    return isPauses() || (isEveryday() && !etcd);
+  }
+
+  private boolean isEveryday() {
+    return only.contains(Choice.EVERYDAY);
+  }
+
+  private Comparison everyday() {
+    if (only.size() > 1 || soak) {
+      throw peers.wrong("EVERYDAY is not available with other scenarios");
+    }
+    peers.defaultHeap("1g");
+    List<Api> apis =
+        etcd || servers == Servers.ETCD
+            ? List.of(Api.KEYS)
+            : servers == Servers.APACHE ? List.of(Api.ZNODES) : List.of(Api.values());
+    EverydayScenario scenario =
+        new EverydayScenario(apis, peers.measuredMinutes(quick ? 3 : 10), 60);
+    Map<String, Scenario> scenarios = Map.of("everyday", scenario);
+    return baseline == null
+        ? new Comparison(
+            scenarios,
+            peers.launchOptions(implementations(1)),
+            run -> scenario.compareWithPeers(run.report()))
+        : new Comparison(
+            scenarios, optionsWith(baseline), run -> scenario.compareWithBaseline(run.report()));
+  }
 
   private boolean isPauses() {
     return only.contains(Choice.PAUSES);
@@ -224,20 +273,22 @@ final class CompareCommand implements Callable<Integer> {
   }
 
   private Comparison withBaseline(Path script) {
-    if (etcd || servers != Servers.BOTH) {
+    LaunchOptions options = optionsWith(script);
+    Map<String, Scenario> scenarios = scenarios();
+    scenarios.replaceAll((title, scenario) -> scenario.forBaseline());
+    return new Comparison(scenarios, options, run -> run.report().compareWithBaseline());
+  }
+
+  /** Returns the options for a run beside the build that has this start script. */
+  private LaunchOptions optionsWith(Path script) {
+    if ((etcd && !isEveryday()) || servers != Servers.BOTH) {
       throw peers.wrong("--baseline is not available with --etcd or --server");
     }
     if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
       throw peers.wrong(
           "no start script " + script + ": set --baseline to the bin/conclave of another build");
     }
-    Map<String, Scenario> scenarios = scenarios();
-    scenarios.replaceAll((title, scenario) -> scenario.forBaseline());
-    List<String> command = List.of(script.toAbsolutePath().toString());
-    return new Comparison(
-        scenarios,
-        peers.launchOptions(implementations(1), command),
-        run -> run.report().compareWithBaseline());
+    return peers.launchOptions(implementations(1), List.of(script.toAbsolutePath().toString()));
   }
 
   private Comparison forKeys(Scenario scenario, Consumer<Run> report) {
@@ -300,7 +351,7 @@ final class CompareCommand implements Callable<Integer> {
       if (!entry.getKey().isEmpty()) {
         System.err.println(entry.getKey());
       }
-      for (int round = 1; round <= rounds; round++) {
+      for (int round = 1; round <= rounds(); round++) {
         List<Bench> benches = new ArrayList<>();
         for (Implementation implementation : implementations(round)) {
           benches.add(run.bench(implementation, round));
@@ -329,7 +380,8 @@ final class CompareCommand implements Callable<Integer> {
             Choice.SIZING,
             Choice.ZNODES,
             Choice.CONNECTIONS,
-            Choice.PAUSES));
+            Choice.PAUSES,
+            Choice.EVERYDAY));
     if (!only.isEmpty()) {
       chosen = EnumSet.copyOf(only);
     }
@@ -377,7 +429,7 @@ final class CompareCommand implements Callable<Integer> {
         case CONNECTIONS -> scenarios.put("connections", new ConnectionGrowthScenario());
         case FAILOVER, ELECTION, QUORUM ->
             throw new IllegalArgumentException("requires an ensemble: " + choice);
-        case PAUSES -> throw new IllegalArgumentException("runs alone: " + choice);
+        case PAUSES, EVERYDAY -> throw new IllegalArgumentException("runs alone: " + choice);
       }
     }
     return scenarios;
@@ -405,7 +457,7 @@ final class CompareCommand implements Callable<Integer> {
     }
     return switch (servers) {
       case BOTH ->
-          isPauses()
+          hasBothPeers()
               ? List.of(Implementation.APACHE, Implementation.ETCD, Implementation.CONCLAVE)
               : List.of(
                   etcd ? Implementation.ETCD : Implementation.APACHE, Implementation.CONCLAVE);

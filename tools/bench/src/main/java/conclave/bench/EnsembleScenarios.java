@@ -72,7 +72,8 @@ final class EnsembleScenarios {
           SIZING,
           ZNODES,
           CONNECTIONS,
-          PAUSES ->
+          PAUSES,
+          EVERYDAY ->
           throw new IllegalArgumentException("not available for ensembles: " + choice);
     };
   }

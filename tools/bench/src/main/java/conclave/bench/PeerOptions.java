@@ -25,7 +25,9 @@ final class PeerOptions {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec spec;
 
-  @Option(names = "--heap", description = "-Xmx for both servers (default: 2g; for PAUSES: 8g)")
+  @Option(
+      names = "--heap",
+      description = "-Xmx for both servers (default: 2g; for PAUSES: 8g; for EVERYDAY: 1g)")
   private @Nullable String heap;
 
   private String defaultHeap = "2g";
@@ -83,7 +85,7 @@ final class PeerOptions {
       names = "--measure",
       paramLabel = "DURATION",
       converter = SecondsOption.class,
-      description = "duration of a measurement (default: 10s)")
+      description = "duration of a measurement (default: 10s; for EVERYDAY: 10m)")
   private @Nullable Duration measured;
 
   @Option(
@@ -102,6 +104,17 @@ final class PeerOptions {
         warmUp == null ? defaults.warmUp() : warmUp,
         measured == null ? defaults.measured() : measured,
         failovers == null ? defaults.failovers() : failovers);
+  }
+
+  /** Returns {@code --measure}, which must be whole minutes, or else the default. */
+  int measuredMinutes(int byDefault) {
+    if (measured == null) {
+      return byDefault;
+    }
+    if (!measured.equals(Duration.ofMinutes(measured.toMinutes())) || measured.toDays() > 0) {
+      throw wrong("--measure must be whole minutes, and less than a day; for example 5m");
+    }
+    return (int) measured.toMinutes();
   }
 
   /** Sets the heap for a run without {@code --heap}. */

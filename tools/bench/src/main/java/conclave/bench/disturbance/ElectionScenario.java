@@ -1,11 +1,11 @@
 package conclave.bench.disturbance;
 
 import conclave.bench.load.EtcdClient;
+import conclave.bench.load.Leaders;
 import conclave.bench.results.Metric;
 import conclave.bench.scenario.Bench;
 import conclave.bench.scenario.OneByOne;
 import conclave.bench.scenario.Size;
-import conclave.bench.servers.EnsembleProcesses;
 import conclave.bench.servers.ServerGroup;
 import conclave.bench.servers.ServerProcess;
 import java.io.IOException;
@@ -68,7 +68,7 @@ public record ElectionScenario(boolean usesKeys) implements OneByOne {
 
   private Gap endLeader(ServerGroup servers, Consumer<ServerProcess> end, Duration warmUp)
       throws IOException {
-    int index = leader(servers);
+    int index = Leaders.indexIn(servers);
     ServerProcess leader = servers.members().get(index);
     InetSocketAddress survivor = servers.address(index + 1L);
     try (SerialWriter writer =
@@ -87,20 +87,6 @@ public record ElectionScenario(boolean usesKeys) implements OneByOne {
       servers.awaitServing();
       return gap;
     }
-  }
-
-  private int leader(ServerGroup servers) throws IOException {
-    if (servers instanceof EnsembleProcesses ensemble) {
-      return ensemble.leader() - 1;
-    }
-    for (int i = 0; i < servers.members().size(); i++) {
-      try (EtcdClient client = new EtcdClient(servers.address(i), SOURCE)) {
-        if (client.isLeader()) {
-          return i;
-        }
-      }
-    }
-    throw new IOException("no member is the leader");
   }
 
   private static Gap writeUntil(SerialWriter writer, BooleanSupplier isDone) throws IOException {

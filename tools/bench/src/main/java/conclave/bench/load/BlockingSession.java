@@ -30,15 +30,29 @@ public final class BlockingSession implements AutoCloseable {
   }
 
   public static BlockingSession open(InetSocketAddress server) throws IOException {
+    return connect(server).handshake();
+  }
+
+  /** Opens a session that fails if the server is silent for {@link #TIMEOUT_MS}. */
+  static BlockingSession openWithTimeout(InetSocketAddress server) throws IOException {
+    BlockingSession session = connect(server);
+    session.limitSilence(TIMEOUT_MS);
+    return session.handshake();
+  }
+
+  private static BlockingSession connect(InetSocketAddress server) throws IOException {
     SocketChannel channel = SocketChannel.open(server);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    BlockingSession session = new BlockingSession(channel);
-    session.exchange(Frames.connect(TIMEOUT_MS));
+    return new BlockingSession(channel);
+  }
+
+  private BlockingSession handshake() throws IOException {
+    exchange(Frames.connect(TIMEOUT_MS));
     // The protocol version, then the negotiated timeout, which is 0 if the session was refused.
-    if (session.in.getInt(2 * Integer.BYTES) <= 0) {
+    if (in.getInt(2 * Integer.BYTES) <= 0) {
       throw new IOException("the server refused a session");
     }
-    return session;
+    return this;
   }
 
   int takeXid() {
@@ -94,6 +108,18 @@ public final class BlockingSession implements AutoCloseable {
     while (out.hasRemaining()) {
       channel.write(out);
     }
+    receive();
+  }
+
+  /** Waits for the only watch event that is due. */
+  void awaitEvent() throws IOException {
+    receive();
+    if (in.getInt(Frames.XID_OFFSET) != Frames.NOTIFICATION_XID) {
+      throw new IOException("expected a watch event, but received a reply");
+    }
+  }
+
+  private void receive() throws IOException {
     in.clear();
     while (in.position() < Integer.BYTES || in.position() < Integer.BYTES + in.getInt(0)) {
       if (!in.hasRemaining()) {

@@ -14,13 +14,8 @@ import conclave.etcd.wire.WatchResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 
@@ -32,12 +27,10 @@ public final class EtcdLoad implements Closeable {
   private static final int WATCH_CONNECTIONS = 100;
   private static final int PUTS_PER_TRANSACTION = 100;
   private static final int TRANSACTIONS_IN_FLIGHT = 16;
-  private static final long PATIENCE_MS = 60_000;
   private static final ByteString VALUE = ByteString.copyFrom(Payload.data());
 
   private final UnderLoad servers;
-  private final Selector selector = Selector.open();
-  private final List<GrpcChannel> channels = new ArrayList<>();
+  private final GrpcChannels channels = new GrpcChannels();
   private final SplittableRandom random = new SplittableRandom(1);
   private long completed;
   private long offered;
@@ -72,7 +65,7 @@ public final class EtcdLoad implements Closeable {
     for (int i = 0; i < TRANSACTIONS_IN_FLIGHT; i++) {
       createNext(channel, to);
     }
-    runUntil(() -> from + completed >= to);
+    channels.runUntil(() -> from + completed >= to);
   }
 
   private void createNext(GrpcChannel channel, int end) {
@@ -127,7 +120,7 @@ public final class EtcdLoad implements Closeable {
           channel.flush();
         }
       }
-      read(1);
+      channels.read(1);
     }
     return completed - before;
   }
@@ -183,10 +176,7 @@ public final class EtcdLoad implements Closeable {
   }
 
   private GrpcChannel open(String method, GrpcChannel.Listener listener) throws IOException {
-    GrpcChannel channel =
-        new GrpcChannel(servers.address(channels.size()), selector, method, listener);
-    channels.add(channel);
-    return channel;
+    return channels.open(servers.address(channels.size()), method, listener);
   }
 
   private Window measure(Duration warmUp, Duration measured) throws IOException {
@@ -201,35 +191,11 @@ public final class EtcdLoad implements Closeable {
   private void runFor(Duration duration) throws IOException {
     long before = completed;
     long endNanos = System.nanoTime() + duration.toNanos();
-    runUntil(() -> completed > before && System.nanoTime() - endNanos >= 0);
-  }
-
-  private void runUntil(BooleanSupplier isDone) throws IOException {
-    for (GrpcChannel channel : channels) {
-      channel.flush();
-    }
-    while (!isDone.getAsBoolean()) {
-      if (!read(PATIENCE_MS)) {
-        throw new IOException("no reply for " + PATIENCE_MS + " ms");
-      }
-    }
-  }
-
-  /** Returns whether anything has arrived in this time. */
-  private boolean read(long timeoutMs) throws IOException {
-    boolean isReady = selector.select(timeoutMs) > 0;
-    for (SelectionKey ready : selector.selectedKeys()) {
-      ((GrpcChannel) ready.attachment()).read();
-    }
-    selector.selectedKeys().clear();
-    return isReady;
+    channels.runUntil(() -> completed > before && System.nanoTime() - endNanos >= 0);
   }
 
   @Override
   public void close() throws IOException {
-    for (GrpcChannel channel : channels) {
-      channel.close();
-    }
-    selector.close();
+    channels.close();
   }
 }

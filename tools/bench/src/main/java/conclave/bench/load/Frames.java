@@ -96,6 +96,10 @@ public final class Frames {
     return request(xid, ADD_WATCH, path.length()).putString(path).putInt(0).frame();
   }
 
+  static byte[] addRecursiveWatch(int xid, String path) {
+    return request(xid, ADD_WATCH, path.length()).putString(path).putInt(1).frame();
+  }
+
   /** Sets watches again after a reconnect: on the data of these znodes. */
   public static byte[] setWatches(int xid, long lastZxid, List<String> paths) {
     int room = paths.stream().mapToInt(path -> path.length() + Integer.BYTES).sum();

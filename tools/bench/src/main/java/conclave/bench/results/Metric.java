@@ -150,6 +150,7 @@ public enum Metric implements Quantity {
     PER_SECOND("/s", "%,.0f"),
     MICROSECONDS("µs", "%,.1f"),
     MILLISECONDS("ms", "%,.0f"),
+    SECONDS("s", "%,.1f"),
     BYTES("B", "%,.0f"),
     MEGABYTES("MB", "%,.1f"),
     PERCENT("%", "%,.0f"),

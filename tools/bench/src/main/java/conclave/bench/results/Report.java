@@ -40,8 +40,13 @@ public final class Report {
    * because the machine's speed differs between rounds.
    */
   public void compareWithBaseline() {
+    compareWithBaseline(measured(Implementation.BASELINE));
+  }
+
+  /** Prints that comparison for these quantities. */
+  public void compareWithBaseline(List<? extends Quantity> quantities) {
     line("", "baseline", "Conclave", "change", "range of the rounds");
-    for (Quantity metric : measured(Implementation.BASELINE)) {
+    for (Quantity metric : quantities) {
       double[] ratios = results.ratiosToBaseline(metric).sorted().toArray();
       boolean isEmpty = ratios.length == 0;
       line(

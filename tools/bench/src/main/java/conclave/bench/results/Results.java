@@ -14,7 +14,10 @@ import java.util.OptionalDouble;
 import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
-/** All samples of a run. Each is appended to a JSON lines file immediately. */
+/**
+ * All samples of a run. Each is appended to a JSON lines file immediately. Several threads may add
+ * samples.
+ */
 public final class Results {
   private final Path file;
   private final String run;
@@ -28,7 +31,7 @@ public final class Results {
     this.run = run;
   }
 
-  public void add(Sample sample) {
+  public synchronized void add(Sample sample) {
     samples.add(sample);
     append(
         String.format(
