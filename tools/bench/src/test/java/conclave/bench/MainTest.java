@@ -29,6 +29,20 @@ final class MainTest {
   }
 
   @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "everyday,get",
+        "everyday,pauses",
+        "everyday --soak",
+        "everyday --measure 90s",
+        "everyday --etcd --server apache",
+        "everyday --baseline /nowhere"
+      })
+  void theEverydayLoadRefusesOptionsThatDoNotFit(String options) {
+    assertThat(Main.execute(("compare --only " + options).split(" "))).isEqualTo(2);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"--work-dir", "--json", "--java-home"})
   void aMissingDirectoryIsAWrongArgument(String option) {
     assertThat(Main.execute("compare", "--server", "conclave", option, "/nowhere/a")).isEqualTo(2);

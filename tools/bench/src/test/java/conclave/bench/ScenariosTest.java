@@ -11,6 +11,8 @@ import conclave.bench.capacity.WatchScenario;
 import conclave.bench.capacity.ZnodeGrowthScenario;
 import conclave.bench.disturbance.OverloadScenario;
 import conclave.bench.disturbance.PauseScenario;
+import conclave.bench.everyday.Api;
+import conclave.bench.everyday.EverydayScenario;
 import conclave.bench.load.Payload;
 import conclave.bench.load.PipelinedLoad;
 import conclave.bench.load.Requests;
@@ -18,6 +20,7 @@ import conclave.bench.load.Swarm;
 import conclave.bench.load.Window;
 import conclave.bench.results.Growth;
 import conclave.bench.results.Metric;
+import conclave.bench.results.Report;
 import conclave.bench.results.Results;
 import conclave.bench.scenario.Bench;
 import conclave.bench.scenario.Scenario;
@@ -105,6 +108,26 @@ final class ScenariosTest {
         .contains("pauses_p999_10000_znodes", "pauses_longest_100000_znodes")
         .contains("pauses_longest_10000_keys", "pauses_load_10000_keys")
         .doesNotContain("\"value\":0.000");
+  }
+
+  @Test
+  void theEverydayLoadIsMeasuredWithBothApisAlsoIfTheBaselineFails() throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+    EverydayScenario scenario = new EverydayScenario(List.of(Api.values()), 3, 1);
+    ByteArrayOutputStream table = new ByteArrayOutputStream();
+
+    boolean isComplete = scenario.measure(round(List.of("false"), results));
+    scenario.compareWithBaseline(
+        new Report(results, new PrintStream(table, true, StandardCharsets.UTF_8)));
+
+    assertThat(isComplete).isFalse();
+    assertThat(progress.toString(StandardCharsets.UTF_8))
+        .contains("Baseline  FAILED")
+        .doesNotContain("Conclave  FAILED");
+    assertThat(table.toString(StandardCharsets.UTF_8).lines())
+        .filteredOn(row -> row.matches("(znodes|keys): .* - +[0.]*[1-9].*"))
+        .hasSize(16);
+    assertThat(ProcessHandle.current().children()).isEmpty();
   }
 
   @Test
