@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public interface Host extends Epochs.Store {
 
   /** How long a commit mark waits for the log's next write, which saves a thread's wake-up. */
-  long MARK_DELAY_MS = 5;
+  long MARK_DELAY_MS = 100;
 
   // --- the log and the disk
 
