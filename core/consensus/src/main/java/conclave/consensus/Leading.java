@@ -303,6 +303,15 @@ public final class Leading implements LearnerMaster {
     return rounds.request();
   }
 
+  /**
+   * Whether a request that has arrived on this link replaces {@link #confirm} for a read that began
+   * before the request was sent. It does if that follower and this leader are a quorum: neither had
+   * promised a later epoch when the read began, so no later leader had committed anything.
+   */
+  public boolean isConfirmedByRequest(long link) {
+    return phase == Phase.BROADCAST && rounds.isQuorumWith(link);
+  }
+
   /** Ends a batch of events: commits what a quorum has acknowledged. */
   public void flush(long nowMs) {
     while (phase == Phase.BROADCAST) {

@@ -31,6 +31,11 @@ final class SyncRounds {
     return begun + 1;
   }
 
+  /** See {@link Leading#isConfirmedByRequest}. */
+  boolean isQuorumWith(long link) {
+    return quorum.isQuorum(follower -> follower.link == link && follower.stage() == Stage.READY);
+  }
+
   /** Ends the current round if a quorum has answered, and begins a requested one. */
   void advance() {
     while (ended != begun || isRequested) {

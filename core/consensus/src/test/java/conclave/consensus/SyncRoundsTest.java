@@ -8,6 +8,7 @@ import static conclave.consensus.Packets.pong;
 import static conclave.consensus.Packets.z;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SyncRoundsTest extends LeaderFixture {
@@ -92,5 +93,23 @@ class SyncRoundsTest extends LeaderFixture {
     leading.confirm();
     flush();
     assertThat(port.take()).containsExactly("stepDown: test");
+  }
+
+  @Test
+  void onlyTheRequestOfAConnectedVoterConfirmsARead() {
+    lead(APACHE);
+    join(2, followerInfo(2, 1, APACHE), z(1, 5));
+    join(4, observerInfo(4, 1, APACHE), z(1, 5));
+    join(5, followerInfo(77, 1, APACHE), z(1, 5));
+    assertThat(List.of(1L, 2L, 4L, 5L))
+        .filteredOn(leading::isConfirmedByRequest)
+        .containsExactly(1L, 2L);
+
+    leading.closed(2);
+    connect(20, followerInfo(2, 1, APACHE));
+    assertThat(List.of(1L, 2L, 20L)).filteredOn(leading::isConfirmedByRequest).containsExactly(1L);
+
+    leading.stepDown("test");
+    assertThat(leading.isConfirmedByRequest(1)).isFalse();
   }
 }

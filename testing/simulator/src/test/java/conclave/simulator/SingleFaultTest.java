@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -412,6 +413,26 @@ class SingleFaultTest {
     assertThat(read.answer()).isNotDone();
     script.pass(500);
     assertThat(read.answer()).isCompletedExceptionally();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, true", "4, false", "5, false"})
+  void aLeaderAndOneFollowerAnswerAReadOnlyIfTheyAreAQuorum(int voters, boolean isAnswered) {
+    start(1, calm(voters, 0));
+    int leader = script.leader();
+    int follower = (leader + 1) % voters;
+    for (int other = 2; other < voters; other++) {
+      script.cutOff((leader + other) % voters, FAULT_MS);
+    }
+    script.pass(1);
+    SimulatedHost host = script.simulation.member(follower).host();
+    KeyCall.Latest read = new KeyCall.Latest(new CompletableFuture<>());
+
+    host.input(() -> host.replica().submit(read));
+    script.pass(5_000);
+
+    assertThat(read.answer().isDone() && !read.answer().isCompletedExceptionally())
+        .isEqualTo(isAnswered);
   }
 
   @Test

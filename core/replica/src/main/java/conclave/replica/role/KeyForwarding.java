@@ -39,6 +39,9 @@ final class KeyForwarding {
   private static final int KEEP_ALIVE = 1;
   private static final int REMAINING = 2;
 
+  /** Has no argument, so older leaders take it for a plain sync. 3 is a {@link SessionClaim}. */
+  private static final int READ = 4;
+
   private final ReplicaContext context;
   private final ForwardedRequests requests;
   private final JuteWriter scratch = new JuteWriter(256);
@@ -99,8 +102,10 @@ final class KeyForwarding {
     isSyncing = true;
     List<CompletableFuture<Keyspace>> asked = waiting;
     waiting = new ArrayList<>();
+    beginQuestion(READ);
     requests.addSync(
-        () -> {
+        scratch.toByteArray(),
+        reply -> {
           isSyncing = false;
           Keyspace keyspace = context.state().keys().keyspace();
           asked.forEach(answer -> context.keyCalls.answer(answer, keyspace));
@@ -108,11 +113,14 @@ final class KeyForwarding {
         });
   }
 
-  private void ask(int kind, long lease, CompletableFuture<Long> answer) {
-
+  private void beginQuestion(int kind) {
     scratch.reset();
     scratch.writeInt(ForwardedRequests.NO_PATH);
     scratch.writeByte(kind);
+  }
+
+  private void ask(int kind, long lease, CompletableFuture<Long> answer) {
+    beginQuestion(kind);
     scratch.writeLong(lease);
     requests.addSync(
         scratch.toByteArray(),
@@ -133,6 +141,17 @@ final class KeyForwarding {
     } catch (MalformedRecordException e) {
       return null;
     }
+  }
+
+  /**
+   * Whether a sync only serves reads that began before it was sent. Other syncs may rely on a
+   * quorum's confirmation after their arrival.
+   */
+  static boolean isRead(ForwardedRequest sync) {
+    JuteReader in = sync.body();
+    return in.remaining() == Integer.BYTES + 1
+        && in.readInt() == ForwardedRequests.NO_PATH
+        && in.readByte() == READ;
   }
 
   /** The data of SYNC for a sync request: null unless it contains a question. */

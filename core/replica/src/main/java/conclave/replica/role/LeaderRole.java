@@ -396,7 +396,8 @@ final class LeaderRole extends ServingRole {
     OpCode op = OpCode.of(forwarded.opCode());
     if (op == OpCode.SYNC) {
       SessionClaim.accept(forwarded, link, context.sessions);
-      long round = leading.confirm();
+      boolean isConfirmed = KeyForwarding.isRead(forwarded) && leading.isConfirmedByRequest(link);
+      long round = isConfirmed ? 0 : leading.confirm();
       byte[] answer = keys == null ? null : KeyForwarding.answer(forwarded, keys);
       tasks.add(round, () -> links.reply(link, new QuorumPacket(QuorumPacketType.SYNC, 0, answer)));
       return;

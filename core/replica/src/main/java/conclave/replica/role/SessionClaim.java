@@ -15,7 +15,7 @@ import java.util.Iterator;
  * session, which closes that connection.
  */
 final class SessionClaim {
-  /** Follows the kinds of {@link KeyForwarding}. */
+  /** Differs from the kinds of {@link KeyForwarding}. */
   private static final int KIND = 3;
 
   private static final int HEADER_BYTES = Integer.BYTES + 1 + Long.BYTES;

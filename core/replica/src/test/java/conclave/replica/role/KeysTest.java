@@ -20,6 +20,7 @@ import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.MalformedRecordException;
+import conclave.protocol.OpCode;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 /** Keys of the etcd API on a member: the leader, with server 1 as its follower, or a follower. */
 class KeysTest extends OneMember {
   private static final long LINK = 5;
+  private static final byte[] READ = {-1, -1, -1, -1, 4};
   private static final Request PUT = Request.Put.of("key".getBytes(UTF_8), "value".getBytes(UTF_8));
 
   private static final Request ADD_BCRYPT_USER =
@@ -281,6 +283,7 @@ class KeysTest extends OneMember {
         List.of(new CompletableFuture<>(), new CompletableFuture<>(), new CompletableFuture<>());
     reads.forEach(read -> follower.submit(new KeyCall.Latest(read)));
     assertThat(sent).hasSize(1);
+    assertThat(KeyForwarding.isRead(ForwardedRequest.read(sent.get(0).data()))).isTrue();
     follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
     follower.finish();
     assertThat(reads.get(0)).isCompleted();
@@ -289,6 +292,38 @@ class KeysTest extends OneMember {
     follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
     follower.finish();
     assertThat(reads.get(2)).isCompleted();
+  }
+
+  private static void sync(Replica leader, byte[] body) {
+    byte[] request = ForwardedRequest.toBytes(0, 0, OpCode.SYNC.code(), body, 0, body.length);
+    leader.learnerPacket(
+        LINK, new QuorumPacket(QuorumPacketType.REQUEST, ForwardedRequest.NO_ZXID, request));
+    leader.finish();
+  }
+
+  @Test
+  void followersReadWaitsForEarlierWritesButForNoRound() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    execute(leader, PUT);
+    sent.clear();
+
+    sync(leader, READ);
+    assertThat(sent).isEmpty();
+
+    leader.durable(leader.history().lastZxid());
+    ack(leader, LINK + 1, leader.history().lastZxid());
+    assertThat(sent).filteredOn(packet -> packet.is(QuorumPacketType.SYNC)).hasSize(1);
+  }
+
+  @Test
+  void followersReadDoesNotOvertakeASyncThatNeedsARound() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    sent.clear();
+
+    sync(leader, new byte[] {-1, -1, -1, -1});
+    sync(leader, READ);
+
+    assertThat(sent).isNotEmpty().allMatch(packet -> packet.is(QuorumPacketType.PING));
   }
 
   private static List<Request.Import> importOfALease() {
