@@ -414,13 +414,12 @@ public final class ReplicaLoop {
    * run before the sockets are read.
    */
   private void run() {
-    boolean hadWork = hasWork();
     guarded(this::batch);
     if (hasEnded) {
       // Later inputs are never processed.
       return;
     }
-    if (hadWork) {
+    if (hasWork()) {
       loop.schedule(this::run, 0, TimeUnit.NANOSECONDS);
       return;
     }

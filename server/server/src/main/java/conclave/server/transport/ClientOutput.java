@@ -25,6 +25,9 @@ final class ClientOutput {
   /** Enough for most batches. */
   private static final int FIRST_BYTES = 1024;
 
+  /** A buffer begins with the size of the last batch up to this, because growing copies it. */
+  private static final int MAX_FIRST_BYTES = 8 * 1024;
+
   /** A larger batch leaves in parts. */
   private static final int LARGE_BYTES = 256 * 1024;
 
@@ -36,6 +39,7 @@ final class ClientOutput {
   private final Channel channel;
 
   private @Nullable ByteBuf buffer;
+  private int firstBytes = FIRST_BYTES;
 
   /** Whether the event loop will call {@link #flushInTurn}. */
   private boolean isFlushScheduled;
@@ -71,7 +75,7 @@ final class ClientOutput {
     }
     try {
       if (buffer == null) {
-        buffer = channel.alloc().directBuffer(Math.max(length, FIRST_BYTES));
+        buffer = channel.alloc().directBuffer(Math.max(length, firstBytes));
         scheduleFlush();
       }
       buffer.writeBytes(bytes, 0, length);
@@ -125,6 +129,7 @@ final class ClientOutput {
           .addListener(ChannelFutureListener.CLOSE);
     } else if (bytes != null && channel.isWritable()) {
       buffer = null;
+      firstBytes = Math.max(FIRST_BYTES, Math.min(MAX_FIRST_BYTES, bytes.readableBytes()));
       channel.writeAndFlush(bytes, channel.voidPromise());
     }
     countUnread();

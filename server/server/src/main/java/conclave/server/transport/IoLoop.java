@@ -279,7 +279,7 @@ final class IoLoop extends SessionLoop {
     flushOutput();
   }
 
-  /** Makes the event loop process its deliveries; called by the replica's thread. */
+  /** Makes the event loop process its deliveries; any thread. */
   void wakeUp() {
     // Not a plain read: the exchange also publishes what was offered.
     if (!deliveries.isEmpty() && !isAwake.getAndSet(true)) {
@@ -289,15 +289,14 @@ final class IoLoop extends SessionLoop {
 
   /** Runs again, after a look at the sockets, as long as the replica delivers. */
   private void deliveryTurn() {
-    boolean hadDeliveries = hasDeliveries();
     updateTime();
     processDeliveries();
     flushOutput();
-    if (!hadDeliveries) {
-      isAwake.set(false);
-    }
-    if (hadDeliveries || hasDeliveries()) {
+    if (hasDeliveries()) {
       eventLoop.schedule(this::deliveryTurn, 0, TimeUnit.NANOSECONDS);
+    } else {
+      isAwake.set(false);
+      wakeUp();
     }
   }
 
