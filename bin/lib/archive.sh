@@ -84,8 +84,8 @@ add_archive_flags() {
     # Ignores the archive without a message if it doesn't match these flags.
     [ ! -s "$archive" ] || defaults+=("-XX:SharedArchiveFile=$archive" -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off)
   fi
-  if [ -s "$archive" ] && ((java_major >= 21)); then
-    # Maps the archive unchanged, as Java 17 does. Relocated, all of it would be private memory of the process.
+  if [ -s "$archive" ]; then
+    # Maps the archive unchanged. Relocated, all of it would be private memory of the process.
     defaults+=(-XX:+UnlockDiagnosticVMOptions)
     by_default -XX:ArchiveRelocationMode=0
   fi

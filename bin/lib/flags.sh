@@ -144,6 +144,11 @@ add_server_flags() {
   # While all threads are stopped, the JVM writes its own log, and counters to a mapped file in /tmp. Both can block.
   by_default -Xlog:async
   by_default -XX:+PerfDisableSharedMem UsePerfData
+  # Java 17 would wake a thread every 50 ms to update those counters. Java 25 has no such thread, and warns of the flag.
+  ((java_major >= 25)) || by_default -XX:PerfDataSamplingInterval=10000 'UsePerfData|PerfDisableSharedMem'
+  # Halves the work of the optimising compiler; see docs/internals/decisions/compilers.md.
+  by_default -XX:InlineSmallCode=1000
+  by_default -XX:FreqInlineSize=120
   # Returns unused memory of the JIT compilers to the system, about 20 MB. The flag is experimental in Java 17.0.9 to
   # 17.0.11 and 21.0.1 to 21.0.3, which don't start unless such flags are unlocked first.
   defaults+=(-XX:+UnlockExperimentalVMOptions)

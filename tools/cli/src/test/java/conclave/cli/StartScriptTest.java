@@ -188,6 +188,29 @@ class StartScriptTest {
         .containsExactly(flag);
   }
 
+  @ParameterizedTest
+  @CsvSource({"512m, 16", "1g, 16", "2500m, 32", "8g, 64", "1g -Djute.maxbuffer=3000000, 32"})
+  void theYoungGenerationGrowsWithTheHeap(String heap, int youngMb) throws Exception {
+    assertThat(flags(call(Map.of("JVMFLAGS", "-Xmx" + heap), "server")))
+        .contains("-XX:MaxNewSize=" + youngMb + "m");
+  }
+
+  @Test
+  void inliningIsLimitedUnlessTheOperatorSetsIt() throws Exception {
+    assertThat(flags(call(Map.of("JAVA_TOOL_OPTIONS", "-XX:FreqInlineSize=325"), "server")))
+        .filteredOn(flag -> flag.contains("Inline"))
+        .containsExactly("-XX:InlineSmallCode=1000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {17, 25})
+  void theArchiveIsNotRelocated(int major) throws Exception {
+    archive(major, Map.of());
+
+    assertThat(flags(call(Map.of("CONCLAVE_ARCHIVE", "wait"), "ls")))
+        .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0");
+  }
+
   /** Lets the JVM write the archive that it is asked for, with its environment as the content. */
   private void rehearse(String before) throws IOException {
     Files.writeString(
