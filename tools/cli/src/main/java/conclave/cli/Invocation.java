@@ -69,7 +69,7 @@ record Invocation(String command, List<String> arguments, boolean isDebug) {
         String word = words.get(i);
         if (OPTIONS_WITH_VALUE.contains(word)) {
           i++;
-        } else if (Main.COMMANDS.containsKey(word)
+        } else if (CommandList.ALL.containsKey(word)
             || Main.ALIASES.containsKey(word)
             || word.equals(RMR)
             || word.equals("bench")) {

@@ -1,40 +1,15 @@
 package conclave.cli;
 
-import conclave.cli.activity.DuCommand;
-import conclave.cli.activity.ReportCommand;
-import conclave.cli.activity.TopCommand;
-import conclave.cli.backup.BackupCommand;
-import conclave.cli.backup.RestoreCommand;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.HelpLayout;
 import conclave.cli.common.VisibleText;
-import conclave.cli.coordination.BarrierCommand;
-import conclave.cli.coordination.ElectCommand;
-import conclave.cli.coordination.LockCommand;
-import conclave.cli.coordination.NameServiceCommand;
-import conclave.cli.copy.CopyCommand;
-import conclave.cli.failover.FailoverCommand;
-import conclave.cli.files.LogCommand;
-import conclave.cli.files.PurgeCommand;
-import conclave.cli.files.ResetMemberCommand;
-import conclave.cli.files.SnapshotCommand;
-import conclave.cli.history.HistoryCommand;
-import conclave.cli.history.UndoCommand;
-import conclave.cli.key.KeyCommand;
-import conclave.cli.member.MemberCommand;
-import conclave.cli.recover.RecoverCommand;
-import conclave.cli.secure.CertCommand;
-import conclave.cli.secure.InitCommand;
 import conclave.cli.shell.OneCommand;
-import conclave.cli.shell.ShellEntry;
 import conclave.server.config.Guess;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -50,8 +25,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The {@code conclave} command. */
 public final class Main {
-  /** The commands in the order in which the help lists them. */
-  static final Map<String, Supplier<Object>> COMMANDS = commands();
 
   private static final String DEBUG = "conclave.debug";
 
@@ -93,11 +66,16 @@ public final class Main {
     if (first.equals(ScriptRoleCommand.NAME) && rest.length == 1) {
       return withoutParser(new ScriptRoleCommand(Path.of(rest[0])));
     }
-    HealthCommand probe = first.equals("health") ? HealthCommand.withoutParser(rest) : null;
-    if (probe != null) {
-      return withoutParser(probe);
+    Callable<Integer> usual =
+        switch (first) {
+          case "health" -> HealthCommand.withoutParser(rest);
+          case "get" -> OneCommand.getWithoutParser(rest);
+          default -> null;
+        };
+    if (usual != null) {
+      return withoutParser(usual);
     }
-    Supplier<Object> command = COMMANDS.get(first);
+    Supplier<Object> command = CommandList.ALL.get(first);
     if (command == null) {
       return executeRoot(
           words.length == 0
@@ -105,7 +83,7 @@ public final class Main {
               : Stream.concat(Stream.of(first), Stream.of(rest)).toArray(String[]::new));
     }
     // Build only the requested command: reading the annotations of all commands would double the
-    // run time of "conclave get".
+    // run time of "conclave ls".
     CommandLine line = new CommandLine(command.get());
     line.setCommandName("conclave " + first);
     // The hosts are followed by a shell command with its own options.
@@ -156,7 +134,7 @@ public final class Main {
   /** Returns all commands in one tree, for the help and the shell completion. */
   static CommandLine root() {
     CommandLine line = new CommandLine(new RootCommand());
-    COMMANDS.forEach((name, command) -> line.addSubcommand(name, command.get()));
+    CommandList.ALL.forEach((name, command) -> line.addSubcommand(name, command.get()));
     line.addSubcommand("bench", new BenchCommand());
     line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroups::text);
     return configure(line);
@@ -214,7 +192,7 @@ public final class Main {
   }
 
   private static int unknownCommand(String[] args) {
-    String near = Guess.nearest(args[0], COMMANDS.keySet());
+    String near = Guess.nearest(args[0], CommandList.ALL.keySet());
     String advice =
         OneCommand.isInShell(args[0])
             ? "It is a command of the shell: conclave shell " + String.join(" ", args)
@@ -255,49 +233,5 @@ public final class Main {
     } catch (NoSuchMethodException | IllegalAccessException e) {
       throw new IllegalStateException("conclave.bench.Main lacks the expected method", e);
     }
-  }
-
-  private static Map<String, Supplier<Object>> commands() {
-    Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
-    commands.put("server", ServerCommand::new);
-    commands.put("etcd", EtcdCommand::new);
-    commands.put("container", ContainerCommand::new);
-    commands.put("ensemble", EnsembleCommand::new);
-    commands.put("init", InitCommand::new);
-    commands.put("cert", CertCommand::new);
-    commands.put("status", StatusCommand::new);
-    commands.put("health", HealthCommand::new);
-    commands.put("top", TopCommand::new);
-    commands.put("du", DuCommand::new);
-    commands.put("report", ReportCommand::new);
-    commands.put("console", ConsoleCommand::new);
-    commands.put("member", MemberCommand::new);
-    commands.put("failover", FailoverCommand::new);
-    commands.put("simulate", SimulateCommand::new);
-    commands.put("get", () -> OneCommand.of("get"));
-    commands.put("set", () -> OneCommand.of("set"));
-    commands.put("create", () -> OneCommand.of("create"));
-    commands.put("ls", () -> OneCommand.of("ls"));
-    commands.put("stat", () -> OneCommand.of("stat"));
-    commands.put("delete", () -> OneCommand.of("delete"));
-    commands.put("copy", CopyCommand::new);
-    commands.put("key", KeyCommand::new);
-    commands.put("shell", () -> new ShellEntry(VersionProvider.text()));
-    commands.put("lock", LockCommand::new);
-    commands.put("elect", ElectCommand::new);
-    commands.put("barrier", BarrierCommand::new);
-    commands.put("nameservice", NameServiceCommand::new);
-    commands.put("backup", BackupCommand::new);
-    commands.put("restore", RestoreCommand::new);
-    commands.put("recover", RecoverCommand::new);
-    commands.put("history", HistoryCommand::new);
-    commands.put("undo", UndoCommand::new);
-    commands.put("log", LogCommand::new);
-    commands.put("snapshot", SnapshotCommand::new);
-    commands.put("purge", PurgeCommand::new);
-    commands.put("reset-member", ResetMemberCommand::new);
-    commands.put("completion", CompletionCommand::new);
-    commands.put("generate-pages", GeneratePagesCommand::new);
-    return Collections.unmodifiableMap(commands);
   }
 }

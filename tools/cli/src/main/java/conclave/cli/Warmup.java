@@ -31,6 +31,7 @@ final class Warmup {
 
   public static void main(String[] args)
       throws IOException, InterruptedException, ReflectiveOperationException {
+    NameCache.shorten();
     Path directory = Files.createTempDirectory("conclave-warmup");
     try {
       // First, because a server that a signal has stopped ends the process two seconds later.
@@ -65,6 +66,7 @@ final class Warmup {
     for (String command : COMMANDS) {
       Main.execute((command + " --wait 20 --server 127.0.0.1:" + port).split(" "));
     }
+    Main.execute("get", "/", "--server", "127.0.0.1:" + port);
     Main.execute("shell", "-waitforconnection", "127.0.0.1:" + port, "ls", "/");
     Main.execute("health", "127.0.0.1:" + adminPort);
     Main.execute("--version");

@@ -27,6 +27,6 @@ class AdviceTest {
         }
       }
     }
-    assertThat(advised).contains("member").isSubsetOf(Main.COMMANDS.keySet());
+    assertThat(advised).contains("member").isSubsetOf(CommandList.ALL.keySet());
   }
 }

@@ -26,7 +26,7 @@ class CommandOrderTest {
       """;
 
   private static Set<String> commands() {
-    Set<String> names = new TreeSet<>(Main.COMMANDS.keySet());
+    Set<String> names = new TreeSet<>(CommandList.ALL.keySet());
     names.addAll(Main.ALIASES.keySet());
     names.addAll(List.of("bench", Invocation.RMR));
     return names;
@@ -75,7 +75,7 @@ class CommandOrderTest {
 
   @Test
   void optionsWithValueAreThoseOfAConnection() {
-    CommandLine get = new CommandLine(Main.COMMANDS.get("get").get());
+    CommandLine get = new CommandLine(CommandList.ALL.get("get").get());
 
     assertThat(Invocation.OPTIONS_WITH_VALUE)
         .extracting(name -> get.getCommandSpec().findOption(name))

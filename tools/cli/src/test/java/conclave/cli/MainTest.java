@@ -101,7 +101,7 @@ class MainTest {
         Stream.of(CommandGroups.values())
             .flatMap(group -> group.commands().stream())
             .collect(Collectors.toSet());
-    Set<String> commands = new HashSet<>(Main.COMMANDS.keySet());
+    Set<String> commands = new HashSet<>(CommandList.ALL.keySet());
     commands.remove("generate-pages");
     commands.add("bench");
     assertThat(listed).isEqualTo(commands);

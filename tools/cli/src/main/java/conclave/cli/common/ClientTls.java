@@ -30,7 +30,7 @@ public final class ClientTls {
   static @Nullable TlsOptions read(Profile settings) throws CommandFailure {
     Properties properties = settings.properties();
     try {
-      if (!settings.tls().equals(Profile.TlsFiles.NONE)) {
+      if (!settings.tls().isEmpty()) {
         return new TlsOptions(fromFiles(settings.tls(), properties), verifiesHosts(properties));
       }
       return flag(properties, SECURE, false) ? fromStores(properties, settings.source()) : null;

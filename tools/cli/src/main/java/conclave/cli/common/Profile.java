@@ -34,6 +34,11 @@ record Profile(
   /** The files of {@code --cacert}, {@code --cert} and {@code --cert-key}. */
   record TlsFiles(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
     static final TlsFiles NONE = new TlsFiles(null, null, null);
+
+    /** The first call of a record's {@code equals} would delay every command by 20 ms. */
+    boolean isEmpty() {
+      return authorities == null && certificate == null && key == null;
+    }
   }
 
   static Profile of(String source, Properties properties) {

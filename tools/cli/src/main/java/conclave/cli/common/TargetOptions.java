@@ -71,6 +71,17 @@ public final class TargetOptions {
 
   private @Nullable Profile typedProfile;
 
+  /** Removes {@code --server} and its value from the words, for a command without a parser. */
+  public static TargetOptions takeUsual(List<String> words) {
+    TargetOptions options = new TargetOptions();
+    int at = Math.max(words.indexOf("--server"), words.indexOf("-S"));
+    if (at >= 0 && at + 1 < words.size() && !words.get(at + 1).startsWith("-")) {
+      words.remove(at);
+      options.servers = words.remove(at);
+    }
+    return options;
+  }
+
   /** Returns the value of {@code --server}; null without that option. */
   public @Nullable String typedServers() {
     return servers;

@@ -60,6 +60,11 @@ final class Commands implements CommandSet {
 
   private Commands() {}
 
+  /** Returns an empty set, which loads no command's class. */
+  static Commands none() {
+    return new Commands();
+  }
+
   /**
    * Returns all commands.
    *

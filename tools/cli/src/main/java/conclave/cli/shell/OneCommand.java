@@ -15,6 +15,8 @@ import conclave.cli.shell.terminal.Console;
 import conclave.cli.shell.terminal.PipeConsole;
 import conclave.cli.shell.znodes.GetCommand;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,18 +61,20 @@ public final class OneCommand implements Callable<Integer> {
 
   @Spec @Nullable CommandSpec spec;
 
-  private final Commands commands = Commands.all("", System::getenv);
+  private final Commands commands;
   private final ShellCommand command;
   private final PastRead past = new PastRead();
 
-  private OneCommand(CommandSpec command) {
-    this.command = (ShellCommand) command.userObject();
+  private OneCommand(ShellCommand command, Commands commands) {
+    this.command = command;
+    this.commands = commands;
   }
 
   /** Returns the command with this name, extended by the session options. */
   public static CommandSpec of(String name) {
-    CommandSpec command = Commands.all("", System::getenv).spec(name);
-    OneCommand one = new OneCommand(command);
+    Commands commands = Commands.all("", System::getenv);
+    CommandSpec command = commands.spec(name);
+    OneCommand one = new OneCommand((ShellCommand) command.userObject(), commands);
     CommandSpec spec = CommandSpec.forAnnotatedObject(one);
     if (one.command instanceof GetCommand) {
       spec.addMixin("past", CommandSpec.forAnnotatedObject(one.past));
@@ -82,6 +86,23 @@ public final class OneCommand implements Callable<Integer> {
     spec.addMixin("command", command).name(name).preprocessor(new OptionsFirst());
     spec.usageMessage().customSynopsis(new String[0]);
     return spec;
+  }
+
+  /**
+   * Reads the usual arguments of {@code get}, a path and its servers, without picocli, which would
+   * take half of the run time.
+   *
+   * @return null for other arguments
+   */
+  public static @Nullable OneCommand getWithoutParser(String... arguments) {
+    List<String> rest = new ArrayList<>(List.of(arguments));
+    TargetOptions connection = TargetOptions.takeUsual(rest);
+    if (rest.size() != 1 || !rest.get(0).startsWith("/")) {
+      return null;
+    }
+    OneCommand one = new OneCommand(GetCommand.of(rest.get(0)), Commands.none());
+    one.connection = connection;
+    return one;
   }
 
   /** Whether the shell has a command with this name. */

@@ -52,6 +52,13 @@ public final class GetCommand implements ShellCommand {
   @Option(names = "-x", description = "Print the data in hexadecimal.")
   boolean hex;
 
+  /** Returns the command for this argument, without options. */
+  public static GetCommand of(String typedPath) {
+    GetCommand command = new GetCommand();
+    command.path = PathText.of(typedPath);
+    return command;
+  }
+
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {
     Node node;
