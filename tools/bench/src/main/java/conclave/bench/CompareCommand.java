@@ -102,7 +102,7 @@ final class CompareCommand implements Callable<Integer> {
           "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK, NEIGHBOURS,"
               + " OVERLOAD, SIZING, ZNODES, CONNECTIONS, PAUSES and EVERYDAY). The last two run"
               + " alone, beside ZooKeeper and etcd. EVERYDAY is a light load on new ensembles, for"
-              + " ten minutes")
+              + " ten minutes with each API")
   private List<Choice> only = List.of();
 
   @Option(

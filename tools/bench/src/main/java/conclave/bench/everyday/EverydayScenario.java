@@ -18,9 +18,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * The CPU time and memory of new ensembles under an {@link EverydayLoad}, without a warm-up. Each
- * implementation has an ensemble for each of its APIs. All run at the same time, so that changes of
- * the machine's speed affect them alike.
+ * The CPU time and memory of new ensembles under an {@link EverydayLoad}, without a warm-up. The
+ * ensembles of one API run at the same time, so that changes of the machine's speed affect them
+ * alike. The APIs take turns, because four ensembles would saturate two cores.
  *
  * @param secondsPerMinute less than 60 in tests
  */
@@ -29,16 +29,25 @@ public record EverydayScenario(List<Api> apis, int minutes, int secondsPerMinute
 
   @Override
   public boolean measure(List<Bench> round) throws InterruptedException {
+    boolean isComplete = true;
+    for (Api api : apis) {
+      isComplete &= measure(round, api);
+    }
+    for (Bench bench : round) {
+      bench.tidy();
+    }
+    return isComplete;
+  }
+
+  private boolean measure(List<Bench> round, Api api) throws InterruptedException {
     List<ServerGroup> ensembles = new ArrayList<>();
     List<Callable<Boolean>> loads = new ArrayList<>();
     ExecutorService threads = Executors.newCachedThreadPool();
     boolean isComplete = true;
     try {
-      for (Api api : apis) {
-        for (Bench bench : round) {
-          if (api.isServedBy(bench.implementation())) {
-            isComplete &= bench.attempt(() -> loads.add(start(bench, api, ensembles)));
-          }
+      for (Bench bench : round) {
+        if (api.isServedBy(bench.implementation())) {
+          isComplete &= bench.attempt(() -> loads.add(start(bench, api, ensembles)));
         }
       }
       for (Future<Boolean> load : threads.invokeAll(loads)) {
@@ -50,9 +59,6 @@ public record EverydayScenario(List<Api> apis, int minutes, int secondsPerMinute
     } finally {
       threads.shutdownNow();
       ensembles.forEach(ServerGroup::close);
-      for (Bench bench : round) {
-        bench.tidy();
-      }
     }
   }
 
