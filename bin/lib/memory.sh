@@ -115,7 +115,7 @@ read_max_request() {
 
 # Chooses G1 where it holds as much data as the parallel collector; see docs/internals/decisions/collectors.md.
 choose_collector() {
-  local region_mb=8 young_mb young='-Xmn|NewSize|NewRatio'
+  local region_mb=8 young='-Xmn|NewSize|NewRatio'
   read_max_heap
   read_max_request
   # No value crosses the end of a region. The space that remains there must stay below a fifth.
@@ -129,11 +129,7 @@ choose_collector() {
     by_default -XX:MaxGCPauseMillis=40
     # After a time of reads, G1 would have a huge young generation, and a burst of writes survives in all of it.
     by_default "-XX:NewSize=$((2 * region_mb))m" "$young"
-    # Even a light load fills all of it in time, so a small heap gets less.
-    young_mb=$((heap_mb / 64 / region_mb * region_mb))
-    ((young_mb >= 2 * region_mb)) || young_mb=$((2 * region_mb))
-    ((young_mb <= 64)) || young_mb=64
-    by_default "-XX:MaxNewSize=${young_mb}m" "$young"
+    by_default -XX:MaxNewSize=64m "$young"
     # What survives one collection is data, so it is copied only once.
     by_default -XX:MaxTenuringThreshold=0 'TenuringThreshold|NeverTenure'
     by_default -XX:G1MixedGCCountTarget=32

@@ -188,13 +188,6 @@ class StartScriptTest {
         .containsExactly(flag);
   }
 
-  @ParameterizedTest
-  @CsvSource({"512m, 16", "1g, 16", "2500m, 32", "8g, 64", "1g -Djute.maxbuffer=3000000, 32"})
-  void theYoungGenerationGrowsWithTheHeap(String heap, int youngMb) throws Exception {
-    assertThat(flags(call(Map.of("JVMFLAGS", "-Xmx" + heap), "server")))
-        .contains("-XX:MaxNewSize=" + youngMb + "m");
-  }
-
   @Test
   void inliningIsLimitedUnlessTheOperatorSetsIt() throws Exception {
     assertThat(flags(call(Map.of("JAVA_TOOL_OPTIONS", "-XX:FreqInlineSize=325"), "server")))
