@@ -224,6 +224,7 @@ public final class GrpcConnection extends Http2ConnectionHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext context) throws Exception {
     this.context = context;
+    context.pipeline().addBefore(context.name(), null, new WriteCoalescer());
     super.handlerAdded(context);
     InetSocketAddress client = (InetSocketAddress) context.channel().remoteAddress();
     accounts = methods.newAccounts(eventLoop(), client.getAddress());
