@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latency of a session with one request at a time, after a warm-up with pipelined load.
@@ -46,15 +47,25 @@ public final class LatencyScenario implements Scenario {
   public record Metrics(Metric getMedian, Metric getTail, Metric setMedian, Metric setTail) {}
 
   /** One implementation's servers with the session. */
-  private record Side(
-      Bench bench,
-      UnderLoad server,
-      BlockingSession session,
-      List<String> paths,
-      Histogram histogram)
-      implements Closeable {
+  private static final class Side implements Closeable {
+    private final Bench bench;
+    private final UnderLoad server;
+    private final List<String> paths;
+    private final Histogram histogram = new Histogram(HIGHEST_NANOS, 3);
+
+    /** Opened in the first turn, because it could expire while the other side warms up. */
+    private @Nullable BlockingSession session;
+
+    Side(Bench bench, UnderLoad server, List<String> paths) {
+      this.bench = bench;
+      this.server = server;
+      this.paths = paths;
+    }
 
     void takeTurn(Call call) throws IOException {
+      if (session == null) {
+        session = BlockingSession.open(server.front());
+      }
       long began = System.nanoTime();
       long before = began;
       for (int i = 0; before - began < TURN_NANOS; i++) {
@@ -75,7 +86,9 @@ public final class LatencyScenario implements Scenario {
     @Override
     public void close() throws IOException {
       try (server) {
-        session.close();
+        if (session != null) {
+          session.close();
+        }
       }
     }
   }
@@ -109,12 +122,7 @@ public final class LatencyScenario implements Scenario {
     Duration half = size.warmUp(bench.settings()).dividedBy(2);
     warmUp(server, Requests.gets(paths), half);
     warmUp(server, Requests.sets(paths, Payload.data()), half);
-    return new Side(
-        bench,
-        server,
-        BlockingSession.open(server.front()),
-        paths.get(0),
-        new Histogram(HIGHEST_NANOS, 3));
+    return new Side(bench, server, paths.get(0));
   }
 
   private static void warmUp(UnderLoad server, Requests requests, Duration time)
@@ -128,7 +136,7 @@ public final class LatencyScenario implements Scenario {
       Sides<Side> sides, Settings settings, Call call, Metric median, Metric tail)
       throws InterruptedException {
     sides.takeTurns(turnsIn(settings.warmUp()), side -> side.takeTurn(call));
-    sides.onEach(side -> side.histogram().reset());
+    sides.onEach(side -> side.histogram.reset());
     sides.takeTurns(turnsIn(settings.measured()), side -> side.takeTurn(call));
     sides.onEach(side -> side.record(median, tail));
   }
