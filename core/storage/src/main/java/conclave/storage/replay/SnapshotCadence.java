@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * take one at once. Counts only logged transactions (ZOOKEEPER-4362). Not thread-safe.
  *
  * <p>With a large state, the snapshot can be deferred until the log is about as large as the last
- * checkpoint. Then the bytes written for one transaction don't grow with the state. A long log is
- * deferred only for some minutes, because replaying it takes most of a restart.
+ * checkpoint. Then the bytes written for one transaction don't grow with the state.
  */
 public final class SnapshotCadence {
   /** No snapshot is deferred beyond this much log, which bounds the replay at a start. */
@@ -19,12 +18,6 @@ public final class SnapshotCadence {
 
   /** {@link conclave.storage.log.LogHistory} may read a whole file to find one transaction. */
   private static final long MAX_FILE_BYTES = 64L << 20;
-
-  /** Replaying so many transactions takes a few seconds. */
-  private static final long LONG_LOG_TXNS = 1_000_000;
-
-  /** Snapshots at this interval are cheap even for the largest states. */
-  private static final long LONG_LOG_MS = 600_000;
 
   private static final int LEAST_PERCENT = 75;
 
@@ -39,7 +32,6 @@ public final class SnapshotCadence {
   private long txnsLimit;
   private long bytesLimit;
   private long checkpointPercent;
-  private long ageMs;
   private long fileTxns;
   private long fileBytes;
 
@@ -85,11 +77,6 @@ public final class SnapshotCadence {
     bytes += start.replayedBytes();
   }
 
-  /** Counts time that has passed. */
-  public void elapsed(long ms) {
-    ageMs += ms;
-  }
-
   /** Counts a logged transaction and returns whether a snapshot is due. */
   public boolean logged(long entryBytes) {
     txns++;
@@ -102,12 +89,8 @@ public final class SnapshotCadence {
 
   private boolean isDeferred() {
     return checkpointBytes != null
-        && bytes < drawn(Math.min(checkpointBytes.getAsLong(), MAX_DEFERRED_BYTES))
-        && (txns < drawn(LONG_LOG_TXNS) || ageMs < drawn(LONG_LOG_MS));
-  }
-
-  private long drawn(long limit) {
-    return limit * checkpointPercent / 100;
+        && bytes
+            < Math.min(checkpointBytes.getAsLong(), MAX_DEFERRED_BYTES) * checkpointPercent / 100;
   }
 
   /** Whether a new log file should begin, although no snapshot may be due. */
@@ -125,7 +108,6 @@ public final class SnapshotCadence {
   public void reset() {
     txns = 0;
     bytes = 0;
-    ageMs = 0;
     draw();
   }
 

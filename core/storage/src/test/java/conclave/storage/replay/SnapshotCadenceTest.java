@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SnapshotCadenceTest {
@@ -85,18 +84,5 @@ class SnapshotCadenceTest {
     assertThat(cadence.isRollDue()).isFalse();
     assertThat(cadence.logged(65 << 20)).isFalse();
     assertThat(cadence.isRollDue()).isTrue();
-  }
-
-  @Test
-  void aMillionTransactionsWaitOnlyUntilTenMinutesAfterTheLastSnapshot() {
-    SnapshotCadence cadence = new SnapshotCadence(100, 0, n -> n - 1, () -> Long.MAX_VALUE);
-    cadence.elapsed(600_000);
-    assertThat(bytesUntilDue(cadence)).isEqualTo(1_000_000_000);
-
-    cadence.reset();
-    cadence.elapsed(599_999);
-    assertThat(IntStream.range(0, 2_000_000).anyMatch(txn -> cadence.logged(100))).isFalse();
-    cadence.elapsed(1);
-    assertThat(cadence.logged(100)).isTrue();
   }
 }

@@ -60,7 +60,6 @@ final class LogThread implements Executor {
   private final LogOptions options;
   private final Thread thread = new Thread(this::run, "conclave-log");
   private boolean isStopping;
-  private long lastBatchMs;
 
   // The batch that is being written.
 
@@ -89,7 +88,6 @@ final class LogThread implements Executor {
     this.durable = durable;
     this.recorder = recorder;
     this.clock = clock;
-    this.lastBatchMs = clock.monotonicMs();
     this.diskWait = new DiskWait(clock);
     this.fatalErrors = fatalErrors;
   }
@@ -203,8 +201,6 @@ final class LogThread implements Executor {
   private void write(Object txn, long flushedAtMs) {
     if (count == 0) {
       unsyncedSinceMs = flushedAtMs;
-      cadence.elapsed(flushedAtMs - lastBatchMs);
-      lastBatchMs = flushedAtMs;
     }
     int bytes;
     if (txn instanceof Entry entry) {
