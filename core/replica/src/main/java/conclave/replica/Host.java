@@ -22,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Host extends Epochs.Store {
 
-  /** How long a commit mark waits for the log's next write, which saves a thread's wake-up. */
-  long MARK_DELAY_MS = 100;
-
   // --- the log and the disk
 
   /**
@@ -74,7 +71,7 @@ public interface Host extends Epochs.Store {
   /**
    * Starts to overwrite the mark, without a sync. This mark or a later one is written before
    * transactions that are flushed afterwards, and before a truncation or an installation. Otherwise
-   * the write begins after {@link #MARK_DELAY_MS}.
+   * the write begins after the delay of a {@link conclave.replica.identity.MarkTimer}.
    */
   void writeCommitMark(CommitMark mark);
 

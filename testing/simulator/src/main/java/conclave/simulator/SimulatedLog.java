@@ -1,6 +1,6 @@
 package conclave.simulator;
 
-import conclave.replica.Host;
+import conclave.replica.identity.MarkTimer;
 import conclave.state.CommitMark;
 import conclave.storage.log.TxnLog;
 import conclave.storage.replay.SnapshotCadence;
@@ -23,7 +23,8 @@ final class SimulatedLog {
   /** The latest commit mark, until it is written. */
   private @Nullable CommitMark mark;
 
-  private boolean isMarkScheduled;
+  private final MarkTimer markTimer = new MarkTimer();
+  private boolean isMarkDue;
 
   /** The last transaction of a member that writes no log, and the last one reported as durable. */
   private long unlogged;
@@ -48,24 +49,20 @@ final class SimulatedLog {
 
   void mark(CommitMark latest) {
     mark = latest;
-    scheduleMark();
+    markTimer
+        .delayMsFor(latest, host.ensemble.scheduler().nowUs() / Scheduler.MS)
+        .ifPresent(ms -> host.after(ms * Scheduler.MS, this::flushMark));
   }
 
-  private void scheduleMark() {
-    if (mark != null && !isMarkScheduled) {
-      isMarkScheduled = true;
-      host.after(
-          Host.MARK_DELAY_MS * Scheduler.MS,
-          () -> {
-            isMarkScheduled = false;
-            if (!busy) {
-              writeMark();
-            }
-          });
+  private void flushMark() {
+    isMarkDue = true;
+    if (!busy) {
+      writeMark();
     }
   }
 
   private void writeMark() {
+    isMarkDue = false;
     if (mark != null) {
       host.storage().commitMark().write(mark);
       mark = null;
@@ -73,7 +70,9 @@ final class SimulatedLog {
   }
 
   void flush() {
-    scheduleMark();
+    if (isMarkDue) {
+      flushMark();
+    }
     if (unlogged > reported) {
       reported = unlogged;
       host.memberLog.durable(reported);

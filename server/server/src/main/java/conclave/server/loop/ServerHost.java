@@ -15,6 +15,7 @@ import conclave.replica.Peers;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
+import conclave.replica.identity.MarkTimer;
 import conclave.state.CommitMark;
 import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
@@ -44,7 +45,7 @@ final class ServerHost implements Host {
   private final ReplacementListener listener;
   private final DiskLog diskLog;
   private long appendedZxid;
-  private boolean isMarkScheduled;
+  private final MarkTimer markTimer = new MarkTimer();
 
   /** Called on the log thread after a truncation or an installation. */
   interface ReplacementListener {
@@ -205,15 +206,9 @@ final class ServerHost implements Host {
   @Override
   public void writeCommitMark(CommitMark mark) {
     log.mark(mark);
-    if (!isMarkScheduled) {
-      isMarkScheduled = true;
-      parts.loop().schedule(this::flushMark, MARK_DELAY_MS, TimeUnit.MILLISECONDS);
-    }
-  }
-
-  private void flushMark() {
-    isMarkScheduled = false;
-    log.flushMark();
+    markTimer
+        .delayMsFor(mark, parts.clock().monotonicMs())
+        .ifPresent(ms -> parts.loop().schedule(log::flushMark, ms, TimeUnit.MILLISECONDS));
   }
 
   @Override
