@@ -273,6 +273,9 @@ final class CompareCommand implements Callable<Integer> {
   }
 
   private Comparison withBaseline(Path script) {
+    if (etcd) {
+      throw peers.wrong("--baseline with --etcd requires --only everyday");
+    }
     LaunchOptions options = optionsWith(script);
     Map<String, Scenario> scenarios = scenarios();
     scenarios.replaceAll((title, scenario) -> scenario.forBaseline());
@@ -281,8 +284,8 @@ final class CompareCommand implements Callable<Integer> {
 
   /** Returns the options for a run beside the build that has this start script. */
   private LaunchOptions optionsWith(Path script) {
-    if ((etcd && !isEveryday()) || servers != Servers.BOTH) {
-      throw peers.wrong("--baseline is not available with --etcd or --server");
+    if (servers != Servers.BOTH) {
+      throw peers.wrong("--baseline is not available with --server");
     }
     if (!Files.isRegularFile(script) || !Files.isExecutable(script)) {
       throw peers.wrong(

@@ -106,8 +106,13 @@ final class PeerOptions {
         failovers == null ? defaults.failovers() : failovers);
   }
 
-  /** Returns {@code --measure}, which must be whole minutes, or else the default. */
+  /**
+   * Returns {@code --measure}, which must be whole minutes, or else the default. Refuses a warm-up.
+   */
   int measuredMinutes(int byDefault) {
+    if (warmUp != null) {
+      throw wrong("--warm-up is not available for a scenario that measures from the start");
+    }
     if (measured == null) {
       return byDefault;
     }

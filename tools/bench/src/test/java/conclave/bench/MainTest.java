@@ -34,6 +34,7 @@ final class MainTest {
         "everyday,get",
         "everyday,pauses",
         "everyday --soak",
+        "everyday --warm-up 1m",
         "everyday --measure 90s",
         "everyday --etcd --server apache",
         "everyday --baseline /nowhere"

@@ -90,12 +90,12 @@ public record EverydayScenario(List<Api> apis, int minutes, int secondsPerMinute
           bench.record(Figure.cpuOfFirstMinutes(api), (cpuMicros[minute] - cpuMicros[0]) / 1e6);
         }
       }
+      if (Leaders.indexIn(servers) != leader) {
+        throw new IOException("the leader has changed, which distorts the figures for CPU");
+      }
       bench.record(Figure.memory(api), meanResidentBytes(servers) / 1e6);
       bench.record(Figure.read(api), load.medianReadMicros());
       bench.record(Figure.write(api), load.medianWriteMicros());
-    }
-    if (Leaders.indexIn(servers) != leader) {
-      throw new IOException("the leader has changed, which distorts the figures");
     }
   }
 
