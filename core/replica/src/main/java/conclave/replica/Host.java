@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Host extends Epochs.Store {
 
+  /** How long a commit mark waits for the log's next write, which saves a thread's wake-up. */
+  long MARK_DELAY_MS = 5;
+
   // --- the log and the disk
 
   /**
@@ -71,7 +74,7 @@ public interface Host extends Epochs.Store {
   /**
    * Starts to overwrite the mark, without a sync. This mark or a later one is written before
    * transactions that are flushed afterwards, and before a truncation or an installation. Otherwise
-   * the write begins after the delay of a {@link conclave.replica.identity.MarkTimer}.
+   * the write begins after {@link #MARK_DELAY_MS}.
    */
   void writeCommitMark(CommitMark mark);
 

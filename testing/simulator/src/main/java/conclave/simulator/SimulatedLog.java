@@ -1,6 +1,6 @@
 package conclave.simulator;
 
-import conclave.replica.identity.MarkTimer;
+import conclave.replica.Host;
 import conclave.state.CommitMark;
 import conclave.storage.log.TxnLog;
 import conclave.storage.replay.SnapshotCadence;
@@ -23,8 +23,7 @@ final class SimulatedLog {
   /** The latest commit mark, until it is written. */
   private @Nullable CommitMark mark;
 
-  private final MarkTimer markTimer = new MarkTimer();
-  private boolean isMarkDue;
+  private boolean isMarkScheduled;
 
   /** The last transaction of a member that writes no log, and the last one reported as durable. */
   private long unlogged;
@@ -49,20 +48,24 @@ final class SimulatedLog {
 
   void mark(CommitMark latest) {
     mark = latest;
-    markTimer
-        .delayMsFor(latest, host.ensemble.scheduler().nowUs() / Scheduler.MS)
-        .ifPresent(ms -> host.after(ms * Scheduler.MS, this::flushMark));
+    scheduleMark();
   }
 
-  private void flushMark() {
-    isMarkDue = true;
-    if (!busy) {
-      writeMark();
+  private void scheduleMark() {
+    if (mark != null && !isMarkScheduled) {
+      isMarkScheduled = true;
+      host.after(
+          Host.MARK_DELAY_MS * Scheduler.MS,
+          () -> {
+            isMarkScheduled = false;
+            if (!busy) {
+              writeMark();
+            }
+          });
     }
   }
 
   private void writeMark() {
-    isMarkDue = false;
     if (mark != null) {
       host.storage().commitMark().write(mark);
       mark = null;
@@ -70,9 +73,7 @@ final class SimulatedLog {
   }
 
   void flush() {
-    if (isMarkDue) {
-      flushMark();
-    }
+    scheduleMark();
     if (unlogged > reported) {
       reported = unlogged;
       host.memberLog.durable(reported);

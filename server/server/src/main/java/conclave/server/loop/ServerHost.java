@@ -15,7 +15,6 @@ import conclave.replica.Peers;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
-import conclave.replica.identity.MarkTimer;
 import conclave.state.CommitMark;
 import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
@@ -45,7 +44,7 @@ final class ServerHost implements Host {
   private final ReplacementListener listener;
   private final DiskLog diskLog;
   private long appendedZxid;
-  private final MarkTimer markTimer = new MarkTimer();
+  private boolean isMarkScheduled;
 
   /** Called on the log thread after a truncation or an installation. */
   interface ReplacementListener {
@@ -206,9 +205,15 @@ final class ServerHost implements Host {
   @Override
   public void writeCommitMark(CommitMark mark) {
     log.mark(mark);
-    markTimer
-        .delayMsFor(mark, parts.clock().monotonicMs())
-        .ifPresent(ms -> parts.loop().schedule(log::flushMark, ms, TimeUnit.MILLISECONDS));
+    if (!isMarkScheduled) {
+      isMarkScheduled = true;
+      parts.loop().schedule(this::flushMark, MARK_DELAY_MS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void flushMark() {
+    isMarkScheduled = false;
+    log.flushMark();
   }
 
   @Override
