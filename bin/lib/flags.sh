@@ -145,7 +145,7 @@ add_server_flags() {
   by_default -Xlog:async
   by_default -XX:+PerfDisableSharedMem UsePerfData
   # Java 17 would wake a thread every 50 ms to update those counters. Java 25 has no such thread, and warns of the flag.
-  ((java_major >= 25)) || by_default -XX:PerfDataSamplingInterval=10000 'UsePerfData|PerfDisableSharedMem'
+  ((java_major >= 25)) || by_default -XX:PerfDataSamplingInterval=10000 '[+]UsePerfData|-PerfDisableSharedMem'
   # Halves the work of the optimising compiler; see docs/internals/decisions/compilers.md.
   by_default -XX:InlineSmallCode=1000
   by_default -XX:FreqInlineSize=120

@@ -116,7 +116,9 @@ final class PeerOptions {
     if (measured == null) {
       return byDefault;
     }
-    if (!measured.equals(Duration.ofMinutes(measured.toMinutes())) || measured.toDays() > 0) {
+    if (!measured.equals(Duration.ofMinutes(measured.toMinutes()))
+        || measured.toMinutes() < 1
+        || measured.toDays() > 0) {
       throw wrong("--measure must be whole minutes, and less than a day; for example 5m");
     }
     return (int) measured.toMinutes();

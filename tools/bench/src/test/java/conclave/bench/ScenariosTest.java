@@ -1,6 +1,7 @@
 package conclave.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.bench.capacity.ChurnScenario;
 import conclave.bench.capacity.ConnectionGrowthScenario;
@@ -30,6 +31,7 @@ import conclave.bench.servers.EnsembleProcesses;
 import conclave.bench.servers.Implementation;
 import conclave.bench.servers.LaunchOptions;
 import conclave.bench.servers.Launcher;
+import conclave.bench.servers.ServerProcess;
 import conclave.harness.ChildProcess;
 import conclave.harness.Jvm;
 import conclave.server.ConclaveServer;
@@ -128,6 +130,16 @@ final class ScenariosTest {
         .filteredOn(row -> row.matches("(znodes|keys): .* - +[0.]*[1-9].*"))
         .hasSize(16);
     assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
+  void aServerThatHasExitedIsNamed() throws Exception {
+    Bench bench = round(SERVER, new Results(directory.resolve("results.jsonl"), "test")).get(1);
+    ServerProcess server = bench.startFresh();
+    server.killWithChildren();
+
+    assertThatThrownBy(server::cpuMicros)
+        .hasMessageContaining(server.address() + " has exited with code 137");
   }
 
   @Test

@@ -59,6 +59,15 @@ public final class ServerProcess extends ChildServer implements Servers {
 
   @Override
   public long cpuMicros() throws IOException {
+    if (!alive()) {
+      throw new IOException(
+          "the server at "
+              + address()
+              + " has exited with code "
+              + process().exitValue()
+              + "\n"
+              + logTail());
+    }
     return ProcessUsage.cpuMicros(pid());
   }
 
