@@ -18,6 +18,13 @@ public record Acl(int perms, Id id) {
   /** Read permission for everyone. */
   public static final List<Acl> READ_ONLY = List.of(new Acl(READ, Id.ANYONE));
 
+  /**
+   * An entry that grants nothing, and marks a znode that exists only as the parent of containers.
+   * Conclave's leader deletes such a znode together with the last container below it, unless its
+   * data has been set.
+   */
+  public static final Acl DISPOSABLE = new Acl(0, new Id("ip", "0.0.0.0/32"));
+
   public void write(JuteWriter out) {
     out.writeInt(perms);
     id.write(out);

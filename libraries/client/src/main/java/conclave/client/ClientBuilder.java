@@ -1,6 +1,8 @@
 package conclave.client;
 
+import conclave.protocol.Acl;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 
@@ -53,6 +55,12 @@ public final class ClientBuilder {
   /** Adds credentials, such as {@code digest} with {@code user:password}. */
   public ClientBuilder credentials(String scheme, byte[] secret) {
     options = options.withCredentials(scheme, secret);
+    return this;
+  }
+
+  /** Sets the ACL of znodes that are created without one, including those of the recipes. */
+  public ClientBuilder defaultAcl(List<Acl> acl) {
+    options = options.withDefaultAcl(acl);
     return this;
   }
 

@@ -1,5 +1,6 @@
 package conclave.client;
 
+import conclave.protocol.Acl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,7 @@ public final class ClientOptions {
   private boolean renewSession = true;
   private int maxReplyBytes = 64 << 20;
   private List<Credentials> credentials = List.of();
+  private List<Acl> defaultAcl = Acl.OPEN;
   private @Nullable TlsOptions tls;
   private @Nullable SaslOptions sasl;
 
@@ -34,6 +36,7 @@ public final class ClientOptions {
     renewSession = other.renewSession;
     maxReplyBytes = other.maxReplyBytes;
     credentials = other.credentials;
+    defaultAcl = other.defaultAcl;
     tls = other.tls;
     sasl = other.sasl;
   }
@@ -160,6 +163,23 @@ public final class ClientOptions {
     List<Credentials> all = new ArrayList<>(credentials);
     all.add(new Credentials(Objects.requireNonNull(scheme), secret.clone()));
     copy.credentials = List.copyOf(all);
+    return copy;
+  }
+
+  /**
+   * The ACL of znodes that are created without one: also of missing parents, and of the recipes'
+   * znodes. By default they are open to every client.
+   */
+  public List<Acl> defaultAcl() {
+    return defaultAcl;
+  }
+
+  public ClientOptions withDefaultAcl(List<Acl> acl) {
+    if (acl.isEmpty()) {
+      throw new IllegalArgumentException("defaultAcl is empty, but needs at least one entry");
+    }
+    ClientOptions copy = new ClientOptions(this);
+    copy.defaultAcl = List.copyOf(acl);
     return copy;
   }
 

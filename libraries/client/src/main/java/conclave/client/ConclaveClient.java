@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -335,10 +336,23 @@ public final class ConclaveClient implements AutoCloseable {
     return session.beforeClose(task);
   }
 
-  /** Creates a znode that is open to every client. */
+  /**
+   * Lets {@link #close} wait until a recipe has left in order, for three seconds at most. Meanwhile
+   * the client works as before. A client without a connection doesn't wait.
+   */
+  public void delayClose(CompletionStage<?> leaving) {
+    session.delayClose(leaving);
+  }
+
+  /** The ACL of znodes that are created without one, see {@link ClientOptions#defaultAcl}. */
+  public List<Acl> defaultAcl() {
+    return options.defaultAcl();
+  }
+
+  /** Creates a znode with the {@linkplain #defaultAcl default ACL}. */
   public CompletableFuture<Outcome<Created>> create(
       String path, byte @Nullable [] data, CreateMode mode) {
-    return create(path, data, mode, Acl.OPEN);
+    return create(path, data, mode, defaultAcl());
   }
 
   /** Creates a znode of any mode without a time to live. */
@@ -403,13 +417,13 @@ public final class ConclaveClient implements AutoCloseable {
    */
   public CompletableFuture<Outcome<Created>> createWithParents(
       String path, byte @Nullable [] data, CreateMode mode) {
-    return createWithParents(path, data, mode, Acl.OPEN);
+    return createWithParents(path, data, mode, defaultAcl());
   }
 
   /**
    * Creates a znode and its missing parents, as {@link #ensurePath} does.
    *
-   * @param acl the permissions of the znode itself; missing parents are open to every client
+   * @param acl the permissions of the znode itself; missing parents get the default ACL
    */
   public CompletableFuture<Outcome<Created>> createWithParents(
       String path, byte @Nullable [] data, CreateMode mode, List<Acl> acl) {
@@ -421,7 +435,7 @@ public final class ConclaveClient implements AutoCloseable {
    * Creates a znode and all missing parents, the chroot included. Existing znodes stay unchanged.
    */
   public CompletableFuture<Void> ensurePath(String path) {
-    return Subtrees.ensure(this, path, CreateMode.PERSISTENT);
+    return Subtrees.ensure(this, path, Subtrees.Kind.PERSISTENT);
   }
 
   /**
@@ -429,7 +443,16 @@ public final class ConclaveClient implements AutoCloseable {
    * it is a persistent znode, too.
    */
   public CompletableFuture<Void> ensureContainer(String path) {
-    return Subtrees.ensure(this, path, CreateMode.CONTAINER);
+    return Subtrees.ensure(this, path, Subtrees.Kind.CONTAINER);
+  }
+
+  /**
+   * Like {@link #ensureContainer}, but the missing parents are {@linkplain Acl#DISPOSABLE
+   * disposable}: Conclave deletes them with the last container below them, unless they have got
+   * data. ZooKeeper keeps them. The chroot is never disposable.
+   */
+  public CompletableFuture<Void> ensureContainerWithDisposableParents(String path) {
+    return Subtrees.ensure(this, path, Subtrees.Kind.CONTAINER_IN_DISPOSABLE);
   }
 
   /** Deletes a znode that has no children, whatever its version. */
@@ -790,7 +813,10 @@ public final class ConclaveClient implements AutoCloseable {
         ConclaveClient::node);
   }
 
-  /** Ends the session, so that its ephemeral znodes are deleted immediately. */
+  /**
+   * Ends the session, so that its ephemeral znodes are deleted immediately. Recipes that have begun
+   * to leave get {@linkplain #delayClose a short time} to finish first.
+   */
   public CompletableFuture<Void> closeAsync() {
     // A copy, which the caller may complete without an effect on the client.
     CompletableFuture<Void> closed = newFuture();
@@ -809,7 +835,7 @@ public final class ConclaveClient implements AutoCloseable {
     CompletableFuture<Void> closed = closeAsync();
     if (!session.isOnLoop()) {
       // The client itself stops waiting earlier, unless a callback blocks its thread.
-      awaitUninterruptibly(closed, 2L * options.connectTimeoutMs());
+      awaitUninterruptibly(closed, Session.LEAVING_MS + 2L * options.connectTimeoutMs());
     }
   }
 

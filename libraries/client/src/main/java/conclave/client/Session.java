@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +52,9 @@ final class Session implements ServerSearch.Owner {
    * request counts as the cause.
    */
   private static final int MAX_LOSSES = 3;
+
+  /** How long closing waits for recipes that have begun to leave. */
+  static final long LEAVING_MS = 3_000;
 
   /** The shortest interval between checks of deadlines. */
   private static final long SWEEP_INTERVAL_MS = 20;
@@ -98,6 +102,8 @@ final class Session implements ServerSearch.Owner {
   private volatile boolean over;
 
   private long closingSinceNanos;
+  private int leavingRecipes;
+  private boolean closesAfterLeaving;
 
   private int roundsWithoutSession;
   private int lastXid;
@@ -235,7 +241,28 @@ final class Session implements ServerSearch.Owner {
 
   /** Ends the session, and closes it at the server if one can be reached. From any thread. */
   void close() {
-    execute(this::beginClose);
+    execute(
+        () -> {
+          if (leavingRecipes == 0 || !connected || isOver()) {
+            beginClose();
+          } else if (!closesAfterLeaving) {
+            closesAfterLeaving = true;
+            loop.schedule(this::beginClose, LEAVING_MS, TimeUnit.MILLISECONDS);
+          }
+        });
+  }
+
+  /** Lets {@link #close} wait for a recipe that leaves. From any thread. */
+  void delayClose(CompletionStage<?> leaving) {
+    executeOrRun(() -> leavingRecipes++);
+    leaving.whenComplete(
+        (left, failure) ->
+            execute(
+                () -> {
+                  if (--leavingRecipes == 0 && closesAfterLeaving) {
+                    beginClose();
+                  }
+                }));
   }
 
   /** Removes a one-shot watch whose event is no longer wanted. From any thread. */

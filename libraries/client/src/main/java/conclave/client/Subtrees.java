@@ -5,6 +5,7 @@ import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,22 @@ import org.jspecify.annotations.Nullable;
 /** Operations on a path and its descendants that need several requests. */
 final class Subtrees {
   private static final int PAGE_CHILDREN = 1000;
+
+  /** What {@link #ensure} creates. */
+  enum Kind {
+    PERSISTENT,
+    DISPOSABLE,
+    CONTAINER,
+    CONTAINER_IN_DISPOSABLE;
+
+    boolean isContainer() {
+      return this == CONTAINER || this == CONTAINER_IN_DISPOSABLE;
+    }
+
+    Kind ofParents() {
+      return this == DISPOSABLE || this == CONTAINER_IN_DISPOSABLE ? DISPOSABLE : PERSISTENT;
+    }
+  }
 
   private Subtrees() {}
 
@@ -43,29 +60,28 @@ final class Subtrees {
   private static CompletableFuture<Void> ensureParent(ConclaveClient client, String path) {
     if (path.equals(Paths.ROOT)) {
       // The chroot itself is created.
-      return ensure(
-          client.outsideChroot(), Paths.parent(client.chroot()), CreateMode.PERSISTENT, 0);
+      return ensure(client.outsideChroot(), Paths.parent(client.chroot()), Kind.PERSISTENT, 0);
     }
     // The path of a sequential znode may end with a slash.
     int slash = path.lastIndexOf('/');
     String parent = slash == 0 ? Paths.ROOT : path.substring(0, slash);
-    return ensure(client, parent, CreateMode.PERSISTENT, 0);
+    return ensure(client, parent, Kind.PERSISTENT, 0);
   }
 
   /** Begins with the znode itself, since usually only that is missing. */
-  static CompletableFuture<Void> ensure(ConclaveClient client, String path, CreateMode mode) {
-    return ensure(client.withOneDeadline(), path, mode, 0);
+  static CompletableFuture<Void> ensure(ConclaveClient client, String path, Kind kind) {
+    return ensure(client.withOneDeadline(), path, kind, 0);
   }
 
   /**
    * @param failures how often in a row a parent was missing again
    */
   private static CompletableFuture<Void> ensure(
-      ConclaveClient client, String path, CreateMode mode, int failures) {
+      ConclaveClient client, String path, Kind kind, int failures) {
     if (path.equals(Paths.ROOT)) {
       return client.chroot().isEmpty()
           ? CompletableFuture.completedFuture(null)
-          : ensure(client.outsideChroot(), client.chroot(), CreateMode.PERSISTENT, failures);
+          : ensure(client.outsideChroot(), client.chroot(), Kind.PERSISTENT, failures);
     }
     return client
         .exists(path)
@@ -73,35 +89,39 @@ final class Subtrees {
             stat ->
                 stat.isPresent()
                     ? CompletableFuture.completedFuture(null)
-                    : make(client, path, mode, failures))
+                    : make(client, path, kind, failures))
         .thenApply(made -> null);
   }
 
   private static CompletionStage<@Nullable Void> make(
-      ConclaveClient client, String path, CreateMode mode, int failures) {
+      ConclaveClient client, String path, Kind kind, int failures) {
+    List<Acl> acl = new ArrayList<>(client.defaultAcl());
+    if (kind == Kind.DISPOSABLE) {
+      acl.add(Acl.DISPOSABLE);
+    }
     return client
-        .create(path, null, mode, Acl.OPEN)
+        .create(path, null, kind.isContainer() ? CreateMode.CONTAINER : CreateMode.PERSISTENT, acl)
         .handle(
             (outcome, failure) -> {
               if (outcome != null) {
                 String parent = Paths.parent(path);
                 return outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS
-                    ? ensure(client, parent, CreateMode.PERSISTENT, 0)
+                    ? ensure(client, parent, kind.ofParents(), 0)
                         .thenCompose(made -> Backoff.pause(client, failures))
-                        .thenCompose(paused -> ensure(client, path, mode, failures + 1))
+                        .thenCompose(paused -> ensure(client, path, kind, failures + 1))
                     : done(outcome);
               }
               Throwable cause = ConclaveException.causeOf(failure);
               if (cause instanceof ConnectionLostException) {
                 // The reply is lost, but the next attempt checks whether the znode exists.
                 return Backoff.pause(client, failures + 1)
-                    .thenCompose(paused -> ensure(client, path, mode, failures + 1));
+                    .thenCompose(paused -> ensure(client, path, kind, failures + 1));
               }
               boolean noContainers =
                   cause instanceof RefusedException refused
                       && refused.error() == ErrorCode.UNIMPLEMENTED;
-              if (mode.isContainer() && noContainers) {
-                return ensure(client, path, CreateMode.PERSISTENT, 0);
+              if (kind.isContainer() && noContainers) {
+                return ensure(client, path, Kind.PERSISTENT, 0);
               }
               return CompletableFuture.<Void>failedFuture(cause);
             })

@@ -19,7 +19,7 @@ public final class ThrowingClient {
     this.client = client;
   }
 
-  /** Creates a znode that is open to every client. */
+  /** Creates a znode with the {@linkplain ConclaveClient#defaultAcl default ACL}. */
   public CompletableFuture<Created> create(String path, byte @Nullable [] data, CreateMode mode) {
     return client.create(path, data, mode).thenApply(Outcome::orThrow);
   }

@@ -38,7 +38,7 @@ public final class Transaction {
   }
 
   public Transaction create(String path, byte @Nullable [] data, CreateMode mode) {
-    return create(path, data, mode, Acl.OPEN);
+    return create(path, data, mode, client.defaultAcl());
   }
 
   public Transaction create(String path, byte @Nullable [] data, CreateMode mode, List<Acl> acl) {
