@@ -90,6 +90,11 @@ final class PendingZnode {
     return copy;
   }
 
+  /** Whether it is a parent with {@link Acl#DISPOSABLE} that has never had data. */
+  boolean isDisposable() {
+    return owner == 0 && version == 0 && dataLength <= 0 && acl.contains(Acl.DISPOSABLE);
+  }
+
   void setData(byte @Nullable [] newData) {
     data = newData == null ? EMPTY : newData;
     dataAt = 0;

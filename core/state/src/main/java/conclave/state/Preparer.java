@@ -342,7 +342,8 @@ final class Preparer {
     // Conclave checks this because a plain znode may have replaced the container; ZooKeeper
     // doesn't.
     if (!EphemeralOwner.isContainer(node.owner)
-        && !EphemeralOwner.isTtl(node.owner, config.extendedTypesEnabled())) {
+        && !EphemeralOwner.isTtl(node.owner, config.extendedTypesEnabled())
+        && !node.isDisposable()) {
       return refuse(ErrorCode.BAD_VERSION);
     }
     overlay.remove(parent, node, zxid);

@@ -6,16 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One search for empty containers and expired TTL znodes, in short steps between which the tree may
+ * One search for empty containers, expired TTL znodes and unused {@linkplain
+ * conclave.protocol.Acl#DISPOSABLE disposable parents}, in short steps between which the tree may
  * change. A znode that it misses because of such a change is left to the next search.
  */
 public final class Sweep {
   /** A step ends when it has looked at so many znodes. */
   static final int STEP_ZNODES = 4096;
 
+  private enum Kind {
+    CONTAINERS,
+    TTLS,
+    DISPOSABLES
+  }
+
   private final long maxNeverUsedMs;
   private int remaining;
-  private boolean isAtTtls;
+  private Kind kind = Kind.CONTAINERS;
   private int part;
 
   /**
@@ -35,7 +42,12 @@ public final class Sweep {
     List<Request.DeleteContainer> requests = new ArrayList<>();
     int visited = 0;
     while (!isDone() && visited < STEP_ZNODES) {
-      ZnodeSet set = isAtTtls ? tree.ttls() : tree.containers();
+      ZnodeSet set =
+          switch (kind) {
+            case CONTAINERS -> tree.containers();
+            case TTLS -> tree.ttls();
+            case DISPOSABLES -> tree.disposables();
+          };
       if (part < set.partCount()) {
         for (Znode node : set.part(part++)) {
           visited++;
@@ -44,10 +56,10 @@ public final class Sweep {
             requests.add(new Request.DeleteContainer(node.path()));
           }
         }
-      } else if (isAtTtls) {
+      } else if (kind == Kind.DISPOSABLES) {
         remaining = 0;
       } else {
-        isAtTtls = true;
+        kind = kind == Kind.CONTAINERS ? Kind.TTLS : Kind.DISPOSABLES;
         part = 0;
       }
     }
@@ -56,8 +68,12 @@ public final class Sweep {
 
   private boolean isDue(Znode node, long nowMs) {
     long ageMs = nowMs - Content.mtimeMs(node.content, node.ctimeMs);
-    return isAtTtls
-        ? ageMs > EphemeralOwner.ttlMs(Content.owner(node.content))
-        : node.creates() > 0 || maxNeverUsedMs > 0 && ageMs > maxNeverUsedMs;
+    boolean isUnused = node.creates() > 0 || maxNeverUsedMs > 0 && ageMs > maxNeverUsedMs;
+    return switch (kind) {
+      case CONTAINERS -> isUnused;
+      case TTLS -> ageMs > EphemeralOwner.ttlMs(Content.owner(node.content));
+      case DISPOSABLES ->
+          isUnused && Content.version(node.content) == 0 && Content.dataLength(node.content) <= 0;
+    };
   }
 }

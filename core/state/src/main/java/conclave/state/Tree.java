@@ -34,6 +34,10 @@ final class Tree {
   private final LongMap<Ephemerals> ephemerals = new LongMap<>();
   private final ZnodeSet containers = new ZnodeSet();
   private final ZnodeSet ttls = new ZnodeSet();
+
+  /** The persistent znodes with {@link Acl#DISPOSABLE}. */
+  private final ZnodeSet disposables = new ZnodeSet();
+
   private final ZnodeSet highCounters = new ZnodeSet();
   private Znode root;
   private int ephemeralCount;
@@ -212,6 +216,16 @@ final class Tree {
     return ttls;
   }
 
+  ZnodeSet disposables() {
+    return disposables;
+  }
+
+  private boolean isDisposable(Znode node) {
+    return node.acl() != AclTable.OPEN
+        && Content.owner(node.content) == 0
+        && acl(node).contains(Acl.DISPOSABLE);
+  }
+
   /**
    * Returns the highest of the counters that have used half of their range, in descending order.
    */
@@ -347,10 +361,7 @@ final class Tree {
   }
 
   void setAcl(String path, Znode node, List<Acl> acl, int aversion) {
-    int old = node.acl();
-    beforeChange(node);
-    node.acl(acls.acquire(acl));
-    acls.release(old);
+    setAclOnly(node, acl);
     replaceContent(
         path, node, Content.withAversion(node.content, aversion, node.czxid, node.ctimeMs));
   }
@@ -359,8 +370,14 @@ final class Tree {
   void setAclOnly(Znode node, List<Acl> acl) {
     int old = node.acl();
     beforeChange(node);
+    if (isDisposable(node)) {
+      disposables.remove(node);
+    }
     node.acl(acls.acquire(acl));
     acls.release(old);
+    if (isDisposable(node)) {
+      disposables.add(node);
+    }
   }
 
   /** Sets a parent's cversion and pzxid. */
@@ -434,9 +451,10 @@ final class Tree {
     dataSize += pathChars + Math.max(0, Content.dataLength(node.content));
     long owner = Content.owner(node.content);
     if (owner == 0) {
-      return;
-    }
-    if (EphemeralOwner.isContainer(owner)) {
+      if (isDisposable(node)) {
+        disposables.add(node);
+      }
+    } else if (EphemeralOwner.isContainer(owner)) {
       containers.add(node);
     } else if (EphemeralOwner.isTtl(owner, extendedTypes)) {
       ttls.add(node);
@@ -459,9 +477,10 @@ final class Tree {
     digest -= digestOf(path, node);
     long owner = Content.owner(node.content);
     if (owner == 0) {
-      return;
-    }
-    if (EphemeralOwner.isContainer(owner)) {
+      if (isDisposable(node)) {
+        disposables.remove(node);
+      }
+    } else if (EphemeralOwner.isContainer(owner)) {
       containers.remove(node);
     } else if (EphemeralOwner.isTtl(owner, extendedTypes)) {
       ttls.remove(node);
@@ -505,6 +524,7 @@ final class Tree {
     ephemerals.clear();
     containers.clear();
     ttls.clear();
+    disposables.clear();
     highCounters.clear();
     digester.forgetAll();
   }

@@ -61,6 +61,36 @@ class CollectionTest {
     assertThat(collectable(h.timeMs + 500, 10, 0)).isEmpty();
   }
 
+  private static final List<Acl> DISPOSABLE = List.of(Acl.OPEN.get(0), Acl.DISPOSABLE);
+
+  private void usedParent(String path, byte[] data) {
+    h.run(new Request.Create(OpCode.CREATE, path, data, DISPOSABLE, 0, 0));
+    h.create(path + "/child");
+    h.delete(path + "/child");
+  }
+
+  @Test
+  void disposableParentIsDeletedUnlessItHasDataOrAnotherAcl() {
+    for (String path : List.of("/unused", "/set", "/emptied", "/acl", "/busy", "/deleted")) {
+      usedParent(path, null);
+    }
+    usedParent("/copied", new byte[] {1});
+    h.run(new Request.Create(OpCode.CREATE, "/new", null, DISPOSABLE, 0, 0));
+    h.set("/set", "data");
+    h.set("/emptied", "");
+    h.run(new Request.SetAcl("/acl", Acl.OPEN, -1));
+    h.create("/busy/child");
+    h.delete("/deleted");
+    assertThat(collectable(h.timeMs, 10, 0)).containsExactly("/unused");
+    h.as(0);
+    for (String path : List.of("/set", "/emptied", "/acl", "/copied")) {
+      assertThat(h.error(new Request.DeleteContainer(path))).as(path).isEqualTo(BAD_VERSION);
+    }
+    assertThat(h.error(new Request.DeleteContainer("/unused"))).isEqualTo(OK);
+    assertThat(collectable(h.timeMs, 10, 0)).isEmpty();
+    assertThat(h.state.containerCount()).isZero();
+  }
+
   @Test
   void numberOfDeletionsPerRunIsLimited() {
     for (int i = 0; i < 20; i++) {

@@ -9,7 +9,6 @@ import conclave.client.Refusal;
 import conclave.client.Transaction;
 import conclave.client.TransactionOutcome;
 import conclave.client.Watched;
-import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.EventType;
 import conclave.protocol.Paths;
@@ -77,7 +76,7 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
             path,
             () ->
                 session.createGuarded(
-                    Paths.child(path, MEMBER), null, CreateMode.EPHEMERAL, Acl.OPEN))
+                    Paths.child(path, MEMBER), null, CreateMode.EPHEMERAL, session.defaultAcl()))
         .whenComplete(
             (made, failure) -> {
               if (made == null) {

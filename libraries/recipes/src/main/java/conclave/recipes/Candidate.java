@@ -29,6 +29,7 @@ final class Candidate {
 
   private volatile @Nullable Held term;
   private volatile boolean resigning;
+  private boolean cancelsWork;
   private @Nullable AttemptLoop<Held, Held> standing;
   private @Nullable CompletionStage<?> work;
 
@@ -89,13 +90,13 @@ final class Candidate {
     work = begun;
     begun.whenComplete(
         (result, failure) -> client.executor().execute(() -> termEnded(held, failure)));
-    if (resigning) {
+    if (cancelsWork) {
       cancel(begun);
     }
   }
 
   private void termEnded(Held held, @Nullable Throwable failure) {
-    boolean workFailed = failure != null && !held.lost().isDone() && !resigning;
+    boolean workFailed = failure != null && !held.lost().isDone() && !cancelsWork;
     if (workFailed) {
       LOG.warn("The leader's work at {} failed; releasing leadership", queue.path(), failure);
     }
@@ -123,18 +124,34 @@ final class Candidate {
 
   /** Resigns; from any thread. Completes when the work has ended and the znode is deleted. */
   CompletableFuture<Void> resign() {
+    CompletableFuture<Void> resigned = resignAfterWork();
+    client.executor().execute(this::cancelWork);
+    return resigned;
+  }
+
+  /** Cancels the work of the current term; returns whether there is any. */
+  boolean cancelWork() {
+    cancelsWork = true;
+    CompletionStage<?> current = work;
+    if (current != null) {
+      cancel(current);
+    }
+    return current != null;
+  }
+
+  /** Like {@link #resign}, but lets the work of the current term end by itself. */
+  CompletableFuture<Void> resignAfterWork() {
     resigning = true;
     CompletableFuture<Void> resigned = client.newFuture();
+    client.delayClose(resigned);
     client
         .executor()
         .execute(
             () -> {
               retries.cancel();
               AttemptLoop<Held, Held> last = standing;
-              CompletionStage<?> current = work;
-              if (current != null) {
+              if (term != null) {
                 RecipeCalls.follow(ended, resigned);
-                cancel(current);
               } else if (last != null) {
                 RecipeCalls.follow(last.leave(), resigned);
               } else {

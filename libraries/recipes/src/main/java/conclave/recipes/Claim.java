@@ -56,6 +56,36 @@ final class Claim {
     return make(bound, path, data, () -> bound.ensurePath(Paths.parent(path)));
   }
 
+  /**
+   * Deletes the znode. A refusal is logged, and the deletion repeated until the server allows it.
+   *
+   * @param token from {@link #make}
+   * @return completes when the znode is deleted or its session has ended
+   */
+  static CompletableFuture<Void> release(ConclaveClient bound, String path, long token) {
+    CompletableFuture<Void> gone = bound.newFuture();
+    release(bound, path, token, gone, new Retries(bound, "the deletion of " + path));
+    return gone;
+  }
+
+  private static void release(
+      ConclaveClient bound,
+      String path,
+      long token,
+      CompletableFuture<Void> gone,
+      Retries retries) {
+    bound
+        .deleteSurely(path, token)
+        .whenComplete(
+            (deleted, failure) -> {
+              if (failure != null && Failure.of(bound, failure) == Failure.REFUSED) {
+                retries.later(failure, () -> release(bound, path, token, gone, retries));
+              } else {
+                gone.complete(null);
+              }
+            });
+  }
+
   private static CompletableFuture<Outcome<Created>> create(
       ConclaveClient bound, String path, byte[] data) {
     return bound.create(path, data, CreateMode.EPHEMERAL);

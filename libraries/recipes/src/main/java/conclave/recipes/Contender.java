@@ -73,7 +73,10 @@ public record Contender(String znode, Kind kind, int number) {
     }
   }
 
-  /** Returns the contender with this name; empty if the child is none. */
+  /**
+   * Returns the contender with this name; empty if the child is none. A child such as {@code
+   * block-1} is none, because a server pads its numbers to ten characters.
+   */
   public static Optional<Contender> of(String child) {
     int digitsAt = child.length();
     while (digitsAt > 0 && Character.isDigit(child.charAt(digitsAt - 1))) {
@@ -89,8 +92,10 @@ public record Contender(String znode, Kind kind, int number) {
     for (Kind kind : KINDS) {
       if (child.startsWith(kind.mark(), at - kind.mark().length())) {
         try {
-          return Optional.of(
-              new Contender(child, kind, Integer.parseInt(child, at, child.length(), 10)));
+          int number = Integer.parseInt(child, at, child.length(), 10);
+          return SequenceNumber.lengthOf(number) == child.length() - at
+              ? Optional.of(new Contender(child, kind, number))
+              : Optional.empty();
         } catch (NumberFormatException e) {
           return Optional.empty();
         }
@@ -130,12 +135,12 @@ public record Contender(String znode, Kind kind, int number) {
 
   /**
    * Whether the name is exactly as the libraries write it. The recipes also wait for names such as
-   * {@code block-1}, but a search of the tree shouldn't take these for a lock.
+   * {@code block-0000000001}, but a search of the tree shouldn't take these for a lock.
    */
   public boolean hasStandardName() {
     int markAt = znode.lastIndexOf(kind.mark());
-    boolean beginsAWord =
-        markAt == 0 || kind.mark().startsWith("_") || !Character.isLetter(znode.charAt(markAt - 1));
-    return beginsAWord && znode.length() - markAt - kind.mark().length() >= 10;
+    return markAt == 0
+        || kind.mark().startsWith("_")
+        || !Character.isLetter(znode.charAt(markAt - 1));
   }
 }

@@ -3,7 +3,6 @@ package conclave.recipes;
 import conclave.client.ConclaveClient;
 import conclave.client.Created;
 import conclave.client.Outcome;
-import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
 import conclave.recipes.Contender.Kind;
@@ -103,7 +102,7 @@ record ContenderQueue(String path, Kind kind, Rule rule, byte @Nullable [] data)
   }
 
   CompletableFuture<Outcome<Created>> create(ConclaveClient client, String named, CreateMode mode) {
-    return client.createGuarded(Paths.child(path, named), data, mode, Acl.OPEN);
+    return client.createGuarded(Paths.child(path, named), data, mode, client.defaultAcl());
   }
 
   AttemptLoop<Held, Held> acquire(ConclaveClient client) {

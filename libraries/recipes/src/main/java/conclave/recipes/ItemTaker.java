@@ -174,6 +174,13 @@ final class ItemTaker {
   }
 
   private Call submit(Call call) {
+    call.future.whenComplete(
+        (item, failure) -> {
+          if (failure != null) {
+            // The call's item may have to be put back.
+            client.executor().execute(() -> client.delayClose(settled));
+          }
+        });
     RecipeCalls.onClientThread(
         client,
         call.future,
@@ -395,12 +402,14 @@ final class ItemTaker {
 
   private Found refused(Found lost, TransactionOutcome.RolledBack refused) {
     names.missed();
-    if (!refused.because(Refusal.BAD_VERSION)) {
-      names.remove(lost.name());
+    if (refused.because(Refusal.NOT_EMPTY)) {
+      LOG.warn("Ignoring {}: an item can't have children", refused.path());
+    } else if (refused.because(Refusal.BAD_VERSION)) {
+      return lost;
+    } else if (!refused.because(Refusal.NO_NODE)) {
+      refused.orThrow();
     }
-    if (!refused.because(Refusal.BAD_VERSION) && !refused.because(Refusal.NO_NODE)) {
-      LOG.warn("Cannot take the item {}: {}", refused.path(), refused.error());
-    }
+    names.remove(lost.name());
     return lost;
   }
 

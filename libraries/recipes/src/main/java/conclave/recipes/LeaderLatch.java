@@ -3,6 +3,7 @@ package conclave.recipes;
 import conclave.client.ConclaveClient;
 import conclave.client.Registration;
 import conclave.client.UserCode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
  *
  * <p>Each candidate watches only the one before it. Thread-safe.
  */
-public final class LeaderLatch implements AutoCloseable {
+public final class LeaderLatch implements Registration {
 
   private final ConclaveClient client;
   private final ContenderQueue queue;
@@ -159,6 +160,12 @@ public final class LeaderLatch implements AutoCloseable {
                           new IllegalStateException("the candidate was closed")));
             });
     return candidate.resign();
+  }
+
+  /** Resigns. The application ends the leader's work first. */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    return Stopping.within(client, within, resign());
   }
 
   /** Resigns and blocks until that is done. */

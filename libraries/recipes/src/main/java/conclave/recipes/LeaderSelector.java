@@ -2,6 +2,7 @@ package conclave.recipes;
 
 import conclave.client.ConclaveClient;
 import conclave.client.Registration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,10 +19,8 @@ import java.util.function.Consumer;
  * when its work has ended, so its work for two terms never overlaps. The token is the term's.
  * Thread-safe.
  */
-public final class LeaderSelector implements AutoCloseable {
-  /** Curator's selector uses the layout of its lock. */
+public final class LeaderSelector implements Registration {
   private final ConclaveClient client;
-
   private final ContenderQueue queue;
   private final Candidate candidate;
 
@@ -45,6 +44,7 @@ public final class LeaderSelector implements AutoCloseable {
    */
   public LeaderSelector(ConclaveClient client, String path, String id, Work work) {
     this.client = client;
+    // Curator's selector uses the layout of its lock.
     this.queue = Candidate.election(path, Contender.Kind.LOCK, id);
     this.candidate = new Candidate(client, queue, work::lead, failure -> {});
   }
@@ -145,6 +145,15 @@ public final class LeaderSelector implements AutoCloseable {
    */
   public CompletableFuture<Void> resign() {
     return candidate.resign();
+  }
+
+  /**
+   * Competes for no further term, lets the work in progress end, and releases the leadership. At
+   * the limit it does what {@link #resign} does.
+   */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    return Stopping.within(client, within, candidate.resignAfterWork(), candidate::cancelWork);
   }
 
   /** Resigns and blocks until that is done. */

@@ -12,8 +12,10 @@ import conclave.protocol.EventType;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -31,6 +33,7 @@ final class LiveNames implements WatchListener {
   private final Runnable changed;
   private final Consumer<Throwable> failed;
   private final NavigableSet<String> names;
+  private Consumer<String> added = name -> {};
   private @Nullable Stat parent;
   private @Nullable Registration watch;
   private @Nullable Registration end;
@@ -57,6 +60,12 @@ final class LiveNames implements WatchListener {
     this.changed = changed;
     this.failed = failed;
     this.names = new TreeSet<>(order);
+  }
+
+  /** Also reports each name that is new, for owners that must not search all names for it. */
+  LiveNames onAdded(Consumer<String> listener) {
+    added = listener;
+    return this;
   }
 
   void start() {
@@ -131,6 +140,9 @@ final class LiveNames implements WatchListener {
           case NODE_DELETED -> wanted.test(name) && names.remove(name);
           default -> false;
         };
+    if (different && event.type() == EventType.NODE_CREATED) {
+      added.accept(name);
+    }
     if (different) {
       changed.run();
     }
@@ -163,12 +175,14 @@ final class LiveNames implements WatchListener {
       fail(failure);
       return;
     }
+    List<String> now =
+        outcome.value().map(Children::names).orElse(List.of()).stream().filter(wanted).toList();
+    Set<String> before = new HashSet<>(names);
     names.clear();
+    names.addAll(now);
     parent = outcome.value().map(Children::stat).orElse(null);
-    outcome.value().map(Children::names).orElse(List.of()).stream()
-        .filter(wanted)
-        .forEach(names::add);
     listed = true;
+    now.stream().filter(name -> !before.contains(name)).forEach(added);
     changed.run();
     if (stale) {
       list();

@@ -1,8 +1,10 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
+import conclave.client.Registration;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,15 +12,17 @@ import java.util.concurrent.CompletableFuture;
  * A membership in a {@link Group}, kept across lost sessions: {@link #isIn} is false from the loss
  * of a session until the next one has joined. Thread-safe.
  */
-public final class Membership implements AutoCloseable {
+public final class Membership implements Registration {
+  private final ConclaveClient client;
   private final String id;
   private final PersistentEphemeralNode node;
 
   Membership(ConclaveClient client, String path, byte[] data, Runnable onChange) {
-    this(client, path, data, Acl.OPEN, onChange);
+    this(client, path, data, client.defaultAcl(), onChange);
   }
 
   Membership(ConclaveClient client, String path, byte[] data, List<Acl> acl, Runnable onChange) {
+    this.client = client;
     this.id = Paths.name(path);
     this.node = new PersistentEphemeralNode(client, path, data, acl, onChange);
   }
@@ -58,6 +62,12 @@ public final class Membership implements AutoCloseable {
   /** Leaves; completes when the member's znode is deleted. */
   public CompletableFuture<Void> leave() {
     return node.close();
+  }
+
+  /** Leaves, since a member has no work to finish. */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    return Stopping.within(client, within, leave());
   }
 
   /** Leaves, without waiting. */

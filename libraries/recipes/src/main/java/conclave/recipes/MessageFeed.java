@@ -36,6 +36,7 @@ final class MessageFeed {
   private boolean positioned;
   private boolean busy;
   private boolean stopped;
+  private @Nullable CompletableFuture<Void> finished;
   private long position = START;
 
   /** The znode of the messages to which the position belongs; null before it is known. */
@@ -115,9 +116,21 @@ final class MessageFeed {
             });
   }
 
+  /** Delivers no further message; completes when the subscriber has processed the current one. */
+  CompletableFuture<Void> finish() {
+    if (finished == null) {
+      finished = busy ? new CompletableFuture<>() : CompletableFuture.completedFuture(null);
+    }
+    return finished;
+  }
+
+  boolean isBusy() {
+    return busy;
+  }
+
   private void next() {
     LiveNames all = names;
-    if (stopped || busy || all == null || !all.isListed()) {
+    if (stopped || finished != null || busy || all == null || !all.isListed()) {
       return;
     }
     if (!positioned) {
@@ -180,6 +193,9 @@ final class MessageFeed {
                     messages,
                     failure);
                 retries.later(this::next);
+              }
+              if (finished != null && !busy) {
+                finished.complete(null);
               }
             });
   }

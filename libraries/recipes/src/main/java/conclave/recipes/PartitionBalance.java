@@ -1,20 +1,103 @@
 package conclave.recipes;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The assignment of partitions to members. The numbers of partitions per member differ by at most
- * one. Subject to that, as few partitions as possible move.
+ * one, in each topic and in total.
+ *
+ * <p>Every member gets the same share of a topic, and some get one extra partition of the
+ * remainder. Only the choice of these members decides how many partitions move, and whether the
+ * totals are even.
  */
 final class PartitionBalance {
-  private PartitionBalance() {}
+  private final SortedSet<String> members;
+  private final Map<String, Integer> extrasOfMembers = new HashMap<>();
+  private final Comparator<String> byExtras =
+      Comparator.comparingInt(member -> extrasOfMembers.getOrDefault(member, 0));
+
+  private final class Topic {
+    final List<Partition> partitions = new ArrayList<>();
+
+    /** The number of partitions that each member had. */
+    final Map<String, Integer> had = new HashMap<>();
+
+    final Set<String> withExtra = new HashSet<>();
+
+    int share() {
+      return partitions.size() / members.size();
+    }
+
+    /** Whether an extra partition saves a move. */
+    boolean couldKeepExtra(String member) {
+      return had.getOrDefault(member, 0) > share();
+    }
+
+    /** Gives the remaining extras to the candidates that have the fewest. */
+    void giveExtras(Collection<String> candidates) {
+      candidates.stream()
+          .filter(member -> !withExtra.contains(member))
+          .sorted(byExtras)
+          .limit(partitions.size() % members.size() - withExtra.size())
+          .toList()
+          .forEach(this::giveExtra);
+    }
+
+    void giveExtra(String member) {
+      withExtra.add(member);
+      extrasOfMembers.merge(member, 1, Integer::sum);
+    }
+
+    void takeExtra(String member) {
+      withExtra.remove(member);
+      extrasOfMembers.merge(member, -1, Integer::sum);
+    }
+
+    void assign(Map<Partition, String> before, Map<Partition, String> owners) {
+      Map<String, Integer> missing = new TreeMap<>();
+      members.forEach(
+          member -> missing.put(member, share() + (withExtra.contains(member) ? 1 : 0)));
+      Deque<Partition> free = new ArrayDeque<>();
+      for (Partition partition : partitions) {
+        String owner = before.getOrDefault(partition, "");
+        if (missing.getOrDefault(owner, 0) > 0) {
+          missing.merge(owner, -1, Integer::sum);
+          owners.put(partition, owner);
+        } else {
+          free.add(partition);
+        }
+      }
+      missing.forEach(
+          (member, count) -> {
+            for (int i = 0; i < count; i++) {
+              owners.put(free.remove(), member);
+            }
+          });
+    }
+  }
+
+  private record Transfer(Topic topic, String from, String to) {
+    int moves() {
+      return (topic.couldKeepExtra(from) ? 1 : 0) - (topic.couldKeepExtra(to) ? 1 : 0);
+    }
+  }
+
+  private PartitionBalance(SortedSet<String> members) {
+    this.members = members;
+  }
 
   /**
    * Assigns partitions to members.
@@ -24,52 +107,51 @@ final class PartitionBalance {
    */
   static SortedMap<Partition, String> spread(
       SortedSet<Partition> partitions, SortedSet<String> members, Map<Partition, String> before) {
-    SortedMap<Partition, String> owners = new TreeMap<>();
-    if (members.isEmpty()) {
-      return owners;
-    }
-    Map<String, List<Partition>> kept = new TreeMap<>();
-    members.forEach(member -> kept.put(member, new ArrayList<>()));
-    SortedSet<Partition> free = new TreeSet<>();
+    return members.isEmpty()
+        ? new TreeMap<>()
+        : new PartitionBalance(members).spread(partitions, before);
+  }
+
+  private SortedMap<Partition, String> spread(
+      SortedSet<Partition> partitions, Map<Partition, String> before) {
+    Map<String, Topic> byName = new TreeMap<>();
     for (Partition partition : partitions) {
-      List<Partition> ofOwner = kept.get(before.getOrDefault(partition, ""));
-      if (ofOwner == null) {
-        free.add(partition);
-      } else {
-        ofOwner.add(partition);
-      }
+      Topic topic = byName.computeIfAbsent(partition.topic(), name -> new Topic());
+      topic.partitions.add(partition);
+      topic.had.merge(before.getOrDefault(partition, ""), 1, Integer::sum);
     }
-    // Members that have the most partitions get the larger shares, because that moves the fewest.
-    List<String> order = new ArrayList<>(members);
-    order.sort(Comparator.comparingInt(member -> -listOf(kept, member).size()));
-    int share = partitions.size() / members.size();
-    int withOneMore = partitions.size() % members.size();
-    Map<String, Integer> room = new TreeMap<>();
-    for (int i = 0; i < order.size(); i++) {
-      List<Partition> its = listOf(kept, order.get(i));
-      int mayHave = i < withOneMore ? share + 1 : share;
-      while (its.size() > mayHave) {
-        free.add(its.remove(its.size() - 1));
-      }
-      room.put(order.get(i), mayHave - its.size());
-    }
-    kept.forEach((member, its) -> its.forEach(partition -> owners.put(partition, member)));
-    for (Partition partition : free) {
-      String member = mostRoom(room);
-      room.merge(member, -1, Integer::sum);
-      owners.put(partition, member);
-    }
+    Collection<Topic> topics = byName.values();
+    topics.forEach(
+        topic -> topic.giveExtras(members.stream().filter(topic::couldKeepExtra).toList()));
+    topics.forEach(topic -> topic.giveExtras(members));
+    evenOutTotals(topics);
+    SortedMap<Partition, String> owners = new TreeMap<>();
+    topics.forEach(topic -> topic.assign(before, owners));
     return owners;
   }
 
-  private static List<Partition> listOf(Map<String, List<Partition>> kept, String member) {
-    return kept.getOrDefault(member, List.of());
-  }
-
-  private static String mostRoom(Map<String, Integer> room) {
-    return room.entrySet().stream()
-        .max(Map.Entry.comparingByValue())
-        .map(Map.Entry::getKey)
-        .orElseThrow();
+  /** A member with more extras than another one has an extra in a topic where that one has none. */
+  private void evenOutTotals(Collection<Topic> topics) {
+    while (true) {
+      String to = Collections.min(members, byExtras);
+      int most = extrasOfMembers.getOrDefault(Collections.max(members, byExtras), 0);
+      if (most - extrasOfMembers.getOrDefault(to, 0) <= 1) {
+        return;
+      }
+      Transfer cheapest =
+          members.stream()
+              .filter(from -> extrasOfMembers.getOrDefault(from, 0) == most)
+              .flatMap(
+                  from ->
+                      topics.stream()
+                          .filter(
+                              topic ->
+                                  topic.withExtra.contains(from) && !topic.withExtra.contains(to))
+                          .map(topic -> new Transfer(topic, from, to)))
+              .min(Comparator.comparingInt(Transfer::moves))
+              .orElseThrow();
+      cheapest.topic().takeExtra(cheapest.from());
+      cheapest.topic().giveExtra(to);
+    }
   }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * A consumer of a {@link PartitionGroup}, which describes the guarantees. Thread-safe; the listener
  * runs on the client's thread.
  */
-public final class PartitionConsumer implements AutoCloseable {
+public final class PartitionConsumer implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionConsumer.class);
 
   private static final Duration COALESCE_FOR = Duration.ofMillis(5);
@@ -49,19 +49,31 @@ public final class PartitionConsumer implements AutoCloseable {
      */
     CompletableFuture<Void> revoked(Partition partition);
 
-    /** The session is lost, and with it the partition. Another consumer may own it already. */
+    /**
+     * The partition is lost: with the session, because another client has deleted its znode, or at
+     * the limit of {@link #stop}. Another consumer may own it already.
+     */
     void lost(Partition partition);
   }
 
   private enum Phase {
     TAKING,
     OWNED,
-    REVOKING
+    REVOKING,
+    RELEASING
   }
 
   private static final class Holding {
+    /** The client, bound to the session of the owner's znode. */
+    final ConclaveClient bound;
+
     Phase phase = Phase.TAKING;
     long token;
+    boolean verifying;
+
+    Holding(ConclaveClient bound) {
+      this.bound = bound;
+    }
   }
 
   private final ConclaveClient client;
@@ -71,7 +83,7 @@ public final class PartitionConsumer implements AutoCloseable {
   private final Membership membership;
   private final Cache cache;
   private final SortedMap<Partition, Holding> holdings = new TreeMap<>();
-  private final SortedMap<Partition, Long> owned = new ConcurrentSkipListMap<>();
+  private final SortedMap<Partition, Holding> owned = new ConcurrentSkipListMap<>();
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
   private @Nullable Registration session;
@@ -96,8 +108,7 @@ public final class PartitionConsumer implements AutoCloseable {
 
   CompletableFuture<PartitionConsumer> start() {
     return Started.orClosed(
-        client
-            .ensurePath(group.ownersPath())
+        RecipeCalls.untilAnswered(client, () -> client.ensurePath(group.ownersPath()))
             .thenCompose(made -> cache.start())
             .thenCompose(
                 loaded -> {
@@ -119,7 +130,15 @@ public final class PartitionConsumer implements AutoCloseable {
 
   /** The current partitions with their tokens. */
   public SortedMap<Partition, Long> owned() {
-    return new TreeMap<>(owned);
+    SortedMap<Partition, Long> tokens = new TreeMap<>();
+    owned.forEach(
+        (partition, holding) -> {
+          // The client's thread may be blocked, and learn of a lost session late.
+          if (!holding.bound.certainFor().isZero()) {
+            tokens.put(partition, holding.token);
+          }
+        });
+    return tokens;
   }
 
   /** Whether this consumer assigns the partitions. */
@@ -129,6 +148,7 @@ public final class PartitionConsumer implements AutoCloseable {
 
   /** Revokes all partitions and leaves; completes when that is done. */
   public CompletableFuture<Void> leave() {
+    client.delayClose(gone);
     RecipeCalls.onClientThread(
         client,
         gone,
@@ -140,6 +160,25 @@ public final class PartitionConsumer implements AutoCloseable {
           lookSoon();
         });
     return gone.copy();
+  }
+
+  /** Leaves. Partitions whose revocation hasn't completed at the limit are lost. */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    return Stopping.within(client, within, leave(), this::abandonAll);
+  }
+
+  private boolean abandonAll() {
+    List<Map.Entry<Partition, Holding>> inUse = List.copyOf(owned.entrySet());
+    inUse.forEach(held -> lose(held.getKey(), held.getValue()));
+    return !inUse.isEmpty();
+  }
+
+  private void lose(Partition partition, Holding holding) {
+    if (owned.remove(partition, holding)) {
+      UserCode.notify(listener::lost, partition);
+      release(partition, holding);
+    }
   }
 
   /** Leaves, without waiting. */
@@ -189,7 +228,8 @@ public final class PartitionConsumer implements AutoCloseable {
       plan();
     }
     SortedSet<Partition> mine = closed || !membership.isIn() ? new TreeSet<>() : planned();
-    for (Map.Entry<Partition, Holding> held : List.copyOf(holdings.entrySet())) {
+    for (Map.Entry<Partition, Holding> held : List.copyOf(owned.entrySet())) {
+      verify(held.getKey(), held.getValue());
       if (held.getValue().phase == Phase.OWNED && !mine.contains(held.getKey())) {
         revoke(held.getKey(), held.getValue());
       }
@@ -309,9 +349,9 @@ public final class PartitionConsumer implements AutoCloseable {
   }
 
   private void take(Partition partition) {
-    Holding holding = new Holding();
+    Holding holding = new Holding(client.inThisSession());
     holdings.put(partition, holding);
-    Claim.make(client.inThisSession(), ownerPath(partition), id.getBytes(UTF_8))
+    Claim.make(holding.bound, ownerPath(partition), id.getBytes(UTF_8))
         .whenComplete(
             (token, failure) -> {
               if (holdings.get(partition) != holding) {
@@ -324,8 +364,12 @@ public final class PartitionConsumer implements AutoCloseable {
               }
               retries.succeeded();
               holding.token = token.get();
+              if (closed) {
+                release(partition, holding);
+                return;
+              }
               holding.phase = Phase.OWNED;
-              owned.put(partition, holding.token);
+              owned.put(partition, holding);
               UserCode.run(() -> listener.assigned(partition, holding.token));
               lookSoon();
             });
@@ -349,22 +393,39 @@ public final class PartitionConsumer implements AutoCloseable {
                     partition,
                     failure);
               }
-              client.executor().execute(() -> giveUp(partition, holding));
+              client.executor().execute(() -> release(partition, holding));
             });
   }
 
-  private void giveUp(Partition partition, Holding holding) {
-    if (holdings.get(partition) != holding) {
+  private void release(Partition partition, Holding holding) {
+    if (holdings.get(partition) != holding || holding.phase == Phase.RELEASING) {
       return;
     }
+    holding.phase = Phase.RELEASING;
     owned.remove(partition);
-    client
-        .inThisSession()
-        .deleteSurely(ownerPath(partition), holding.token)
-        .whenComplete(
-            (done, failure) -> {
+    Claim.release(holding.bound, ownerPath(partition), holding.token)
+        .thenRun(
+            () -> {
               holdings.remove(partition, holding);
               lookSoon();
+            });
+  }
+
+  /** Notices that another client has deleted the owner's znode. The cache may only lag behind. */
+  private void verify(Partition partition, Holding holding) {
+    String path = ownerPath(partition);
+    if (holding.verifying
+        || cache.get(path).filter(node -> node.stat().czxid() == holding.token).isPresent()) {
+      return;
+    }
+    holding.verifying = true;
+    RecipeCalls.untilAnswered(holding.bound, () -> holding.bound.exists(path))
+        .whenComplete(
+            (found, failure) -> {
+              holding.verifying = false;
+              if (found != null && found.filter(stat -> stat.czxid() == holding.token).isEmpty()) {
+                lose(partition, holding);
+              }
             });
   }
 

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Consumers that share the partitions of topics: each partition belongs to exactly one consumer.
- * When consumers join or leave, as few partitions as possible move. With more consumers than
- * partitions, some are idle.
+ * The consumers' shares differ by one at most, in each topic and in total. When consumers join or
+ * leave, partitions move only to keep that balance. With more consumers than partitions, some are
+ * idle.
  *
  * <p><b>When sessions are lost:</b> a partition's owner has an ephemeral znode, and the next owner
  * is notified only when it has created its own. A consumer is notified of its lost session by its

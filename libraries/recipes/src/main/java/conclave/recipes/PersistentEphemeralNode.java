@@ -67,7 +67,7 @@ final class PersistentEphemeralNode {
    */
   PersistentEphemeralNode(
       ConclaveClient client, String path, byte @Nullable [] data, Runnable onChange) {
-    this(client, path, data, Acl.OPEN, onChange);
+    this(client, path, data, client.defaultAcl(), onChange);
   }
 
   /**
@@ -212,7 +212,7 @@ final class PersistentEphemeralNode {
             () -> bound.create(path, data, CreateMode.EPHEMERAL, acl),
             outcome -> outcome.was(Refusal.NO_NODE),
             () ->
-                acl.equals(Acl.OPEN)
+                acl.equals(client.defaultAcl())
                     ? bound.ensureContainer(Paths.parent(path))
                     : createParent(bound, path, CreateMode.CONTAINER))
         .thenCompose(

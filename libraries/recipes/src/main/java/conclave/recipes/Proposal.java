@@ -7,8 +7,10 @@ import conclave.client.Node;
 import conclave.client.Refusal;
 import conclave.client.Transaction;
 import conclave.client.TransactionOutcome;
+import conclave.client.WatchEvent;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +30,8 @@ record Proposal(ConclaveClient client, String root) {
   static final String COORDINATOR = "coordinator";
   private static final String YES = "yes";
   private static final String NO = "no";
+  private static final Duration LOOK_AFTER = Duration.ofHours(1);
+  private static final Duration LOOK_FOR_VOTES_AFTER = Duration.ofMillis(500);
 
   /**
    * The state of a proposal.
@@ -106,21 +110,23 @@ record Proposal(ConclaveClient client, String root) {
         .commit();
   }
 
-  /** Reads the state from a server that has everything written before this call. */
+  /**
+   * Reads the state from a server that has everything written before this call. The participants
+   * are read last: while their znode exists, {@link #cleanUp} has deleted none of the other parts.
+   */
   CompletableFuture<State> state() {
     return RecipeCalls.untilAnswered(client, () -> client.sync(root))
-        .thenCompose(synced -> RetriedReads.children(client, root))
         .thenCompose(
-            parts ->
-                parts.containsKey(PARTICIPANTS)
-                    ? RetriedReads.children(client, path(VOTES))
-                        .thenCombine(
-                            RetriedReads.names(client, path(DONE))
-                                .thenCombine(RetriedReads.node(client, root), Map::entry),
-                            (votes, rest) ->
-                                state(parts, votes, new HashSet<>(rest.getKey()), rest.getValue()))
-                    : CompletableFuture.completedFuture(
-                        state(parts, Map.of(), Set.of(), Optional.empty())));
+            synced -> {
+              var proposal = RetriedReads.node(client, root);
+              var done = RetriedReads.names(client, path(DONE));
+              var votes = RetriedReads.children(client, path(VOTES));
+              return CompletableFuture.allOf(proposal, done, votes)
+                  .thenCompose(read -> RetriedReads.children(client, root))
+                  .thenApply(
+                      parts ->
+                          state(parts, votes.join(), new HashSet<>(done.join()), proposal.join()));
+            });
   }
 
   private State state(
@@ -165,7 +171,8 @@ record Proposal(ConclaveClient client, String root) {
 
   /** Writes the decision if there is none; returns whether the proposal exists. */
   private CompletableFuture<Boolean> write(State state) {
-    Transaction transaction = client.transaction();
+    // Without this check, a proposal whose decision is already deleted could get another one.
+    Transaction transaction = whileUnfinished();
     if (state.isAgreed()) {
       // Votes don't change, unless another client deletes them.
       state.participants().forEach(name -> transaction.check(path(VOTES + "/" + name), 0));
@@ -177,7 +184,8 @@ record Proposal(ConclaveClient client, String root) {
         .thenApply(
             outcome -> {
               if (outcome.was(Refusal.NO_NODE)) {
-                return !((TransactionOutcome.RolledBack) outcome).path().equals(path(DECISION));
+                // If it had participants, its decision may exist by now.
+                return !state.participants().isEmpty();
               }
               if (!outcome.was(Refusal.NODE_EXISTS)) {
                 outcome.orThrow();
@@ -188,26 +196,101 @@ record Proposal(ConclaveClient client, String root) {
 
   /** Writes a participant's vote, which never changes: a repeated attempt finds the first vote. */
   CompletableFuture<Void> vote(String name, boolean yes) {
-    return write(VOTES + "/" + name, yes ? YES : NO);
+    return write(VOTES, name, yes ? YES : NO);
+  }
+
+  /** Marks a participant as finished. */
+  CompletableFuture<Void> markDone(String name) {
+    return write(DONE, name, "");
   }
 
   /**
-   * Marks a participant as finished. A missing parent means that an earlier attempt succeeded and
-   * the proposal has been cleaned up.
+   * A missing parent means that the proposal has been cleaned up, or that another client has
+   * deleted the parent. Then it is created again, and the participant finds its mark missing.
    */
-  CompletableFuture<Void> markDone(String name) {
-    return write(DONE + "/" + name, "");
+  private CompletableFuture<Void> write(String parent, String name, String text) {
+    String child = Paths.child(path(parent), name);
+    return RecipeCalls.untilAnswered(
+            client, () -> client.create(child, text.getBytes(UTF_8), CreateMode.PERSISTENT))
+        .thenCompose(
+            outcome -> {
+              if (outcome.was(Refusal.NO_NODE)) {
+                return createAgain(parent);
+              }
+              outcome.orNullIf(Refusal.NODE_EXISTS);
+              return CompletableFuture.completedFuture(null);
+            });
   }
 
-  private CompletableFuture<Void> write(String part, String text) {
+  private CompletableFuture<Void> createAgain(String part) {
     return RecipeCalls.untilAnswered(
-            client, () -> client.create(path(part), text.getBytes(UTF_8), CreateMode.PERSISTENT))
+            client,
+            () -> whileUnfinished().create(path(part), null, CreateMode.PERSISTENT).commit())
         .thenAccept(
             outcome -> {
-              if (!outcome.was(Refusal.NO_NODE)) {
-                outcome.orNullIf(Refusal.NODE_EXISTS);
+              if (!outcome.was(Refusal.NO_NODE) && !outcome.was(Refusal.NODE_EXISTS)) {
+                outcome.orThrow();
               }
             });
+  }
+
+  private Transaction whileUnfinished() {
+    return client.transaction().check(path(PARTICIPANTS), ConclaveClient.ANY_VERSION);
+  }
+
+  /** Decides when the votes permit that, or at the deadline. For the coordinator. */
+  CompletableFuture<TwoPhaseCommit.Decision> awaitVotes(long deadlineNanos) {
+    return RecipeCalls.untilAnswered(client, () -> client.getChildrenAndWatch(path(VOTES)))
+        .thenCompose(
+            outcome -> {
+              List<CompletableFuture<WatchEvent>> changed =
+                  outcome.value().map(watched -> List.of(watched.event())).orElse(List.of());
+              return state().thenCompose(state -> decideOrWait(state, changed, deadlineNanos));
+            });
+  }
+
+  private CompletableFuture<TwoPhaseCommit.Decision> decideOrWait(
+      State state, List<CompletableFuture<WatchEvent>> changed, long deadlineNanos) {
+    long leftNanos = deadlineNanos - client.runtime().nanoTime();
+    if (state.canBeDecided() || state.participants().isEmpty() || leftNanos <= 0) {
+      changed.forEach(event -> event.cancel(false));
+      return decide()
+          .thenApply(
+              decision ->
+                  decision.orElseThrow(
+                      () -> new IllegalStateException(root + " was deleted before it was read")));
+    }
+    // There is no watch while the znode of the votes is deleted.
+    long waitNanos =
+        changed.isEmpty() ? Math.min(leftNanos, LOOK_FOR_VOTES_AFTER.toNanos()) : leftNanos;
+    return firstOf(changed, Duration.ofNanos(waitNanos))
+        .thenCompose(now -> awaitVotes(deadlineNanos));
+  }
+
+  /** Completes when there may be a decision, or no coordinator. For a participant. */
+  CompletableFuture<Boolean> awaitDecision() {
+    return RecipeCalls.untilAnswered(client, () -> client.existsAndWatch(path(DECISION)))
+        .thenCombine(
+            RecipeCalls.untilAnswered(client, () -> client.existsAndWatch(path(COORDINATOR))),
+            (decision, coordinator) -> {
+              CompletableFuture<Boolean> changed =
+                  firstOf(List.of(decision.event(), coordinator.event()), LOOK_AFTER);
+              if (decision.value().isPresent() || coordinator.value().isEmpty()) {
+                // This ends the wait, and so removes both watches.
+                decision.event().cancel(false);
+              }
+              return changed;
+            })
+        .thenCompose(changed -> changed);
+  }
+
+  /** Completes when one of the events fires or fails, or after that time. */
+  private CompletableFuture<Boolean> firstOf(
+      List<CompletableFuture<WatchEvent>> events, Duration atMost) {
+    CompletableFuture<Boolean> first = new CompletableFuture<>();
+    RecipeCalls.limit(client, first, atMost, false);
+    events.forEach(event -> event.whenComplete((fired, failure) -> first.complete(true)));
+    return first.whenComplete((done, failure) -> events.forEach(event -> event.cancel(false)));
   }
 
   /**

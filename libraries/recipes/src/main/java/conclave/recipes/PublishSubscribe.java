@@ -1,17 +1,10 @@
 package conclave.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
-import conclave.client.ConclaveException;
 import conclave.client.Node;
-import conclave.client.Refusal;
-import conclave.client.RefusedException;
 import conclave.client.Registration;
 import conclave.client.UserCode;
-import conclave.protocol.CreateMode;
-import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
 import java.time.Instant;
@@ -47,10 +40,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PublishSubscribe {
   private static final String PREFIX = MessageFeed.PREFIX;
-  private static final String ACTIVE = "active";
   private static final int KEPT_MESSAGES = 1_000;
   private static final int MAX_MESSAGES = 100_000;
   private static final int TRIM_EVERY = 50;
+
+  /** Trimming lists all messages, so with a backlog it waits for this percentage of new ones. */
+  private static final int TRIM_AFTER_PERCENT = 25;
 
   private static final long START = MessageFeed.START;
 
@@ -77,7 +72,7 @@ public final class PublishSubscribe {
   private final int max;
   private final Journal journal;
   private final OfferBatcher offers;
-  private final AtomicInteger published = new AtomicInteger();
+  private final AtomicInteger untilTrim = new AtomicInteger(TRIM_EVERY);
   private volatile @Nullable String full;
 
   /** A topic that keeps at least 1,000 and at most 100,000 messages. */
@@ -104,7 +99,7 @@ public final class PublishSubscribe {
   /** Publishes a message; completes when every subscriber will receive it. */
   public CompletableFuture<Void> publish(byte[] data) {
     if (full == null) {
-      if (published.incrementAndGet() % TRIM_EVERY == 0) {
+      if (untilTrim.getAndUpdate(left -> left > 1 ? left - 1 : TRIM_EVERY) == 1) {
         trim();
       }
       return offers.add(PREFIX, data);
@@ -146,16 +141,15 @@ public final class PublishSubscribe {
    *
    * @param from where to begin if the name is new
    * @param subscriber receives the next message when its stage is complete, and the same one again
-   *     when it has failed
+   *     when it has failed. {@link Registration#stop} waits for that stage, and stores the
+   *     position.
    * @return completes when the topic keeps every message for this name; another process of that
    *     name may receive them
    */
   public CompletableFuture<Registration> subscribe(
       String name, From from, Function<Message, ? extends CompletionStage<?>> subscriber) {
-    Durable durable = new Durable(name, from, subscriber);
-    RecipeCalls.onClientThread(client, durable.begun, durable::begin);
-    return Started.orClosed(
-        durable.begun.<Registration>thenApply(begun -> durable::stop), durable::stop);
+    return new NamedSubscriber(client, messages, Paths.child(subscribers, name), from, subscriber)
+        .start();
   }
 
   /**
@@ -172,199 +166,6 @@ public final class PublishSubscribe {
    */
   public CompletableFuture<Void> close() {
     return journal.close();
-  }
-
-  /**
-   * A process that receives the messages of a name, or waits for its turn. On the client's thread.
-   */
-  private final class Durable {
-    private final String cursor;
-    private final String active;
-    private final From from;
-    private final Function<Message, ? extends CompletionStage<?>> subscriber;
-    private final byte[] mark = client.runtime().newUuid().toString().getBytes(UTF_8);
-    private final CompletableFuture<Void> begun = client.newFuture();
-    private final Retries retries;
-    private @Nullable Turn turn;
-    private CompletableFuture<?> waiting = CompletableFuture.completedFuture(null);
-    private boolean stopped;
-
-    Durable(String name, From from, Function<Message, ? extends CompletionStage<?>> subscriber) {
-      this.cursor = Paths.child(subscribers, name);
-      this.active = Paths.child(cursor, ACTIVE);
-      this.from = from;
-      this.subscriber = subscriber;
-      this.retries = new Retries(client, "the subscriber " + cursor);
-    }
-
-    /** Waits for this process's turn, which begins the subscription if the name is new. */
-    void begin() {
-      if (stopped) {
-        return;
-      }
-      ConclaveClient bound = client.inThisSession();
-      Claim.make(bound, active, mark, this::makeCursor)
-          .thenCompose(
-              token -> {
-                begun.complete(null);
-                return token.isPresent()
-                    ? new Turn(bound, token.get()).run()
-                    : waitForTurn().thenApply(free -> null);
-              })
-          .whenComplete(
-              (over, failure) -> {
-                boolean isWithoutRoot =
-                    ConclaveException.causeOf(failure) instanceof RefusedException refused
-                        && refused.error() == ErrorCode.NO_NODE;
-                if (stopped || client.isEnded() || isWithoutRoot && !begun.isDone()) {
-                  begun.completeExceptionally(ConclaveException.causeOf(failure));
-                } else if (failure == null) {
-                  retries.later(this::begin);
-                } else {
-                  retries.later(failure, this::begin);
-                }
-              });
-    }
-
-    private CompletableFuture<?> waitForTurn() {
-      if (!stopped) {
-        waiting = RetriedReads.gone(client, active);
-      }
-      return waiting;
-    }
-
-    private CompletableFuture<Void> done() {
-      return CompletableFuture.completedFuture(null);
-    }
-
-    private CompletableFuture<Long> firstPosition() {
-      if (from == From.EARLIEST) {
-        return CompletableFuture.completedFuture(START);
-      }
-      return RecipeCalls.untilAnswered(client, () -> client.sync(messages))
-          .thenCompose(synced -> RetriedReads.names(client, messages))
-          .thenApply(
-              names ->
-                  names.stream()
-                      .filter(MessageFeed::isMessage)
-                      .max(SequenceNumber.order(PREFIX))
-                      .map(name -> MessageFeed.number(name, START))
-                      .orElse(START));
-    }
-
-    private CompletableFuture<Void> makeCursor() {
-      return client
-          .ensurePath(subscribers)
-          .thenCompose(made -> firstPosition())
-          .thenCompose(position -> client.create(cursor, text(position), CreateMode.PERSISTENT))
-          .thenAccept(outcome -> outcome.orNullIf(Refusal.NODE_EXISTS));
-    }
-
-    void stop() {
-      client
-          .executor()
-          .execute(
-              () -> {
-                stopped = true;
-                waiting.cancel(false);
-                if (turn != null) {
-                  turn.stop();
-                }
-              });
-    }
-
-    /** The period in which this process receives the messages, because it owns the active znode. */
-    private final class Turn {
-      private final ConclaveClient bound;
-      private final long token;
-      private final MessageFeed feed =
-          new MessageFeed(client, messages, subscriber, this::dealtWith, new CompletableFuture<>());
-      private boolean saving;
-      private boolean releasing;
-      private boolean released;
-      private long toSave = START;
-      private long saved = START;
-
-      Turn(ConclaveClient bound, long token) {
-        this.bound = bound;
-        this.token = token;
-      }
-
-      /** Completes when another process may have the next turn. */
-      CompletableFuture<Void> run() {
-        turn = this;
-        return RecipeCalls.untilAnswered(bound, () -> bound.existsAndWatch(active))
-            .thenCombine(
-                RecipeCalls.untilAnswered(bound, () -> bound.sync(cursor))
-                    .thenCompose(synced -> RetriedReads.node(bound, cursor)),
-                (watched, read) -> {
-                  if (stopped) {
-                    stop();
-                  } else if (read.isPresent()) {
-                    retries.succeeded();
-                    feed.behind(position(read.get()), read.get().stat().mzxid()).follow();
-                  }
-                  return watched.value().isEmpty() ? done() : watched.event().thenAccept(e -> {});
-                })
-            .thenCompose(over -> over)
-            .whenComplete(
-                (over, failure) -> {
-                  turn = null;
-                  feed.stop();
-                });
-      }
-
-      private void dealtWith(long number) {
-        retries.succeeded();
-        toSave = number;
-        save();
-      }
-
-      /** Saves the position, on the condition that it is this process's turn. */
-      private void save() {
-        if (saving || toSave == saved) {
-          return;
-        }
-        saving = true;
-        long number = toSave;
-        RecipeCalls.untilAnswered(
-                bound,
-                () ->
-                    bound
-                        .transaction()
-                        .check(active, 0)
-                        .setData(cursor, text(number), ConclaveClient.ANY_VERSION)
-                        .commit())
-            .whenComplete(
-                (outcome, failure) -> {
-                  saving = false;
-                  saved = number;
-                  if (outcome != null && outcome.isCommitted()) {
-                    save();
-                  }
-                  release();
-                });
-      }
-
-      /** Ends the turn when the position is saved or can't be saved. */
-      void stop() {
-        feed.stop();
-        releasing = true;
-        release();
-      }
-
-      private void release() {
-        if (releasing && !saving && !released) {
-          // Only once: afterwards another process may have its turn.
-          released = true;
-          bound.deleteSurely(active, token);
-        }
-      }
-    }
-  }
-
-  private static byte[] text(long number) {
-    return Long.toString(number).getBytes(UTF_8);
   }
 
   /** Deletes the messages that all named subscribers have processed, except for the newest. */
@@ -400,6 +201,8 @@ public final class PublishSubscribe {
       removed++;
     }
     int left = inOrder.size() - removed;
+    untilTrim.set(
+        Math.max(TRIM_EVERY, Math.min((left - kept) / 100 * TRIM_AFTER_PERCENT, (max - left) / 2)));
     full =
         left < max
             ? null
@@ -412,13 +215,8 @@ public final class PublishSubscribe {
                 + ". It must subscribe again or be forgotten";
   }
 
-  private static long position(Node cursor) {
-    String text = RetriedReads.text(cursor).trim();
-    return text.isEmpty() ? START : Long.parseLong(text);
-  }
-
   private static boolean isBefore(Node cursor, String name, Stat topic) {
-    long position = position(cursor);
+    long position = NamedSubscriber.position(cursor);
     // Messages are numbered from the beginning again after their znode was deleted.
     return position == START
         || cursor.stat().mzxid() < topic.czxid()

@@ -159,8 +159,8 @@ final class RecipeCalls {
   }
 
   /**
-   * Creates a znode in a container, which is created if it is missing. Not for a plain creation,
-   * whose repetition would create a second znode.
+   * Creates a znode in a container, which is created if it is missing, with disposable parents. Not
+   * for a plain creation, whose repetition would create a second znode.
    */
   static CompletableFuture<Created> createBelow(
       ConclaveClient client,
@@ -170,7 +170,8 @@ final class RecipeCalls {
             client,
             () -> untilAnswered(client, creation),
             outcome -> outcome.was(Refusal.NO_NODE),
-            () -> untilAnswered(client, () -> client.ensureContainer(container)))
+            () ->
+                untilAnswered(client, () -> client.ensureContainerWithDisposableParents(container)))
         .thenApply(Outcome::orThrow);
   }
 

@@ -8,13 +8,11 @@ import conclave.client.Registration;
 import conclave.client.SessionEndedException;
 import conclave.client.Transaction;
 import conclave.client.TransactionOutcome;
-import conclave.client.UserCode;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -52,7 +50,6 @@ import org.slf4j.LoggerFactory;
 public final class ReliableQueue {
   private static final Logger LOG = LoggerFactory.getLogger(ReliableQueue.class);
   private static final int MAX_ATTEMPTS_AT_ONCE = 20;
-  private static final Duration RETRY_AFTER = Duration.ofMillis(50);
 
   private final ConclaveClient client;
   private final String path;
@@ -101,6 +98,7 @@ public final class ReliableQueue {
     private final long token;
     private final List<byte[]> all;
     private @Nullable CompletableFuture<Boolean> settled;
+    private volatile boolean isUnlocked;
 
     private Delivery(
         ConclaveClient bound, long sessionId, String name, long token, List<byte[]> all) {
@@ -137,7 +135,7 @@ public final class ReliableQueue {
 
     /** Whether it is certain now that no other consumer has received the item. */
     public boolean isCertain() {
-      return bound.certainFor().compareTo(Duration.ZERO) > 0;
+      return !isUnlocked && bound.certainFor().compareTo(Duration.ZERO) > 0;
     }
 
     /**
@@ -152,6 +150,11 @@ public final class ReliableQueue {
     /** Returns the item to its place in the queue. */
     public CompletableFuture<Boolean> release() {
       return once(() -> unlock().handle((gone, failure) -> failure == null));
+    }
+
+    /** Releases the item while its handler runs, whose call of {@link #done} then returns false. */
+    CompletableFuture<Boolean> abandon() {
+      return once(() -> unlock().handle((gone, failure) -> false));
     }
 
     /** Returns the item to the end of the queue, under another name. */
@@ -180,8 +183,17 @@ public final class ReliableQueue {
       return Paths.child(lockPath, name);
     }
 
+    /** After a refusal, which fails the future, the deletion is repeated. */
     private CompletableFuture<Void> unlock() {
-      return bound.deleteSurely(lock(), token);
+      isUnlocked = true;
+      return bound
+          .deleteSurely(lock(), token)
+          .whenComplete(
+              (gone, failure) -> {
+                if (failure != null && Failure.of(bound, failure) == Failure.REFUSED) {
+                  Claim.release(bound, lock(), token);
+                }
+              });
     }
 
     /**
@@ -217,8 +229,7 @@ public final class ReliableQueue {
             : CompletableFuture.failedFuture(cause);
       }
       if (outcome != null && !inDoubt) {
-        // Another client has deleted the item or its lock.
-        return unlock().thenApply(gone -> false);
+        return rolledBack(outcome);
       }
       // Only the transaction deletes the lock while the session lives. Another consumer may have
       // locked the name since, before it noticed that the item is deleted.
@@ -228,7 +239,7 @@ public final class ReliableQueue {
                 if (stat.isEmpty() || stat.get().czxid() != token) {
                   return CompletableFuture.completedFuture(true);
                 }
-                return outcome != null ? unlock().thenApply(gone -> false) : remove(more, true);
+                return outcome != null ? rolledBack(outcome) : remove(more, true);
               })
           .exceptionally(
               ended -> {
@@ -236,6 +247,18 @@ public final class ReliableQueue {
                   return false;
                 }
                 throw new CompletionException(ConclaveException.causeOf(ended));
+              });
+    }
+
+    /** Returns the item. Fails, unless another client has deleted the item or its lock. */
+    private CompletableFuture<Boolean> rolledBack(TransactionOutcome outcome) {
+      return unlock()
+          .handle(
+              (gone, failure) -> {
+                if (!outcome.was(Refusal.NO_NODE)) {
+                  outcome.orThrow();
+                }
+                return false;
               });
     }
   }
@@ -277,77 +300,24 @@ public final class ReliableQueue {
 
   /**
    * Processes items until the registration is closed; then items in progress are finished. An item
-   * whose handler succeeds is done. If it fails, the item returns to the end of the queue.
+   * whose handler succeeds is done. If it fails, the item returns to the end of the queue. At the
+   * limit of {@link Registration#stop}, unfinished items return to their places.
    *
    * @param atOnce how many items may be in progress at a time
    * @param handler must not block
    */
   public Registration consume(
       int atOnce, Function<Delivery, ? extends CompletionStage<?>> handler) {
-    List<Worker> workers = new ArrayList<>();
-    for (int i = 0; i < atOnce; i++) {
-      Worker worker = new Worker(handler);
-      workers.add(worker);
-      worker.next();
-    }
-    return () -> workers.forEach(Worker::stop);
+    return new QueueConsumer(client, this, atOnce, handler).start();
   }
 
-  private final class Worker {
-    private final Function<Delivery, ? extends CompletionStage<?>> handler;
-    private final Retries retries = new Retries(client, "a consumer of " + path);
-    private volatile boolean stopped;
-    private volatile CompletableFuture<Delivery> taking = client.newFuture();
+  String path() {
+    return path;
+  }
 
-    Worker(Function<Delivery, ? extends CompletionStage<?>> handler) {
-      this.handler = handler;
-    }
-
-    void next() {
-      CompletableFuture<Delivery> mine = take();
-      taking = mine;
-      if (stopped) {
-        mine.cancel(false);
-      }
-      mine.whenComplete(
-          (delivery, failure) -> {
-            if (failure == null) {
-              retries.succeeded();
-              handle(delivery);
-            } else if (!stopped && !closed) {
-              retries.later(failure, this::next);
-            }
-          });
-    }
-
-    private void handle(Delivery delivery) {
-      UserCode.call(() -> handler.apply(delivery).thenApply(done -> done))
-          .whenComplete(
-              (result, failure) -> {
-                if (failure == null) {
-                  delivery.done().whenComplete((done, trouble) -> nextAfter(Duration.ZERO));
-                } else {
-                  LOG.warn(
-                      "The handler failed; item {} returns to the end of {}",
-                      delivery.name(),
-                      path,
-                      failure);
-                  // The pause keeps an item that always fails from flooding the server.
-                  delivery.requeue().whenComplete((back, trouble) -> nextAfter(RETRY_AFTER));
-                }
-              });
-    }
-
-    private void nextAfter(Duration pause) {
-      if (!stopped) {
-        RecipeCalls.later(client, pause, this::next, client.newFuture());
-      }
-    }
-
-    void stop() {
-      stopped = true;
-      taking.cancel(false);
-    }
+  /** On the client's thread. */
+  boolean isOpen() {
+    return !closed;
   }
 
   /**
@@ -419,10 +389,16 @@ public final class ReliableQueue {
 
   private CompletableFuture<Optional<Delivery>> read(
       ConclaveClient bound, long sessionId, String name, long token) {
-    return RecipeCalls.untilAnswered(bound, () -> bound.getData(Paths.child(path, name)))
+    return RetriedReads.node(bound, Paths.child(path, name))
+        .whenComplete(
+            (found, failure) -> {
+              if (failure != null) {
+                Claim.release(bound, Paths.child(lockPath, name), token);
+              }
+            })
         .thenCompose(
-            outcome -> {
-              Node node = outcome.orNullIf(Refusal.NO_NODE);
+            found -> {
+              Node node = found.orElse(null);
               List<byte[]> items = node == null ? null : ItemCodec.decode(node.data());
               Delivery delivery =
                   new Delivery(bound, sessionId, name, token, items == null ? List.of() : items);

@@ -2,15 +2,14 @@ package conclave.recipes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.client.ChildPage;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.client.Refusal;
 import conclave.client.Registration;
 import conclave.protocol.Paths;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reads that are repeated until the server answers. A znode that doesn't exist is empty. */
 final class RetriedReads {
+  private static final int SAMPLE_SIZE = 20;
+
   private RetriedReads() {}
 
   static CompletableFuture<Optional<Node>> node(ConclaveClient client, String path) {
@@ -140,13 +142,26 @@ final class RetriedReads {
   static CompletableFuture<List<String>> sample(ConclaveClient client, String path) {
     return client.runtime().random().nextInt(10) > 0
         ? CompletableFuture.completedFuture(List.of())
-        : names(client, path)
-            .thenApply(
-                names -> {
-                  List<String> some = new ArrayList<>(names);
-                  Collections.shuffle(some, client.runtime().random());
-                  return some.subList(0, Math.min(20, some.size()));
-                });
+        // Pages are in the order of a hash. The first one continues the last.
+        : page(client, path, client.runtime().newUuid().toString())
+            .thenCompose(
+                some ->
+                    some.size() == SAMPLE_SIZE
+                        ? CompletableFuture.completedFuture(some)
+                        : page(client, path, "")
+                            .thenApply(
+                                first ->
+                                    Stream.concat(some.stream(), first.stream())
+                                        .distinct()
+                                        .limit(SAMPLE_SIZE)
+                                        .toList()));
+  }
+
+  private static CompletableFuture<List<String>> page(
+      ConclaveClient client, String path, String after) {
+    return RecipeCalls.untilAnswered(
+            client, () -> client.getChildrenPage(path, after, SAMPLE_SIZE, false))
+        .thenApply(outcome -> outcome.value().map(ChildPage::names).orElse(List.of()));
   }
 
   static byte[] data(Node node) {

@@ -30,6 +30,11 @@ final class SequenceNumber {
     return Integer.parseInt(name.substring(prefix.length()));
   }
 
+  /** The number of characters with which a server writes a number. */
+  static int lengthOf(int number) {
+    return number <= -1_000_000_000 ? 11 : 10;
+  }
+
   static boolean isNumbered(String name, String prefix) {
     if (!name.startsWith(prefix)) {
       return false;

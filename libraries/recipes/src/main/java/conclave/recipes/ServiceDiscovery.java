@@ -33,11 +33,11 @@ public final class ServiceDiscovery {
    * future is cancelled.
    */
   public CompletableFuture<ServiceRegistration> register(ServiceInstance instance) {
-    return register(instance, Acl.OPEN);
+    return register(instance, client.defaultAcl());
   }
 
   /**
-   * Like {@link #register(ServiceInstance)}, for a provider that isn't open to all clients.
+   * Like {@link #register(ServiceInstance)}, with another ACL than the client's default.
    *
    * @param acl of the provider's znode and its missing parents
    */

@@ -1,12 +1,14 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
+import conclave.client.Registration;
 import conclave.protocol.Acl;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The registration of a provider, kept across lost sessions until it is closed. Thread-safe. */
-public final class ServiceRegistration implements AutoCloseable {
+public final class ServiceRegistration implements Registration {
   private final Membership membership;
   private volatile ServiceInstance instance;
 
@@ -44,6 +46,12 @@ public final class ServiceRegistration implements AutoCloseable {
   /** Removes the provider; completes when its znode is deleted. */
   public CompletableFuture<Void> withdraw() {
     return membership.leave();
+  }
+
+  /** Removes the provider. The application finishes the calls that it has accepted. */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    return membership.stop(within);
   }
 
   /** Removes the provider, without waiting. */

@@ -41,7 +41,7 @@ public final class Task {
   /** The worker of the task; empty while none is assigned, and when the task is finished. */
   public CompletableFuture<Optional<String>> worker() {
     return RetriedReads.node(client, work.at(TaskDistribution.ASSIGNMENTS, name))
-        .thenApply(found -> found.map(node -> TaskDistribution.Assignee.of(node).worker()));
+        .thenApply(found -> found.map(node -> Assignments.Assignee.of(node).worker()));
   }
 
   /** Deletes the result, which is kept until then. */

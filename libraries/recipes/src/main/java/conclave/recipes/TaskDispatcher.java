@@ -1,22 +1,24 @@
 package conclave.recipes;
 
 import conclave.client.Cache;
-import conclave.client.Children;
 import conclave.client.ConclaveClient;
-import conclave.client.Node;
 import conclave.client.Registration;
 import conclave.client.TransactionOutcome;
-import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
-import conclave.recipes.TaskDistribution.Assignee;
+import conclave.recipes.Assignments.Assignee;
+import conclave.recipes.Assignments.Assignment;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * first, and assigns tasks of dead workers again. Each write depends on the versions that were
  * read, so that outdated ones are refused. Thread-safe.
  */
-public final class TaskDispatcher implements AutoCloseable {
+public final class TaskDispatcher implements Registration {
   private static final Duration COALESCE_FOR = Duration.ofMillis(5);
 
   private final ConclaveClient client;
@@ -37,27 +39,39 @@ public final class TaskDispatcher implements AutoCloseable {
   private final Cache assignments;
 
   /** Assignments that this dispatcher has made and the cache doesn't show yet, by task. */
-  private final Map<String, Given> unseenAssignments = new HashMap<>();
+  private final Map<String, Assignment> unseenAssignments = new HashMap<>();
 
-  private @Nullable Registration watchedTasks;
-  private List<String> tasks = List.of();
+  /** Assignments without a worker whose tasks have attempts left, although they had many. */
+  private final Set<Assignment> spared = new HashSet<>();
+
+  private final Assignments writes;
+  private final Retries listRetries;
+  private @Nullable LiveNames tasks;
   private boolean lookingSoon;
   private boolean closed;
 
   private final Retries retries;
 
-  /**
-   * An assigned task.
-   *
-   * @param version of its assignment: the number of earlier attempts
-   */
-  private record Given(Assignee to, int version) {}
+  /** A worker's free capacity, and the version of its znode. */
+  private static final class Capacity {
+    final Assignee of;
+    final int version;
+    int free;
+
+    Capacity(Assignee of, int version, int free) {
+      this.of = of;
+      this.version = version;
+      this.free = free;
+    }
+  }
 
   TaskDispatcher(ConclaveClient client, TaskDistribution work, String id, int maxAttempts) {
     this.client = client;
     this.work = work;
     this.maxAttempts = maxAttempts;
     this.retries = new Retries(client, "the dispatcher " + id + " of " + work.at(""));
+    this.listRetries = new Retries(client, "the list of " + work.at(TaskDistribution.TASKS));
+    this.writes = new Assignments(client, work);
     String path = work.at(TaskDistribution.DISPATCHERS);
     this.dispatchers = new Group(client, path);
     this.membership = new Membership(client, Group.childOf(path, id), new byte[0], this::lookSoon);
@@ -84,16 +98,22 @@ public final class TaskDispatcher implements AutoCloseable {
     workers.onChange(change -> lookSoon());
     assignments.onChange(change -> lookSoon());
     dispatchers.onChange(change -> lookSoon());
-    // Names only: the dispatcher doesn't need the payloads.
-    watchedTasks =
-        client
-            .watchChildren(work.at(TaskDistribution.TASKS))
-            .forEach(
-                found -> {
-                  tasks = TaskDistribution.inOrder(found.map(Children::names).orElse(List.of()));
-                  lookSoon();
-                });
+    client.executor().execute(this::followTasks);
     return this;
+  }
+
+  private void followTasks() {
+    if (!closed) {
+      tasks =
+          new LiveNames(
+              client,
+              work.at(TaskDistribution.TASKS),
+              TaskDistribution.ORDER,
+              TaskDistribution::isTask,
+              this::lookSoon,
+              failure -> listRetries.later(failure, this::followTasks));
+      tasks.start();
+    }
   }
 
   /** Whether this dispatcher is active. */
@@ -109,12 +129,20 @@ public final class TaskDispatcher implements AutoCloseable {
         .execute(
             () -> {
               closed = true;
-              RecipeCalls.close(watchedTasks);
+              if (tasks != null) {
+                tasks.close();
+              }
               workers.close();
               assignments.close();
               dispatchers.close();
             });
     return membership.leave();
+  }
+
+  /** Leaves, since a dispatcher has no work to finish. */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    return Stopping.within(client, within, leave());
   }
 
   /** Stops without waiting. */
@@ -135,119 +163,126 @@ public final class TaskDispatcher implements AutoCloseable {
             });
   }
 
+  /** Its cost depends on the workers' capacity, and not on the number of waiting tasks. */
   private void look() {
     lookingSoon = false;
-    if (closed || !isActive()) {
+    if (closed || !isActive() || tasks == null || !tasks.isListed()) {
       return;
     }
-    Map<String, Given> given = givenTasks();
-    Map<Assignee, Integer> room = roomOfWorkers();
-    given.values().forEach(its -> room.computeIfPresent(its.to(), (worker, left) -> left - 1));
-    for (String task : tasks) {
-      Given before = given.get(task);
-      if (unseenAssignments.containsKey(task) || before != null && room.containsKey(before.to())) {
-        continue;
+    listRetries.succeeded();
+    NavigableSet<String> unfinished = tasks.names();
+    Map<String, Assignment> assigned = assignedTasks(unfinished);
+    Map<Assignee, Capacity> capacities = capacities();
+    List<Assignment> orphaned = new ArrayList<>();
+    for (Assignment each : assigned.values()) {
+      Capacity capacity = capacities.get(each.to());
+      if (capacity != null) {
+        capacity.free--;
+      } else if (!unseenAssignments.containsKey(each.task())) {
+        orphaned.add(each);
       }
-      if (before != null && before.version() + 1 >= maxAttempts) {
-        giveUp(task, before);
-        continue;
+    }
+    spared.retainAll(new HashSet<>(orphaned));
+    for (Assignment last : orphaned) {
+      if (last.version() + 1 >= maxAttempts && !spared.contains(last)) {
+        giveUpOrSpare(last);
+      } else {
+        assign(last.task(), last.version() + 1, capacities.values());
       }
-      Optional<Assignee> idlest = idlest(room);
-      if (idlest.isEmpty()) {
+    }
+    for (String task : unfinished) {
+      if (!assigned.containsKey(task) && !assign(task, 0, capacities.values())) {
         return;
       }
-      room.merge(idlest.get(), -1, Integer::sum);
-      assign(task, before, idlest.get());
     }
   }
 
-  /** The assignments in the cache, with newer ones of this dispatcher. */
-  private Map<String, Given> givenTasks() {
-    Map<String, Given> given = new HashMap<>();
+  /** The assignments in the cache, with newer ones of this dispatcher, in the tasks' order. */
+  private Map<String, Assignment> assignedTasks(Set<String> unfinished) {
+    Map<String, Assignment> assigned = new TreeMap<>(TaskDistribution.ORDER);
     for (String task : assignments.children(work.at(TaskDistribution.ASSIGNMENTS))) {
       assignments
           .get(work.at(TaskDistribution.ASSIGNMENTS, task))
-          .ifPresent(node -> given.put(task, givenBy(node)));
+          .filter(node -> TaskDistribution.isTask(task))
+          .ifPresent(node -> assigned.put(task, Assignment.of(task, node)));
     }
-    Set<String> unfinished = new HashSet<>(tasks);
     unseenAssignments
-        .entrySet()
+        .values()
         .removeIf(
             ours -> {
-              Given shown = given.get(ours.getKey());
-              return !unfinished.contains(ours.getKey())
-                  || shown != null && shown.version() >= ours.getValue().version();
+              Assignment shown = assigned.get(ours.task());
+              return shown == null
+                  ? !unfinished.contains(ours.task())
+                  : shown.version() >= ours.version();
             });
-    given.putAll(unseenAssignments);
-    return given;
+    assigned.putAll(unseenAssignments);
+    return assigned;
   }
 
-  private Map<Assignee, Integer> roomOfWorkers() {
-    Map<Assignee, Integer> room = new HashMap<>();
+  private Map<Assignee, Capacity> capacities() {
+    Map<Assignee, Capacity> capacities = new HashMap<>();
     workers
         .nodes()
         .forEach(
             (at, node) -> {
-              String capacity = RetriedReads.text(node);
-              if (node.stat().ephemeralOwner() != 0 && capacity.matches("\\d{1,9}")) {
-                room.put(
-                    new Assignee(Paths.name(at), node.stat().ephemeralOwner()),
-                    Integer.parseInt(capacity));
+              String text = RetriedReads.text(node);
+              if (node.stat().ephemeralOwner() != 0 && text.matches("\\d{1,10}")) {
+                Assignee worker = new Assignee(Paths.name(at), node.stat().ephemeralOwner());
+                int capacity = (int) Math.min(Integer.MAX_VALUE, Long.parseLong(text));
+                capacities.put(worker, new Capacity(worker, node.stat().version(), capacity));
               }
             });
-    return room;
+    return capacities;
   }
 
-  private static Optional<Assignee> idlest(Map<Assignee, Integer> room) {
-    return room.entrySet().stream()
-        .filter(entry -> entry.getValue() > 0)
-        .max(
-            Comparator.<Map.Entry<Assignee, Integer>>comparingInt(Map.Entry::getValue)
-                .thenComparing(entry -> entry.getKey().worker()))
-        .map(Map.Entry::getKey);
+  /** Assigns a task to the least busy worker; returns false if no worker has free capacity. */
+  private boolean assign(String task, int version, Collection<Capacity> capacities) {
+    Optional<Capacity> idlest =
+        capacities.stream()
+            .filter(capacity -> capacity.free > 0)
+            .max(
+                Comparator.<Capacity>comparingInt(capacity -> capacity.free)
+                    .thenComparing(capacity -> capacity.of.worker()));
+    idlest.ifPresent(
+        capacity -> {
+          capacity.free--;
+          Assignment next = new Assignment(task, capacity.of, version);
+          follow(
+              next,
+              writes.assign(next, capacity.version).thenApply(TransactionOutcome::isCommitted));
+        });
+    return idlest.isPresent();
   }
 
-  private static Given givenBy(Node assignment) {
-    return new Given(Assignee.of(assignment), assignment.stat().version());
+  private void giveUpOrSpare(Assignment last) {
+    follow(
+        new Assignment(last.task(), last.to(), last.version() + 1),
+        writes
+            .deaths(last)
+            .thenCompose(
+                deaths -> {
+                  if (deaths < maxAttempts) {
+                    spared.add(last);
+                    lookSoon();
+                    return CompletableFuture.completedFuture(false);
+                  }
+                  String why = "its worker has died in each of " + deaths + " attempts";
+                  return writes
+                      .finish(last, new TaskResult.Failed(why))
+                      .thenApply(TransactionOutcome::isCommitted);
+                }));
   }
 
-  private void assign(String task, @Nullable Given before, Assignee to) {
-    String assignment = work.at(TaskDistribution.ASSIGNMENTS, task);
-    if (before == null) {
-      follow(
-          task,
-          new Given(to, 0),
-          client
-              .transaction()
-              .check(work.at(TaskDistribution.TASKS, task), ConclaveClient.ANY_VERSION)
-              .create(assignment, to.toData(), CreateMode.PERSISTENT)
-              .create(work.at(TaskDistribution.PROGRESS, task), new byte[0], CreateMode.PERSISTENT)
-              .commit());
-    } else {
-      follow(
-          task,
-          new Given(to, before.version() + 1),
-          client.transaction().setData(assignment, to.toData(), before.version()).commit());
-    }
-  }
-
-  private void giveUp(String task, Given last) {
-    int attempts = last.version() + 1;
-    TaskResult result =
-        new TaskResult.Failed("its worker has died in each of " + attempts + " attempts");
-    follow(task, new Given(last.to(), attempts), work.finish(client, task, last.version(), result));
-  }
-
-  private void follow(String task, Given given, CompletableFuture<TransactionOutcome> written) {
-    unseenAssignments.put(task, given);
+  private void follow(Assignment ours, CompletableFuture<Boolean> written) {
+    unseenAssignments.put(ours.task(), ours);
     written.whenComplete(
-        (outcome, failure) -> {
-          if (outcome != null && outcome.isCommitted()) {
+        (isCommitted, failure) -> {
+          if (failure == null && isCommitted) {
             retries.succeeded();
             return;
           }
-          unseenAssignments.remove(task, given);
-          if (outcome == null) {
+          unseenAssignments.remove(ours.task(), ours);
+          if (failure != null) {
             retries.later(failure, this::lookSoon);
           } else {
             // The state differs from the cache, which will soon show it.

@@ -1,13 +1,9 @@
 package conclave.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import conclave.client.Backoff;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
-import conclave.client.Node;
 import conclave.client.Refusal;
-import conclave.client.TransactionOutcome;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Paths;
 import java.util.Comparator;
@@ -26,10 +22,11 @@ import java.util.concurrent.Executor;
  * assigned can store one. Any number of dispatchers may run, including in the workers' processes.
  * The dispatcher that was started first is active. Two active dispatchers do no harm.
  *
- * <p>Layout: {@code tasks/NAME} with the payload; {@code assignments/NAME} with the worker and its
- * session, whose version counts the attempts; {@code progress/NAME}; {@code results/NAME}, whose
- * first line is {@code done} or {@code failed}; {@code workers/ID} and {@code dispatchers/ID},
- * ephemeral. Tasks are assigned in the order of the numbers at the end of their names. Thread-safe.
+ * <p>Layout: {@code tasks/NAME} with the payload, whose version counts the workers that have left
+ * without finishing it; {@code assignments/NAME} with the worker and its session, whose version
+ * counts the attempts; {@code progress/NAME}; {@code results/NAME}, whose first line is {@code
+ * done} or {@code failed}; {@code workers/ID} and {@code dispatchers/ID}, ephemeral. Tasks are
+ * assigned in the order of the numbers at the end of their names. Thread-safe.
  */
 public final class TaskDistribution {
   static final String TASKS = "tasks";
@@ -40,7 +37,7 @@ public final class TaskDistribution {
   static final String DISPATCHERS = "dispatchers";
 
   private static final String PREFIX = "task-";
-  private static final Comparator<String> ORDER =
+  static final Comparator<String> ORDER =
       (task, other) -> SequenceNumber.compare(number(task), number(other));
 
   private final ConclaveClient client;
@@ -55,7 +52,7 @@ public final class TaskDistribution {
   /**
    * @param path the znode for everything, created when needed
    * @param maxAttempts a task fails after this many of its workers have died, since the task may be
-   *     the cause
+   *     the cause. A worker that is closed or stopped doesn't count.
    */
   public TaskDistribution(ConclaveClient client, String path, int maxAttempts) {
     if (maxAttempts < 1) {
@@ -164,21 +161,6 @@ public final class TaskDistribution {
     return Paths.child(at(part), name);
   }
 
-  /**
-   * Replaces the task with its result, if the assignment is unchanged.
-   *
-   * @param version of the assignment
-   */
-  CompletableFuture<TransactionOutcome> finish(
-      ConclaveClient by, String task, int version, TaskResult result) {
-    return by.transaction()
-        .delete(at(ASSIGNMENTS, task), version)
-        .create(at(RESULTS, task), result.toData(), CreateMode.PERSISTENT)
-        .delete(at(PROGRESS, task), ConclaveClient.ANY_VERSION)
-        .delete(at(TASKS, task), ConclaveClient.ANY_VERSION)
-        .commit();
-  }
-
   /** Creates one path after the other, so that a refusal of the first ends the attempt. */
   CompletableFuture<Void> ensureLayout() {
     return RecipeCalls.untilAnswered(
@@ -196,11 +178,12 @@ public final class TaskDistribution {
     return RetriedReads.names(client, at(part)).thenApply(TaskDistribution::inOrder);
   }
 
-  static List<String> inOrder(List<String> names) {
-    return names.stream()
-        .filter(name -> SequenceNumber.isNumbered(name, prefix(name)))
-        .sorted(ORDER)
-        .toList();
+  private static List<String> inOrder(List<String> names) {
+    return names.stream().filter(TaskDistribution::isTask).sorted(ORDER).toList();
+  }
+
+  static boolean isTask(String name) {
+    return SequenceNumber.isNumbered(name, prefix(name));
   }
 
   private static int number(String task) {
@@ -210,24 +193,5 @@ public final class TaskDistribution {
   private static String prefix(String task) {
     int at = task.lastIndexOf(PREFIX);
     return at < 0 ? task : task.substring(0, at + PREFIX.length());
-  }
-
-  /**
-   * The worker of a task in one of its sessions. In its next session it doesn't continue the task.
-   */
-  record Assignee(String worker, long sessionId) {
-    byte[] toData() {
-      return (worker + "\n" + Long.toHexString(sessionId)).getBytes(UTF_8);
-    }
-
-    /** If the znode has other data, the result is a worker that doesn't exist. */
-    static Assignee of(Node assignment) {
-      String[] lines = RetriedReads.text(assignment).split("\n", 2);
-      try {
-        return new Assignee(lines[0], Long.parseUnsignedLong(lines[lines.length - 1], 16));
-      } catch (NumberFormatException e) {
-        return new Assignee(lines[0], 0);
-      }
-    }
   }
 }

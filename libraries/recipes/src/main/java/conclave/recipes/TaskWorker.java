@@ -9,14 +9,19 @@ import conclave.client.Node;
 import conclave.client.Registration;
 import conclave.client.SessionEvent;
 import conclave.client.SessionState;
+import conclave.client.TooLargeException;
 import conclave.client.UserCode;
-import conclave.recipes.TaskDistribution.Assignee;
-import java.util.HashMap;
+import conclave.protocol.Paths;
+import conclave.recipes.Assignments.Assignee;
+import conclave.recipes.Assignments.Assignment;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,9 +29,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the tasks of a {@link TaskDistribution} that are assigned to it. When its session is lost,
  * its jobs are asked to stop, since other workers repeat them, and their results are ignored.
+ *
+ * <p>Only the handler can fail a task. If the executor rejects a task, the worker offers it again
+ * after a pause. If the executor is shut down, the worker leaves when its running jobs have ended.
  * Thread-safe.
  */
-public final class TaskWorker implements AutoCloseable {
+public final class TaskWorker implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(TaskWorker.class);
 
   @FunctionalInterface
@@ -41,10 +49,16 @@ public final class TaskWorker implements AutoCloseable {
   private final Handler handler;
   private final Membership membership;
   private final Cache assignments;
-  private final Map<String, Job> jobs = new HashMap<>();
+  private final Map<String, Job> jobs = new LinkedHashMap<>();
 
   private @Nullable Registration session;
-  private boolean closed;
+  private final CompletableFuture<Void> left;
+
+  /** Not null once the worker takes no more tasks; completes when dispatchers can see that. */
+  private @Nullable CompletableFuture<?> withoutCapacity;
+
+  private boolean releasing;
+  private boolean executorRejects;
 
   TaskWorker(
       ConclaveClient client,
@@ -57,6 +71,7 @@ public final class TaskWorker implements AutoCloseable {
     this.work = work;
     this.runOn = runOn;
     this.handler = handler;
+    this.left = client.newFuture();
     this.membership =
         new Membership(
             client,
@@ -93,18 +108,80 @@ public final class TaskWorker implements AutoCloseable {
         .executor()
         .execute(
             () -> {
-              closed = true;
-              RecipeCalls.close(session);
-              assignments.close();
+              takeNoMore();
               cancelAll();
             });
-    return membership.leave();
+    return left.copy();
   }
 
-  /** Stops without waiting. */
+  /**
+   * Takes no more tasks, stores the results of the running jobs, and leaves. Tasks whose handler
+   * hasn't been called go to other workers. At the limit it does what {@link #leave} does.
+   */
+  @Override
+  public CompletableFuture<Boolean> stop(Duration within) {
+    client.executor().execute(this::takeNoMore);
+    return Stopping.within(client, within, left, this::cancelAll);
+  }
+
+  /** Leaves, without waiting. */
   @Override
   public void close() {
     leave();
+  }
+
+  private void takeNoMore() {
+    if (withoutCapacity != null) {
+      return;
+    }
+    CompletableFuture<Boolean> announced = new CompletableFuture<>();
+    withoutCapacity = announced;
+    client.delayClose(left);
+    if (membership.isIn()) {
+      membership
+          .setData("0".getBytes(UTF_8))
+          .whenComplete((set, failure) -> announced.complete(true));
+      // A member repeats a refused write for ever.
+      RecipeCalls.limit(client, announced, Duration.ZERO, false);
+    } else {
+      announced.complete(false);
+    }
+    jobs.values().removeIf(Job::claim);
+    releaseIfIdle();
+  }
+
+  private void releaseIfIdle() {
+    if (withoutCapacity == null || !jobs.isEmpty() || releasing) {
+      return;
+    }
+    releasing = true;
+    RecipeCalls.close(session);
+    assignments.close();
+    withoutCapacity
+        .thenCompose(announced -> handBackTasks())
+        .whenComplete((done, failure) -> RecipeCalls.follow(membership.leave(), left));
+  }
+
+  /** Reads the assignments from the server, because the cache may lack the latest ones. */
+  private CompletableFuture<Void> handBackTasks() {
+    if (!membership.isIn()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Assignee self = self();
+    Assignments inSession = new Assignments(client.inThisSession(), work);
+    return RetriedReads.children(inSession.client(), work.at(TaskDistribution.ASSIGNMENTS))
+        .thenCompose(
+            all ->
+                CompletableFuture.allOf(
+                    all.entrySet().stream()
+                        .map(each -> Assignment.of(each.getKey(), each.getValue()))
+                        .filter(assignment -> assignment.to().equals(self))
+                        .map(inSession::handBack)
+                        .toArray(CompletableFuture<?>[]::new)));
+  }
+
+  private Assignee self() {
+    return new Assignee(id(), membership.sessionId());
   }
 
   private void sessionChanged(SessionEvent news) {
@@ -116,10 +193,22 @@ public final class TaskWorker implements AutoCloseable {
     }
   }
 
-  private void cancelAll() {
+  /** Returns whether there were any jobs. */
+  private boolean cancelAll() {
     List<Job> all = List.copyOf(jobs.values());
     jobs.clear();
     all.forEach(Job::cancel);
+    releaseIfIdle();
+    return !all.isEmpty();
+  }
+
+  private void remove(Job job) {
+    jobs.remove(job.task(), job);
+    releaseIfIdle();
+  }
+
+  private boolean isCurrent(Job job) {
+    return jobs.get(job.task()) == job;
   }
 
   /**
@@ -131,81 +220,107 @@ public final class TaskWorker implements AutoCloseable {
   }
 
   private void lookAt(String at, @Nullable Node node) {
-    if (closed || at.equals(work.at(TaskDistribution.ASSIGNMENTS))) {
+    if (at.equals(work.at(TaskDistribution.ASSIGNMENTS))) {
       return;
     }
-    String task = at.substring(at.lastIndexOf('/') + 1);
-    boolean mine =
-        node != null
-            && membership.isIn()
-            && Assignee.of(node).equals(new Assignee(id(), membership.sessionId()));
+    String task = Paths.name(at);
+    Assignment now = node == null ? null : Assignment.of(task, node);
     Job running = jobs.get(task);
-    if (running != null
-        && (!mine || node == null || node.stat().version() + 1 != running.attempt())) {
-      jobs.remove(task);
+    if (running != null && !running.assignment().equals(now)) {
       running.cancel();
-      running = null;
+      remove(running);
     }
-    if (mine && node != null && running == null) {
-      begin(task, node.stat().version() + 1);
+    if (now != null
+        && withoutCapacity == null
+        && membership.isIn()
+        && now.to().equals(self())
+        && !jobs.containsKey(task)) {
+      Job job = new Job(new Assignments(client.inThisSession(), work), now);
+      jobs.put(task, job);
+      read(job, new Retries(client, "the task " + work.at(TaskDistribution.TASKS, task)));
     }
   }
 
-  private void begin(String task, int attempt) {
-    Job job = new Job(client, work, task, attempt);
-    jobs.put(task, job);
-    RetriedReads.node(client, work.at(TaskDistribution.TASKS, task))
+  private void read(Job job, Retries retries) {
+    if (!isCurrent(job)) {
+      return;
+    }
+    RetriedReads.node(client, work.at(TaskDistribution.TASKS, job.task()))
         .whenComplete(
             (found, failure) -> {
-              if (found != null && found.isPresent()) {
-                job.begin(RetriedReads.data(found.get()));
-                UserCode.run(() -> runOn.execute(() -> run(job)), refused -> ended(job, refused));
-              } else if (found != null) {
-                // The task already has a result, and its assignment is about to be deleted.
-                jobs.remove(task, job);
-              } else if (!client.isEnded()) {
-                ended(job, ConclaveException.causeOf(failure));
-              }
-            });
-  }
-
-  private void run(Job job) {
-    UserCode.call(() -> handler.run(job))
-        .thenApply(result -> new TaskResult.Done(Objects.requireNonNull(result, "no result")))
-        .whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                client.executor().execute(() -> finish(job, result));
+              if (found == null) {
+                retries.later(failure, () -> read(job, retries));
+              } else if (found.isPresent()) {
+                job.setPayload(RetriedReads.data(found.get()));
+                execute(job, retries);
               } else {
-                ended(job, ConclaveException.causeOf(failure));
+                // No result can be stored without the task, but this removes its assignment.
+                finish(job, new TaskResult.Failed("the task was deleted"), retries);
               }
             });
   }
 
-  private void ended(Job job, Throwable failure) {
-    client.executor().execute(() -> finish(job, new TaskResult.Failed(String.valueOf(failure))));
+  private void execute(Job job, Retries retries) {
+    if (!isCurrent(job)) {
+      return;
+    }
+    try {
+      runOn.execute(() -> run(job, retries));
+      executorRejects = false;
+    } catch (Throwable rejection) {
+      rejected(job, retries, rejection);
+    }
+  }
+
+  private void rejected(Job job, Retries retries, Throwable why) {
+    if (runOn instanceof ExecutorService pool && pool.isShutdown()) {
+      LOG.warn("Worker {} of {} leaves, because its executor is shut down", id(), work.at(""));
+      takeNoMore();
+      return;
+    }
+    if (!executorRejects) {
+      LOG.warn("The executor of worker {} rejects tasks; trying again: {}", id(), why.toString());
+    }
+    executorRejects = true;
+    retries.later(() -> execute(job, retries));
+  }
+
+  /** Runs on the executor. */
+  private void run(Job job, Retries retries) {
+    if (!job.claim()) {
+      return;
+    }
+    UserCode.call(() -> handler.run(job))
+        .<TaskResult>thenApply(
+            result -> new TaskResult.Done(Objects.requireNonNull(result, "no result")))
+        .exceptionally(
+            failure -> new TaskResult.Failed(String.valueOf(ConclaveException.causeOf(failure))))
+        .thenAcceptAsync(result -> finish(job, result, retries), client.executor());
   }
 
   /** Stores the result if the task is still assigned to this worker, at the same attempt. */
-  private void finish(Job job, TaskResult result) {
-    if (jobs.get(job.task()) != job) {
+  private void finish(Job job, TaskResult result, Retries retries) {
+    if (!isCurrent(job)) {
       return;
     }
-    ConclaveClient bound = client.inThisSession();
-    RecipeCalls.untilAnswered(
-            bound, () -> work.finish(bound, job.task(), job.attempt() - 1, result))
+    job.finish(result)
         .whenComplete(
-            (outcome, failure) -> {
-              if (outcome != null) {
-                jobs.remove(job.task(), job);
-              } else if (Failure.of(client, failure) != Failure.REFUSED) {
-                // The task belongs to another worker.
-                LOG.debug("Discarded the result of task {}: its session has ended", job.task());
-              } else if (result instanceof TaskResult.Done) {
-                String why = ConclaveException.causeOf(failure).getMessage();
-                finish(job, new TaskResult.Failed("its result can't be stored: " + why));
+            (hasEnded, failure) -> {
+              Runnable again = () -> finish(job, result, retries);
+              if (failure == null) {
+                if (hasEnded) {
+                  remove(job);
+                } else {
+                  retries.later(again);
+                }
+              } else if (ConclaveException.causeOf(failure) instanceof TooLargeException tooLarge) {
+                String why = "its result can't be stored: " + tooLarge.getMessage();
+                retries.later(() -> finish(job, new TaskResult.Failed(why), retries));
+              } else if (Failure.of(client, failure) == Failure.REFUSED) {
+                retries.later(failure, again);
               } else {
-                LOG.warn("Cannot store the result of task {}", job.task(), failure);
+                // The session has ended, so the task goes to another worker.
+                remove(job);
               }
             });
   }

@@ -1,24 +1,16 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
-import conclave.client.ConclaveException;
 import conclave.client.Node;
 import conclave.client.Registration;
-import conclave.client.UserCode;
-import conclave.client.WatchEvent;
 import conclave.protocol.Paths;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A change that either all participants commit or none.
@@ -43,9 +35,7 @@ import org.slf4j.LoggerFactory;
  * participants are called, on the client's thread.
  */
 public final class TwoPhaseCommit {
-  private static final Logger LOG = LoggerFactory.getLogger(TwoPhaseCommit.class);
   static final Duration REMEMBERED = Duration.ofHours(1);
-  private static final Duration LOOK_AFTER = Duration.ofHours(1);
 
   /** A participant. Must not block. */
   public interface Participant {
@@ -93,7 +83,7 @@ public final class TwoPhaseCommit {
     Proposal mine = proposal(client.runtime().newUuid().toString());
     forgetOld();
     return mine.begin(proposal, new TreeSet<>(participants))
-        .thenCompose(begun -> awaitVotes(mine, client.runtime().nanoTime() + within.toNanos()))
+        .thenCompose(begun -> mine.awaitVotes(client.runtime().nanoTime() + within.toNanos()))
         .thenCompose(
             decision ->
                 RecipeCalls.untilAnswered(
@@ -110,13 +100,12 @@ public final class TwoPhaseCommit {
 
   /**
    * Takes part in all later proposals, and in unfinished earlier ones. Only one process at a time
-   * may use the name.
+   * may use the name. {@link Registration#stop} waits until the participant has carried out the
+   * decisions on all that it has begun to prepare.
    */
   public Registration participate(String name, Participant participant) {
     checkName(name);
-    Participation participation = new Participation(name, participant);
-    client.executor().execute(participation::follow);
-    return participation::stop;
+    return new Participation(client, path, name, participant).start();
   }
 
   /** Decides all proposals without a coordinator and a decision, and returns the decisions. */
@@ -156,43 +145,6 @@ public final class TwoPhaseCommit {
     return new Proposal(client, Paths.child(path, id));
   }
 
-  private CompletableFuture<Decision> awaitVotes(Proposal mine, long deadlineNanos) {
-    return RecipeCalls.untilAnswered(
-            client, () -> client.getChildrenAndWatch(mine.path(Proposal.VOTES)))
-        .thenCompose(
-            outcome -> {
-              List<CompletableFuture<WatchEvent>> changed =
-                  outcome.value().map(watched -> List.of(watched.event())).orElse(List.of());
-              return mine.state()
-                  .thenCompose(
-                      state -> {
-                        long leftNanos = deadlineNanos - client.runtime().nanoTime();
-                        if (state.canBeDecided() || leftNanos <= 0) {
-                          changed.forEach(event -> event.cancel(false));
-                          return mine.decide()
-                              .thenApply(
-                                  decision ->
-                                      decision.orElseThrow(
-                                          () ->
-                                              new IllegalStateException(
-                                                  mine.root()
-                                                      + " was deleted before it was read")));
-                        }
-                        return firstOf(changed, Duration.ofNanos(leftNanos))
-                            .thenCompose(now -> awaitVotes(mine, deadlineNanos));
-                      });
-            });
-  }
-
-  /** Completes when one of the events fires or fails, or after that time. */
-  private CompletableFuture<Boolean> firstOf(
-      List<CompletableFuture<WatchEvent>> events, Duration atMost) {
-    CompletableFuture<Boolean> first = new CompletableFuture<>();
-    RecipeCalls.limit(client, first, atMost, false);
-    events.forEach(event -> event.whenComplete((fired, failure) -> first.complete(true)));
-    return first.whenComplete((done, failure) -> events.forEach(event -> event.cancel(false)));
-  }
-
   private void forgetOld() {
     RetriedReads.sample(client, path)
         .thenAccept(
@@ -213,147 +165,5 @@ public final class TwoPhaseCommit {
 
   private boolean isOld(Node decision) {
     return client.runtime().currentTimeMs() - decision.stat().ctimeMs() > REMEMBERED.toMillis();
-  }
-
-  /** A participant with all its proposals. On the client's thread. */
-  private final class Participation {
-    private final String name;
-    private final Participant participant;
-    private final Retries retries;
-    private @Nullable LiveNames proposals;
-
-    /** Proposals that are being processed, or have been. */
-    private final Set<String> known = new HashSet<>();
-
-    private boolean stopped;
-
-    Participation(String name, Participant participant) {
-      this.name = name;
-      this.participant = participant;
-      this.retries = new Retries(client, "the participant " + name + " of " + path);
-    }
-
-    void follow() {
-      if (!stopped) {
-        LiveNames followed =
-            new LiveNames(
-                client,
-                path,
-                Comparator.naturalOrder(),
-                id -> true,
-                this::look,
-                failure -> retries.later(failure, this::follow));
-        proposals = followed;
-        followed.start();
-      }
-    }
-
-    void stop() {
-      client
-          .executor()
-          .execute(
-              () -> {
-                stopped = true;
-                if (proposals != null) {
-                  proposals.close();
-                }
-              });
-    }
-
-    private void look() {
-      if (proposals != null && proposals.isListed()) {
-        retries.succeeded();
-        known.retainAll(proposals.names());
-        for (String id : List.copyOf(proposals.names())) {
-          if (known.add(id)) {
-            takePart(proposal(id), 1);
-          }
-        }
-      }
-    }
-
-    private void takePart(Proposal proposal, int attempt) {
-      proceed(proposal)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure != null && !stopped && !client.isEnded()) {
-                  LOG.warn(
-                      "Participant {} failed to carry out the decision on proposal {}; trying again",
-                      name,
-                      proposal.root(),
-                      ConclaveException.causeOf(failure));
-                  RecipeCalls.later(
-                      client,
-                      attempt + 2,
-                      () -> takePart(proposal, attempt + 1),
-                      new CompletableFuture<>());
-                }
-              });
-    }
-
-    private CompletableFuture<Void> proceed(Proposal proposal) {
-      return proposal
-          .state()
-          .thenCompose(
-              state -> {
-                if (stopped || !state.participants().contains(name)) {
-                  return CompletableFuture.<Void>completedFuture(null);
-                }
-                if (state.done().contains(name)) {
-                  return proposal.cleanUp();
-                }
-                return next(proposal, state).thenCompose(done -> proceed(proposal));
-              });
-    }
-
-    private CompletableFuture<?> next(Proposal proposal, Proposal.State state) {
-      String id = proposal.id();
-      byte[] what = state.proposal();
-      if (state.decision().isPresent()) {
-        return UserCode.call(
-                () ->
-                    (state.decision().get().isCommitted()
-                            ? participant.commit(id, what)
-                            : participant.abort(id, what))
-                        .thenApply(done -> done))
-            .toCompletableFuture()
-            .thenCompose(done -> proposal.markDone(name));
-      }
-      if (!state.votes().containsKey(name)) {
-        return prepare(proposal, what).thenCompose(yes -> proposal.vote(name, yes));
-      }
-      return state.isLed() ? awaitDecision(proposal) : proposal.decide();
-    }
-
-    private CompletableFuture<Boolean> prepare(Proposal proposal, byte[] what) {
-      return UserCode.call(() -> participant.prepare(proposal.id(), what))
-          .toCompletableFuture()
-          .exceptionally(
-              failure -> {
-                LOG.warn(
-                    "Participant {} votes no: it failed to prepare proposal {}",
-                    name,
-                    proposal.root(),
-                    ConclaveException.causeOf(failure));
-                return false;
-              });
-    }
-
-    private CompletableFuture<Boolean> awaitDecision(Proposal proposal) {
-      return RecipeCalls.untilAnswered(
-              client, () -> client.existsAndWatch(proposal.path(Proposal.DECISION)))
-          .thenCombine(
-              RecipeCalls.untilAnswered(
-                  client, () -> client.existsAndWatch(proposal.path(Proposal.COORDINATOR))),
-              (decision, coordinator) -> {
-                CompletableFuture<Boolean> changed =
-                    firstOf(List.of(decision.event(), coordinator.event()), LOOK_AFTER);
-                if (decision.value().isPresent() || coordinator.value().isEmpty()) {
-                  changed.complete(true);
-                }
-                return changed;
-              })
-          .thenCompose(changed -> changed);
-    }
   }
 }

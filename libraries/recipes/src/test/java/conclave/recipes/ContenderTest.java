@@ -26,7 +26,21 @@ class ContenderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "7", "-7", "lock-", "lock-1x", "lock-9999999999", "item-0000000001"})
+  @ValueSource(
+      strings = {
+        "",
+        "7",
+        "-7",
+        "lock-",
+        "lock-1x",
+        "lock-9999999999",
+        "item-0000000001",
+        "block-1",
+        "lock-17",
+        "lock--1",
+        "lock-00000000001",
+        "lock--0000000001"
+      })
   void otherChildrenAreNoContenders(String child) {
     assertThat(Contender.of(child)).isEmpty();
   }
@@ -41,8 +55,13 @@ class ContenderTest {
     "lease-1 lock-2, lock-2"
   })
   void holdersWaitForNoEarlierContender(String children, String holders) {
-    assertThat(Contender.holders(Contender.inOrder(List.of(children.split(" ")))))
+    assertThat(Contender.holders(Contender.inOrder(names(children))))
         .extracting(Contender::znode)
-        .containsExactly(holders.split(" "));
+        .containsExactlyElementsOf(names(holders));
+  }
+
+  /** Pads the numbers of one digit as a server does. */
+  private static List<String> names(String text) {
+    return List.of(text.replaceAll("(?<=[-_])(\\d)\\b", "000000000$1").split(" "));
   }
 }

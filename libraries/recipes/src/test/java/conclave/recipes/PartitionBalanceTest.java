@@ -16,27 +16,41 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartitionBalanceTest {
   @Test
   void withoutMembersNoPartitionIsAssigned() {
-    assertThat(PartitionBalance.spread(partitions(3), new TreeSet<>(), Map.of())).isEmpty();
+    assertThat(PartitionBalance.spread(partitions("t", 3), new TreeSet<>(), Map.of())).isEmpty();
   }
 
   @Test
   void extraMembersAreIdle() {
-    assertThat(PartitionBalance.spread(partitions(2), members(5), Map.of()).values())
+    assertThat(PartitionBalance.spread(partitions("t", 2), members(5), Map.of()).values())
         .hasSize(2)
         .doesNotHaveDuplicates();
   }
 
+  @Test
+  void secondConsumerGetsHalfOfEachTopic() {
+    SortedSet<Partition> partitions = partitions("orders", 8);
+    partitions.addAll(partitions("prices", 8));
+    var before = PartitionBalance.spread(partitions, members(1), Map.of());
+    var after = PartitionBalance.spread(partitions, members(2), before);
+    assertThat(counts(ofTopic(after, "orders"), members(2)).values()).containsOnly(4);
+    assertThat(counts(ofTopic(after, "prices"), members(2)).values()).containsOnly(4);
+  }
+
   /**
-   * After any change of members and partitions, every partition has an owner, the load is even, and
-   * as few partitions as possible have moved.
+   * After any change of members and partitions, every partition has an owner, and the load is even
+   * in each topic and in total. With one topic, as few partitions as possible have moved. With
+   * several, evening out the totals may move a few more.
    */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5})
-  void assignsEvenlyWithTheFewestMoves(long seed) {
-    Random random = new Random(seed);
+  @ValueSource(ints = {1, 2, 3, 5, 10})
+  void assignsEvenlyWithFewMoves(int topics) {
+    Random random = new Random(topics);
     SortedMap<Partition, String> before = new TreeMap<>();
     for (int i = 0; i < 300; i++) {
-      SortedSet<Partition> partitions = partitions(random.nextInt(30));
+      SortedSet<Partition> partitions = new TreeSet<>();
+      for (int topic = 0; topic < topics; topic++) {
+        partitions.addAll(partitions("t-" + topic, random.nextInt(30 / topics)));
+      }
       SortedSet<String> members = new TreeSet<>();
       while (members.isEmpty()) {
         for (String member : members(8)) {
@@ -48,13 +62,28 @@ class PartitionBalanceTest {
       SortedMap<Partition, String> after = PartitionBalance.spread(partitions, members, before);
       assertThat(after.keySet()).isEqualTo(partitions);
       assertThat(members).containsAll(after.values());
-      Map<String, Integer> counts = counts(after, members);
-      int share = partitions.size() / members.size();
-      assertThat(counts.values()).allMatch(count -> count == share || count == share + 1);
-      assertThat(moved(before, after)).isEqualTo(leastMoves(before, partitions, members));
+      assertEven(after, members);
+      int least = 0;
+      for (int topic = 0; topic < topics; topic++) {
+        SortedMap<Partition, String> shared = ofTopic(after, "t-" + topic);
+        assertEven(shared, members);
+        least += leastMoves(before, new TreeSet<>(shared.keySet()), members);
+      }
+      assertThat(moved(before, after)).isBetween(least, least + (topics - 1) * 2);
       assertThat(PartitionBalance.spread(partitions, members, after)).isEqualTo(after);
       before = after;
     }
+  }
+
+  private static void assertEven(Map<Partition, String> owners, SortedSet<String> members) {
+    int share = owners.size() / members.size();
+    assertThat(counts(owners, members).values()).isSubsetOf(share, share + 1);
+  }
+
+  private static SortedMap<Partition, String> ofTopic(Map<Partition, String> owners, String topic) {
+    SortedMap<Partition, String> some = new TreeMap<>(owners);
+    some.keySet().removeIf(partition -> !partition.topic().equals(topic));
+    return some;
   }
 
   /**
@@ -93,10 +122,10 @@ class PartitionBalanceTest {
     return counts;
   }
 
-  private static SortedSet<Partition> partitions(int count) {
+  private static SortedSet<Partition> partitions(String topic, int count) {
     SortedSet<Partition> partitions = new TreeSet<>();
     for (int i = 0; i < count; i++) {
-      partitions.add(new Partition(i % 3 == 0 ? "even-odd" : "t", i));
+      partitions.add(new Partition(topic, i));
     }
     return partitions;
   }

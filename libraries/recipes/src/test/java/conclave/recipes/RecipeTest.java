@@ -3,6 +3,7 @@ package conclave.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import conclave.client.Backoff;
 import conclave.client.BlockingClient;
 import conclave.client.Children;
 import conclave.client.ClientOptions;
@@ -34,6 +35,9 @@ abstract class RecipeTest {
 
   /** The timeout of sessions that a test lets expire. */
   private static final int BEHIND_MS = 2_000;
+
+  /** How long a test waits for a result. A smaller value shows failures sooner. */
+  static final int WAIT_SECONDS = Integer.getInteger("recipes.waitSeconds", 60);
 
   private static TestServer server;
 
@@ -108,7 +112,17 @@ abstract class RecipeTest {
 
   /** Waits for the result, which must arrive within a minute. */
   static <T> T soon(CompletableFuture<T> future) throws Exception {
-    return future.get(60, TimeUnit.SECONDS);
+    return future.get(WAIT_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Gives a client the round trips and short timers that it needs to react to a change. */
+  static void settle(ConclaveClient client) throws Exception {
+    for (int i = 0; i < 3; i++) {
+      soon(Backoff.pause(client, Duration.ofMillis(6)));
+      for (int answers = 0; answers < 4; answers++) {
+        soon(client.sync("/"));
+      }
+    }
   }
 
   /** The children of the recipe's znode; empty if it doesn't exist. */

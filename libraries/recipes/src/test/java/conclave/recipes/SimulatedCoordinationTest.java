@@ -54,6 +54,7 @@ class SimulatedCoordinationTest {
         members -> new TwoPhaseCommitWorkload(USERS, members, TwoPhaseCommitWorkload.plain())),
     PUBLISH_SUBSCRIBE(
         members -> new PublishSubscribeWorkload(USERS, members, PublishSubscribeWorkload.plain())),
+    TASK_DISTRIBUTION(members -> new TaskWorkload(USERS, members)),
     CONFIGURATION(
         members ->
             new ConfigurationWorkload(

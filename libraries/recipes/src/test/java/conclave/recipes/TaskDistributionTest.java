@@ -18,6 +18,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -280,6 +283,90 @@ class TaskDistributionTest extends RecipeTest {
     soon(task.result());
     soon(dispatcher.leave());
     assertThat(dispatcher.isActive()).isFalse();
+  }
+
+  @Test
+  void tasksThatAnExecutorRejectsDontFail() throws Exception {
+    TaskDistribution work = new TaskDistribution(client(), path, 1);
+    soon(work.dispatch("d1"));
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    TaskWorker one = soon(work.work("one", 8, pool, TaskDistributionTest::echo));
+    List<Task> tasks = new ArrayList<>();
+    for (int i = 0; i < 40; i++) {
+      tasks.add(soon(work.submit(bytes("a"))));
+      if (i == 10) {
+        pool.shutdown();
+      } else if (i == 20) {
+        one.close();
+      }
+    }
+    AtomicInteger calls = new AtomicInteger();
+    Executor busy =
+        task -> {
+          if (calls.incrementAndGet() <= 3) {
+            throw new RejectedExecutionException("the pool is full");
+          }
+          task.run();
+        };
+    soon(work.work("two", 8, busy, TaskDistributionTest::echo));
+    for (Task task : tasks) {
+      assertThat(soon(task.result())).isInstanceOf(TaskResult.Done.class);
+    }
+  }
+
+  @Test
+  void workerWhosePoolIsShutDownKeepsNoTasks() throws Exception {
+    TaskDistribution work = new TaskDistribution(client(), path, 1);
+    soon(work.dispatch("d1"));
+    ExecutorService pool = Executors.newSingleThreadExecutor();
+    pool.shutdown();
+    soon(work.work("one", 8, pool, TaskDistributionTest::echo));
+    soon(work.work("two", 1, HERE, TaskDistributionTest::echo));
+    assertThat(soon(soon(work.submit(bytes("a"))).result())).isInstanceOf(TaskResult.Done.class);
+  }
+
+  @Test
+  void stopReturnsTasksThatStillWaitInTheExecutor() throws Exception {
+    TaskDistribution work = new TaskDistribution(client(), path, 1);
+    soon(work.dispatch("d1"));
+    CompletableFuture<Runnable> queued = new CompletableFuture<>();
+    WorkLog log = new WorkLog();
+    TaskWorker one =
+        soon(work.work("one", 1, queued::complete, job -> log.apply("a").thenApply(x -> null)));
+    Task task = soon(work.submit(bytes("a")));
+    Runnable late = soon(queued);
+    assertThat(soon(one.stop(SOON))).isTrue();
+    late.run();
+    assertThat(log.unread()).isEmpty();
+    soon(work.work("two", 1, HERE, TaskDistributionTest::echo));
+    assertThat(soon(task.result())).isInstanceOf(TaskResult.Done.class);
+  }
+
+  @Test
+  void connectionThatIsLostDuringAReportDoesNotFailTheTask() throws Exception {
+    TaskDistribution work = new TaskDistribution(client(), path);
+    soon(work.dispatch("d1"));
+    try (FrameRelay relay = new FrameRelay(RecipeTest::port);
+        ConclaveClient fragile = Cuts.client(relay.connectString(), SESSION_MS)) {
+      CompletableFuture<Job> begun = new CompletableFuture<>();
+      CompletableFuture<Void> reporting = new CompletableFuture<>();
+      TaskWorker.Handler handler =
+          job -> {
+            begun.complete(job);
+            return reporting.thenCompose(now -> job.report("half")).thenCompose(x -> echo(job));
+          };
+      soon(new TaskDistribution(fragile, path).work("one", 1, HERE, handler));
+      Task task = soon(work.submit(bytes("a")));
+      soon(begun);
+      relay.cutAt(1, FrameRelay.Where.BEFORE_THE_CLIENT, false);
+      reporting.complete(null);
+      assertThat(soon(task.result())).isInstanceOf(TaskResult.Done.class);
+      assertThat(relay.hasOccurred()).isTrue();
+    }
+  }
+
+  private static CompletableFuture<byte[]> echo(Job job) {
+    return CompletableFuture.completedFuture(job.payload());
   }
 
   /** The member has the id of a killed process whose session has not expired. */

@@ -167,6 +167,9 @@ public final class GuardedClient {
         .thenCompose(
             parent ->
                 require(parent, Acl.READ | Acl.ADMIN)
+                    // A child of a lock's parent must not be deleted with it.
+                    .thenApply(
+                        acl -> acl.stream().filter(entry -> !entry.equals(Acl.DISPOSABLE)).toList())
                     .thenCompose(
                         acl ->
                             acl.equals(Acl.OPEN)

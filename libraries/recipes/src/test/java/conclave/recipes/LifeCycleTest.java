@@ -1,0 +1,260 @@
+package conclave.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import conclave.client.ConclaveClient;
+import conclave.client.RefusedException;
+import conclave.client.Registration;
+import conclave.client.WatchEvent;
+import conclave.client.WatchMode;
+import conclave.harness.FrameRelay;
+import conclave.protocol.Acl;
+import conclave.protocol.CreateMode;
+import conclave.protocol.Id;
+import conclave.protocol.OpCode;
+import conclave.protocol.Paths;
+import conclave.testkit.Relay;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The life cycle that all recipes share, on an ordinary day. {@link BacklogTest}, {@link
+ * EachZnodeTest} and {@link UnusedParentsTest} have further rules.
+ */
+class LifeCycleTest extends RecipeTest {
+  private static final Duration LONG = Duration.ofSeconds(WAIT_SECONDS);
+  private static final byte[] DATA = {1};
+
+  private final WorkLog first = new WorkLog();
+  private final WorkLog second = new WorkLog();
+
+  @ParameterizedTest
+  @EnumSource
+  void stopTakesNoMoreFinishesAndReleases(WorkRecipe recipe) throws Exception {
+    ConclaveClient client = client();
+    Registration running = recipe.start(client, path, first);
+    recipe.add(direct.async(), path, "one");
+    WorkLog.Begun one = first.next();
+    CompletableFuture<Boolean> stopped = running.stop(LONG);
+    settle(client);
+    recipe.add(direct.async(), path, "two");
+    settle(client);
+    assertThat(stopped).isNotDone();
+    assertThat(one.work()).isNotDone();
+    one.finish();
+    assertThat(soon(stopped)).isTrue();
+    assertThat(soon(client.getEphemerals("/"))).isEmpty();
+    assertThat(first.unread()).isEmpty();
+    expectOnlyTheSecondItem(recipe);
+  }
+
+  private void expectOnlyTheSecondItem(WorkRecipe recipe) throws InterruptedException {
+    recipe.start(client(), path, second);
+    String next = second.next().item();
+    if (recipe.finishesItems()) {
+      assertThat(next).isEqualTo("two");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void stopGivesUnfinishedWorkToOtherProcessesAtItsLimit(WorkRecipe recipe) throws Exception {
+    Registration running = recipe.start(client(), path, first);
+    recipe.add(direct.async(), path, "one");
+    // More often than a task may lose its worker.
+    for (Duration limit : List.of(Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(1))) {
+      first.skipTo("one");
+      assertThat(soon(running.stop(limit))).isFalse();
+      running = recipe.start(client(), path, first);
+    }
+    first.skipTo("one");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void stopKeepsItsLimitWithoutAConnection(WorkRecipe recipe) throws Exception {
+    Relay relay = relay();
+    ConclaveClient client = steadyBehind(relay);
+    Registration running = recipe.start(client, path, first);
+    recipe.add(direct.async(), path, "one");
+    WorkLog.Begun one = first.next();
+    relay.refuse();
+    one.finish();
+    assertThat(soon(running.stop(Duration.ofMillis(20)))).isFalse();
+    assertThat(client.certainFor()).isPositive();
+    relay.open();
+    await().atMost(LONG).until(() -> soon(client.getEphemerals("/")).isEmpty());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void closingTheClientWaitsForAStop(WorkRecipe recipe) throws Exception {
+    ConclaveClient client = client();
+    Registration running = recipe.start(client, path, first);
+    recipe.add(direct.async(), path, "one");
+    WorkLog.Begun one = first.next();
+    CompletableFuture<Boolean> stopped = running.stop(LONG);
+    CompletableFuture<Void> closed = client.closeAsync();
+    settle(client);
+    assertThat(one.work()).isNotDone();
+    one.finish();
+    soon(closed);
+    soon(stopped);
+    recipe.add(direct.async(), path, "two");
+    expectOnlyTheSecondItem(recipe);
+  }
+
+  /** As in try-with-resources. These two recipes finish their work when they are closed. */
+  @ParameterizedTest
+  @EnumSource(names = {"QUEUE_CONSUMER", "PARTITION_CONSUMER"})
+  void closingTheClientWaitsForAClose(WorkRecipe recipe) throws Exception {
+    ConclaveClient client = client();
+    Registration running = recipe.start(client, path, first);
+    recipe.add(direct.async(), path, "one");
+    WorkLog.Begun one = first.next();
+    running.close();
+    CompletableFuture<Void> closed = client.closeAsync();
+    settle(client);
+    assertThat(one.work()).as("lost").isNotDone();
+    one.finish();
+    soon(closed);
+    recipe.add(direct.async(), path, "two");
+    expectOnlyTheSecondItem(recipe);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("full")
+  void closingTheClientEndsAStopThatWaitsTooLong(WorkRecipe recipe) throws Exception {
+    Relay relay = relay();
+    ConclaveClient client = steadyBehind(relay);
+    Registration running = recipe.start(client, path, first);
+    recipe.add(direct.async(), path, "one");
+    first.next();
+    CompletableFuture<Boolean> stopped = running.stop(Duration.ofDays(1));
+    // Without a connection, the client doesn't wait for the recipe.
+    relay.refuse();
+    await().atMost(LONG).until(() -> !client.state().isConnected());
+    client.close();
+    assertThat(soon(stopped)).isFalse();
+  }
+
+  /** An interrupted thread cancels its call, and the application then closes its client. */
+  @Test
+  void closingTheClientWaitsUntilACancelledTakeHasReturnedItsItem() throws Exception {
+    soon(new Queue(direct.async(), path).offer(DATA));
+    try (FrameRelay relay = new FrameRelay(RecipeTest::port);
+        ConclaveClient client = Cuts.client(relay.connectString(), SESSION_MS)) {
+      CompletableFuture<CompletableFuture<byte[]>> taking = new CompletableFuture<>();
+      CompletableFuture<Void> closed = new CompletableFuture<>();
+      relay.beforeEach(
+          op -> {
+            if (op == OpCode.MULTI && !taking.join().isDone()) {
+              taking.join().cancel(false);
+              client.closeAsync().thenAccept(closed::complete);
+            }
+          });
+      taking.complete(new Queue(client, path).take());
+      soon(closed);
+    }
+    assertThat(children()).hasSize(1);
+  }
+
+  @Test
+  void callsThatMayNotRemoveAnItemFail() throws Exception {
+    ConclaveClient client = client();
+    Queue queue = new Queue(client, path);
+    ReliableQueue reliable = new ReliableQueue(client, path, path + "-locks");
+    soon(queue.offer(DATA));
+    soon(reliable.offer(DATA));
+    direct.setAcl(path, List.of(new Acl(Acl.READ, Id.ANYONE)), ConclaveClient.ANY_VERSION);
+    assertThatThrownBy(() -> soon(queue.take())).hasCauseInstanceOf(RefusedException.class);
+    ReliableQueue.Delivery delivery = soon(reliable.take());
+    assertThatThrownBy(() -> soon(delivery.done())).hasCauseInstanceOf(RefusedException.class);
+    assertThat(children(path + "-locks")).isEmpty();
+  }
+
+  /** Without the znode, the next owner wouldn't wait for the revocation. */
+  @Test
+  void partitionWhoseOwnersZnodeIsDeletedIsLostAndTakenAgain() throws Exception {
+    WorkRecipe.PARTITION_CONSUMER.start(client(), path, first);
+    WorkRecipe.PARTITION_CONSUMER.add(direct.async(), path, "one");
+    WorkLog.Begun one = first.next();
+    direct.delete(path + "/owners/one-0");
+    first.next();
+    assertThat(one.work()).isCancelled();
+    first.finishAll();
+  }
+
+  static Stream<String> standing() {
+    // A call that waits has nothing to stop, and a cache is only closed.
+    return RecipeFamily.all(RecipeFamily::standing).keySet().stream()
+        .filter(
+            name -> !List.of("Queue take", "ServiceProvider", "LivenessMonitor").contains(name));
+  }
+
+  @ParameterizedTest
+  @MethodSource("standing")
+  @Tag("full")
+  void idleRecipeStopsAndLeavesNoEphemeralZnode(String name) throws Exception {
+    direct.ensurePath(path);
+    ConclaveClient client = keep(soon(ConclaveClient.connect("127.0.0.1:" + port() + path)));
+    Object started = RecipeFamily.all(RecipeFamily::standing).get(name).apply(client);
+    Registration recipe =
+        (Registration) (started instanceof CompletableFuture<?> later ? soon(later) : started);
+    settle(client);
+    assertThat(soon(recipe.stop(LONG))).isTrue();
+    assertThat(soon(client.getEphemerals("/"))).isEmpty();
+    assertThat(soon(recipe.stop(Duration.ZERO))).isTrue();
+  }
+
+  static Stream<String> rounds() {
+    return RecipeRulesTest.rounds();
+  }
+
+  /** A server sends events only to clients that may read the znode. */
+  @ParameterizedTest
+  @MethodSource("rounds")
+  @Tag("full")
+  void defaultAclHidesAllZnodesOfARecipe(String name) throws Exception {
+    String parent = Paths.parent(path);
+    List<String> seen = new CopyOnWriteArrayList<>();
+    soon(
+        direct
+            .async()
+            .addWatch(
+                parent,
+                WatchMode.PERSISTENT_RECURSIVE,
+                (WatchEvent event) -> seen.add(event.path())));
+    ConclaveClient owner =
+        keep(
+            ConclaveClient.builder("127.0.0.1:" + port())
+                .credentials("digest", "shop:secret".getBytes(StandardCharsets.UTF_8))
+                .defaultAcl(List.of(new Acl(Acl.ALL, new Id("auth", ""))))
+                .connectBlocking());
+    RecipeFamily.all(RecipeFamily::rounds).get(name).opener().open(owner, path + "/a/b").run();
+    direct.create(parent + "/open", null, CreateMode.PERSISTENT);
+    assertThat(seen).containsExactly(parent + "/open");
+  }
+
+  @Test
+  void lockDoesNotWaitForALockBelowIt() throws Exception {
+    ConclaveClient client = client();
+    new Lock(client, path).lock().close();
+    try (Held block = new Lock(client, path + "/block-0").lock()) {
+      assertThat(new Lock(client, path).tryLock(Duration.ZERO)).isPresent();
+      assertThat(block.isHeld()).isTrue();
+    }
+  }
+}
