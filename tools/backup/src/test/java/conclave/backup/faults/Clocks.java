@@ -2,13 +2,22 @@ package conclave.backup.faults;
 
 import conclave.server.loop.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** The true time, which a test advances, and the wall clocks of three machines. */
+/**
+ * The true time, which a test advances, and the wall clocks of three machines. No clock of a backup
+ * is ahead while the leader's clock has recently jumped forward twice: then all clocks agree that
+ * much time has passed, which is a documented limit of the retention.
+ */
 final class Clocks {
   private static final int[] ERROR_DAYS = {-30, -1, 1, 30};
   private static final int MOST_WRONG_STEPS = 3;
+
+  private static final Duration RECENTLY = Duration.ofDays(6);
+
+  private final List<Long> leadersForwardJumpsMs = new ArrayList<>();
 
   final Machine leader = new Machine();
   final Machine follow = new Machine();
@@ -38,8 +47,19 @@ final class Clocks {
 
     /** Sets the clock forward or back for some steps. */
     void jump(Random random) {
-      errorMs = Duration.ofDays(ERROR_DAYS[random.nextInt(ERROR_DAYS.length)]).toMillis();
+      setError(Duration.ofDays(ERROR_DAYS[random.nextInt(ERROR_DAYS.length)]).toMillis());
       wrongSteps = 1 + random.nextInt(MOST_WRONG_STEPS);
+    }
+
+    private void setError(long nextMs) {
+      if (this == leader && nextMs > errorMs) {
+        leadersForwardJumpsMs.add(trueMs());
+      }
+      leadersForwardJumpsMs.removeIf(ms -> ms < trueMs() - RECENTLY.toMillis());
+      long mostMs = leadersForwardJumpsMs.size() >= 2 ? 0 : Long.MAX_VALUE;
+      follow.errorMs = Math.min(follow.errorMs, mostMs);
+      operator.errorMs = Math.min(operator.errorMs, mostMs);
+      errorMs = this == leader ? nextMs : Math.min(nextMs, mostMs);
     }
 
     boolean isRight() {
@@ -56,7 +76,7 @@ final class Clocks {
     skippedMs += time.toMillis();
     for (Machine machine : machines) {
       if (--machine.wrongSteps < 0) {
-        machine.errorMs = 0;
+        machine.setError(0);
       }
     }
   }
