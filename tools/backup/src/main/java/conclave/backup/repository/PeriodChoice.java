@@ -87,7 +87,7 @@ record PeriodChoice(Repository repository, List<Period> periods) {
     long limitMs =
         ofBranch.stream()
             .filter(other -> other.firstZxid() > period.lastZxid())
-            .mapToLong(Period::fromMs)
+            .mapToLong(PeriodChoice::earliestMs)
             .reduce(nowMs, Math::min);
     return period.highestMs() - TimeSearch.MOST_SKEW_MS > limitMs;
   }

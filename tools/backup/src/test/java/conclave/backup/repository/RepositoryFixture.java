@@ -40,6 +40,13 @@ abstract class RepositoryFixture {
   }
 
   BackupFile add(FakeSource from, long afterZxid, long lastZxid) throws IOException {
+    return add(from, afterZxid, lastZxid, lastZxid);
+  }
+
+  /**
+   * @param backupMs the time by the backup's clock
+   */
+  BackupFile add(FakeSource from, long afterZxid, long lastZxid, long backupMs) throws IOException {
     try (ContentWriter out =
         repository.newFile(
             local.resolve("file" + lastZxid),
@@ -50,7 +57,7 @@ abstract class RepositoryFixture {
         byte[] snapshot = from.snapshot();
         out.snapshot(snapshot, 0, snapshot.length);
       }
-      long timeMs = lastZxid;
+      long timeMs = isCopy ? backupMs : lastZxid;
       for (long zxid = afterZxid + 1; zxid <= lastZxid; zxid++) {
         out.transaction(from.body(zxid));
         timeMs =
@@ -59,7 +66,7 @@ abstract class RepositoryFixture {
       Branch branch =
           new Branch(1, 0, 0, 0, new Head(Lineage.NONE.at(lastZxid), 0, 0, 0, List.of()));
       LocalFile file =
-          out.finish(branch, isCopy ? BackupFile.COPY : BackupFile.RECEIVED_LOG, timeMs, lastZxid);
+          out.finish(branch, isCopy ? BackupFile.COPY : BackupFile.RECEIVED_LOG, timeMs, backupMs);
       repository.add(file);
       return file.label().file();
     }

@@ -44,6 +44,27 @@ class RepositoryTest extends RepositoryFixture {
     return Encryption.withKeyIn(Files.write(local.resolve("key"), content));
   }
 
+  /** The first period claims to be complete until a time that the backup's clock has made up. */
+  @Test
+  void timeAfterAGapIsNotRestoredFromBeforeIt() throws Exception {
+    long hourMs = 3_600_000;
+    long aheadMs = 720 * hourMs;
+    for (int zxid = 1; zxid <= 9; zxid++) {
+      source.write(1, zxid * hourMs);
+      switch (zxid) {
+        case 2 -> add(source, 2, 2, 2 * hourMs);
+        case 4 -> add(source, 2, 4, 4 * hourMs + aheadMs);
+        case 7 -> add(source, 7, 7, 7 * hourMs + aheadMs);
+        case 8, 9 -> add(source, zxid - 1, zxid, zxid * hourMs);
+        default -> {}
+      }
+    }
+    assertThatThrownBy(() -> stateAt(time(7 * hourMs + hourMs / 2)))
+        .hasMessageContaining("a clock has jumped");
+    assertThat(stateAt(time(3 * hourMs + hourMs / 2)).lastAppliedZxid()).isEqualTo(3);
+    assertThat(stateAt(time(8 * hourMs + hourMs / 2)).lastAppliedZxid()).isEqualTo(8);
+  }
+
   @Test
   void aCopyIsNotTheStateAtATimeBeforeItsLastWrite() throws Exception {
     source.write(1, 86_400_000);
