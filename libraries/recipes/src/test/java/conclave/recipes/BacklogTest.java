@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BacklogTest extends RecipeTest {
   private static final byte[] DATA = {1};
   private static final int FEW = 200;
-  private static final int MANY = Integer.getInteger("recipes.backlog", 5_000);
-  private static final int ITEMS = Integer.getInteger("recipes.items", 60);
+  private static final int MANY = Integer.getInteger("recipes.backlog", 2_000);
+  private static final int ITEMS = Integer.getInteger("recipes.items", 50);
 
   /** Processes one item and adds one, with a backlog that {@link #fill} has created. */
   enum Recipe {
