@@ -9,6 +9,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,11 @@ import org.jspecify.annotations.Nullable;
  * been applied.
  */
 public final class BlockingClient {
+  /** How long a call waits beyond its time limit for the client's thread to report the failure. */
+  private static final long GRACE_MS = 5_000;
+
+  private static final long NO_LIMIT = Long.MAX_VALUE;
+
   private final ConclaveClient client;
 
   BlockingClient(ConclaveClient client) {
@@ -115,7 +122,7 @@ public final class BlockingClient {
    * @param each runs on the client's thread and must not block it
    */
   public Registration watch(String path, Consumer<Optional<Node>> each) {
-    return await(() -> client.watch(path).start(each));
+    return await(() -> client.watch(path).start(each), NO_LIMIT);
   }
 
   /** Registers a watch for events, as {@link ConclaveClient#addWatch} does. */
@@ -139,15 +146,20 @@ public final class BlockingClient {
    */
   static <T> T join(CompletableFuture<T> future) {
     try {
-      return resultOrCancel(future);
+      return resultOrCancel(future, NO_LIMIT);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
   }
 
   private <T> T await(Supplier<CompletableFuture<T>> operation) {
+    return await(
+        operation, Math.min(client.requestTimeout().toMillis(), NO_LIMIT - GRACE_MS) + GRACE_MS);
+  }
+
+  private <T> T await(Supplier<CompletableFuture<T>> operation, long limitMs) {
     try {
-      return awaitInterruptibly(operation);
+      return awaitInterruptibly(operation, limitMs);
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
@@ -174,17 +186,23 @@ public final class BlockingClient {
    */
   public <T> T awaitInterruptibly(Supplier<? extends CompletableFuture<T>> operation)
       throws InterruptedException {
+    return awaitInterruptibly(operation, NO_LIMIT);
+  }
+
+  private <T> T awaitInterruptibly(Supplier<? extends CompletableFuture<T>> operation, long limitMs)
+      throws InterruptedException {
     client.checkMayBlock();
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
-    return resultOrCancel(operation.get());
+    return resultOrCancel(operation.get(), limitMs);
   }
 
   /** Waits for the result, and cancels the future when the thread is interrupted first. */
-  private static <T> T resultOrCancel(CompletableFuture<T> future) throws InterruptedException {
+  private static <T> T resultOrCancel(CompletableFuture<T> future, long limitMs)
+      throws InterruptedException {
     try {
-      return resultOf(future);
+      return resultOf(future, limitMs);
     } catch (InterruptedException e) {
       if (future.cancel(false) || future.isCompletedExceptionally()) {
         throw e;
@@ -194,10 +212,22 @@ public final class BlockingClient {
     }
   }
 
-  private static <T> T resultOf(CompletableFuture<T> future) throws InterruptedException {
+  private static <T> T resultOf(CompletableFuture<T> future, long limitMs)
+      throws InterruptedException {
     try {
-      return future.get();
+      return limitMs == NO_LIMIT ? future.get() : future.get(limitMs, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      if (!future.cancel(false)) {
+        return resultOf(future, NO_LIMIT);
+      }
+      throw new DeadlineException(
+              "no result in time, because a callback blocks the client's thread; the request may or"
+                  + " may not have been applied")
+          .withCallersStack();
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof ConclaveException cause) {
+        throw cause.withCallersStack();
+      }
       if (e.getCause() instanceof RuntimeException cause) {
         throw cause;
       }

@@ -21,10 +21,13 @@ import java.util.function.Supplier;
  * returns the real ones. Tests replace them to run a client in a simulation.
  */
 interface ClientPorts extends ClientRuntime {
-  /** The client's one thread, and its timers. */
+  /** The client's thread, which runs all callbacks, and its timers. */
   EventLoop loop();
 
-  /** Creates the channels, which run on that thread. */
+  /** The network thread, which keeps the session alive and runs no application code. */
+  EventLoop network();
+
+  /** Creates the channels, which run on the network thread. */
   ChannelFactory<? extends Channel> channels();
 
   /** Runs SASL logins, which may wait for a key distribution centre, one at a time. */
@@ -54,23 +57,33 @@ interface ClientPorts extends ClientRuntime {
    */
   @SuppressWarnings("deprecation")
   static ClientPorts open() {
-    // The thread starts first, because only that thread could close the group's selector.
-    CompletableFuture<Runnable> work = new CompletableFuture<>();
-    new DefaultThreadFactory("conclave-client", true).newThread(() -> work.join().run()).start();
+    // The threads start first, because only the network thread could close the group's selector.
+    CompletableFuture<Runnable> callbacks = new CompletableFuture<>();
+    CompletableFuture<Runnable> sockets = new CompletableFuture<>();
     EventLoopGroup group;
+    ClientThread loop;
     try {
-      group = new NioEventLoopGroup(1, (Executor) work::complete);
-      group.execute(() -> {});
+      start("conclave-client", callbacks);
+      start("conclave-network", sockets);
+      group = new NioEventLoopGroup(1, (Executor) sockets::complete);
+      loop = new ClientThread(callbacks::complete);
+      loop.watchFrom(group.next());
+      loop.execute(() -> {});
     } finally {
-      work.complete(() -> {});
+      callbacks.complete(() -> {});
+      sockets.complete(() -> {});
     }
     return new OfThisMachine(
         group,
-        group.next(),
+        loop,
         worker("conclave-login"),
         worker("conclave-names"),
         worker("conclave-ended"),
         new Random());
+  }
+
+  private static void start(String name, CompletableFuture<Runnable> work) {
+    new DefaultThreadFactory(name, true).newThread(() -> work.join().run()).start();
   }
 
   /**
@@ -120,6 +133,11 @@ interface ClientPorts extends ClientRuntime {
     }
 
     @Override
+    public EventLoop network() {
+      return group.next();
+    }
+
+    @Override
     public long nanoTime() {
       return System.nanoTime();
     }
@@ -165,6 +183,7 @@ interface ClientPorts extends ClientRuntime {
       logins.shutdownNow();
       lookUps.shutdownNow();
       group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 }

@@ -1,6 +1,5 @@
 package conclave.client;
 
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,16 +11,12 @@ import java.nio.ByteBuffer;
 final class ClientSocket extends NioSocketChannel {
 
   /**
-   * Writes as much as the socket accepts at once; nothing while the channel's queue has data, which
-   * must be sent first. Only for channels without encoding, and on the event loop.
+   * Writes as much as the socket accepts at once. From any thread, but only for channels without
+   * encoding and without queued data.
    *
    * @return the number of bytes written
    */
   int writeNow(byte[] bytes, int length) throws IOException {
-    ChannelOutboundBuffer waiting = unsafe().outboundBuffer();
-    if (waiting == null || !waiting.isEmpty()) {
-      return 0;
-    }
     return javaChannel().write(ByteBuffer.wrap(bytes, 0, length));
   }
 }

@@ -50,8 +50,9 @@ import org.jspecify.annotations.Nullable;
  * SessionState#LOST lost}. Use {@link #inThisSession} for requests that must not be sent in a later
  * session, such as the creation of a lock's znode.
  *
- * <p>Thread-safe. Futures complete on the client's one thread, which must not block: {@link
- * #blocking} is for all other threads.
+ * <p>Thread-safe. Futures complete and listeners run on the client's one thread. A callback that
+ * blocks it delays all requests and other callbacks, but another thread keeps the session alive.
+ * {@link #blocking} is for all other threads.
  */
 public final class ConclaveClient implements AutoCloseable {
   /** Matches any version in {@link #setData}, {@link #delete} and {@link #setAcl}. */
@@ -185,9 +186,8 @@ public final class ConclaveClient implements AutoCloseable {
    * SessionEndedException}, even if there is a new session.
    */
   public ConclaveClient inThisSession() {
-    int current =
-        generation == PendingRequest.ANY_SESSION ? session.view().generation() : generation;
-    return new ConclaveClient(target, options, session, requestTimeoutMs, current, latestNanos);
+    return new ConclaveClient(
+        target, options, session, requestTimeoutMs, currentGeneration(), latestNanos);
   }
 
   /** The same client with blocking methods. */
@@ -226,8 +226,20 @@ public final class ConclaveClient implements AutoCloseable {
     return session.view().timeoutMs();
   }
 
+  /**
+   * The session's state. On the client's thread it is that of the last {@linkplain #onSession
+   * event}, and doesn't change while a task runs. On other threads it is {@link #currentState}.
+   */
   public SessionState state() {
-    return session.view().state();
+    return session.isOnLoop() ? session.view().state() : session.currentState();
+  }
+
+  /**
+   * The session's state on any thread. It shows a suspension or loss at once, even if the event
+   * still waits behind a callback.
+   */
+  public SessionState currentState() {
+    return session.currentState();
   }
 
   /**
@@ -236,8 +248,22 @@ public final class ConclaveClient implements AutoCloseable {
    * #inThisSession bound to its session} when that session has been replaced.
    */
   public Duration certainFor() {
-    int of = generation == PendingRequest.ANY_SESSION ? session.view().generation() : generation;
-    return Duration.ofNanos(session.certainForNanos(of));
+    return Duration.ofNanos(session.status().certainForNanos(currentGeneration()));
+  }
+
+  /**
+   * Reports once how the current or {@linkplain #inThisSession bound} session ends, without waiting
+   * for the client's thread. For libraries that must stop claiming what the session held.
+   *
+   * @param alarm runs on the network thread, or on the caller's if the session has ended. It must
+   *     neither block nor run application code, or the client can't keep its next session.
+   */
+  public Registration onSessionEndAtOnce(Consumer<SessionState> alarm) {
+    return session.status().whenEnded(currentGeneration(), alarm);
+  }
+
+  private int currentGeneration() {
+    return generation == PendingRequest.ANY_SESSION ? session.view().generation() : generation;
   }
 
   /**
@@ -828,14 +854,17 @@ public final class ConclaveClient implements AutoCloseable {
   /**
    * Ends the session and waits for the server's confirmation, for {@code connectTimeoutMs} at most.
    * An interrupted thread waits, too, and keeps its interrupt flag: a process that exits too early
-   * leaves its ephemeral znodes behind. Doesn't wait on the client's own thread.
+   * leaves its ephemeral znodes behind. Doesn't wait on the client's own thread. If a callback
+   * blocks that thread, the session is closed without it, after three seconds more than {@code
+   * connectTimeoutMs}.
    */
   @Override
   public void close() {
     CompletableFuture<Void> closed = closeAsync();
     if (!session.isOnLoop()) {
-      // The client itself stops waiting earlier, unless a callback blocks its thread.
-      awaitUninterruptibly(closed, Session.LEAVING_MS + 2L * options.connectTimeoutMs());
+      awaitUninterruptibly(
+          CompletableFuture.anyOf(closed, session.closedAlone()),
+          Session.LEAVING_MS + 2L * options.connectTimeoutMs());
     }
   }
 

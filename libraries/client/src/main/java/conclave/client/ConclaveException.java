@@ -1,5 +1,6 @@
 package conclave.client;
 
+import java.util.Arrays;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The failure of a future of the client. Each subclass is a case that a caller can handle
  * separately.
  */
-public abstract sealed class ConclaveException extends RuntimeException
+public abstract sealed class ConclaveException extends RuntimeException implements Cloneable
     permits RefusedException,
         ConnectionLostException,
         DeadlineException,
@@ -15,8 +16,25 @@ public abstract sealed class ConclaveException extends RuntimeException
         TooLargeException {
 
   ConclaveException(String message) {
-    // Without a stack trace, which would show the event loop and not the caller.
-    super(message, null, false, false);
+    super(message, null, false, true);
+  }
+
+  /** Records no stack trace, which would show the client's thread and not the caller. */
+  @Override
+  public synchronized Throwable fillInStackTrace() {
+    return this;
+  }
+
+  /** Returns a copy with the current stack. Several futures may have failed with this object. */
+  ConclaveException withCallersStack() {
+    try {
+      ConclaveException copy = (ConclaveException) clone();
+      StackTraceElement[] stack = new Throwable().getStackTrace();
+      copy.setStackTrace(Arrays.copyOfRange(stack, Math.min(1, stack.length), stack.length));
+      return copy;
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /**

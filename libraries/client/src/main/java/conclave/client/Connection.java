@@ -1,18 +1,17 @@
 package conclave.client;
 
+import static java.util.Objects.requireNonNull;
+
 import conclave.client.ConnectionLostException.Obstacle;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.ConnectResponse;
 import conclave.protocol.ErrorCode;
-import conclave.protocol.EventType;
-import conclave.protocol.Extensions;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
 import conclave.protocol.Reply;
 import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
-import conclave.protocol.WatcherEvent;
 import conclave.protocol.Xid;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -24,18 +23,19 @@ import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
@@ -43,22 +43,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt to connect to one server and, if it succeeds, the connection: handshake, pipelined
- * requests, heartbeats. It ends with exactly one call of {@link Session#connectionEnded}.
+ * One attempt to connect to one server and, if it succeeds, the connection: handshake, login and
+ * heartbeats. Replies and events go to the {@link Pipeline}. It ends with exactly one call of
+ * {@link SessionKeeper#connectionEnded}. Methods run on the network thread unless they say
+ * otherwise.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameSplitter.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
+  private static final String EXPIRED = "the server has expired it";
+
   /** The letters "HTTP", read as a length. */
   private static final int HTTP = 0x48545450;
 
-  /** The number of queued bytes that are flushed immediately, even if more requests follow. */
-  private static final int FLUSH_AT_BYTES = 32 * 1024;
+  /**
+   * A request whose reply shows that the server has heard from the session.
+   *
+   * @param sentNanos not later than the request was written
+   */
+  record Receipt(int xid, OpCode op, long sentNanos) {}
 
-  /** A writer whose buffer has grown beyond this size is replaced after a flush. */
-  private static final int KEEP_BYTES = 128 * 1024;
-
-  private final Session session;
+  private final SessionKeeper keeper;
   private final InetSocketAddress server;
   private final ClientOptions options;
   private final ConnectRequest hello;
@@ -66,13 +71,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   private final long startedNanos;
   private final FrameSplitter frames;
 
-  /** Bytes for the next flush. */
-  private JuteWriter writer = new JuteWriter();
+  /** One for each write of the client's thread, so that certainty doesn't depend on that thread. */
+  private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
 
-  private final Deque<Numbered> inFlight = new ArrayDeque<>();
+  /** When the newest of the receipts was sent. */
+  private volatile long requestedNanos;
 
-  /** Authentication is answered out of order: the server doesn't queue it behind other requests. */
-  private final Deque<PendingRequest<?>> authInFlight = new ArrayDeque<>();
+  private volatile @Nullable ConnectionOutput output;
+  private @Nullable Inbox inbox;
+  private volatile boolean isUsable = true;
+
+  /** Whether the inbox has been full since the last proof of the session. */
+  private boolean isBacklogged;
+
+  /** The number of this connection's own request that awaits a reply; 0 for none. */
+  private int ownXid;
+
+  private OpCode ownOp = OpCode.SASL;
 
   private @Nullable Channel channel;
   private @Nullable ScheduledFuture<?> timer;
@@ -91,11 +106,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   /** Whether this client has closed the connection, and not the server or the network. */
   private boolean left;
 
-  /** Whether bytes are being processed. Requests made meanwhile are sent afterwards. */
-  private boolean reading;
-
-  private boolean flushQueued;
-
   /** The heartbeat; null until the server has accepted a session. */
   private @Nullable Heartbeat heartbeat;
 
@@ -107,27 +117,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   private @Nullable ConnectResponse agreed;
   private long helloNanos;
 
-  /** The server's extensions; null until a request needs one and the server has listed them. */
-  private @Nullable Set<OpCode> extensions;
-
-  private boolean hasAskedForExtensions;
-
-  /**
-   * @param sentAs the type on the wire, which determines that of the reply
-   */
-  private record Numbered(int xid, long sentNanos, OpCode sentAs, PendingRequest<?> pending) {}
-
   /**
    * @param withinMs the time limit for the server's answer to the handshake
    */
   Connection(
-      Session session,
+      SessionKeeper keeper,
       InetSocketAddress server,
       ClientOptions options,
       ConnectRequest hello,
       int withinMs) {
-    this.session = session;
-    this.startedNanos = session.ports().nanoTime();
+    this.keeper = keeper;
+    this.startedNanos = keeper.ports().nanoTime();
     this.server = server;
     this.options = options;
     this.hello = hello;
@@ -143,132 +143,61 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     return options.tls() == null;
   }
 
-  /**
-   * Whether the request may be sent now. A request that may cause the end of a connection is sent
-   * alone.
-   */
-  boolean accepts(PendingRequest<?> pending) {
-    if (whyEnded != null || extensions == null && pending.request().usesExtension()) {
-      return false;
-    }
-    Numbered head = inFlight.peek();
-    return head == null || !pending.isSuspect() && !head.pending.isSuspect();
+  /** Whether requests have a chance of an answer. From any thread. */
+  boolean isUsable() {
+    return isUsable;
   }
 
-  /** Asks for the server's extensions if this request is the first that needs one. */
-  void prepareFor(PendingRequest<?> pending) {
-    if (!hasAskedForExtensions && whyEnded == null && pending.request().usesExtension()) {
-      hasAskedForExtensions = true;
-      PendingRequest<PendingRequest.Answer> asking =
-          PendingRequest.own(new Request.GetData(Extensions.PATH, false), 0);
-      asking
-          .future()
-          .whenComplete(
-              (answer, failure) -> {
-                extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body());
-                // The server closes the connection after this refusal, which applies to any
-                // request.
-                if (answer != null
-                    && answer.header().err() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code()) {
-                  pending.answered(answer.header(), answer.body());
-                }
-              });
-      send(asking);
+  /** From any thread. */
+  int nextXid() {
+    return keeper.nextXid();
+  }
+
+  /** Writes the frames of requests. From the client's thread. */
+  void write(JuteWriter requests, @Nullable Receipt receipt) {
+    if (receipt != null) {
+      requestedNanos = receipt.sentNanos();
+      receipts.add(receipt);
+    }
+    write(requests);
+  }
+
+  private void write(JuteWriter requests) {
+    ConnectionOutput out = output;
+    if (out != null) {
+      out.write(requests);
     }
   }
 
-  /** Whether the server can decode the request. */
-  boolean supports(Request request) {
-    if (!request.usesExtension()) {
-      return true;
-    }
-    if (request instanceof Request.Multi multi) {
-      return multi.ops().stream().allMatch(this::supports);
-    }
-    // A server with filtered lists also has the wider multiRead.
-    OpCode needed = request instanceof Request.MultiRead ? OpCode.FILTERED_LIST : request.op();
-    return extensions != null && extensions.contains(needed);
+  /** Closes the connection. From any thread. */
+  void closeSoon(String why) {
+    keeper.execute(() -> close(why));
   }
 
-  /** Stops sending requests on this connection. New requests wait for the next connection. */
-  void refuseRequests(String why) {
-    whyEnded = why;
+  /** Ends the connection because a frame can't be processed. From any thread. */
+  void failSoon(Throwable cause) {
+    keeper.execute(() -> fail(cause));
   }
 
-  /** Sends a request; its future completes with the answer, or when the connection ends. */
-  void send(PendingRequest<?> pending) {
-    send(pending, pending.request());
+  /** Reports that a reply says that the session has expired. From any thread. */
+  void expireSoon() {
+    keeper.execute(
+        () -> {
+          // Otherwise the next server reports the expiry.
+          if (isUsable) {
+            keeper.lose(EXPIRED);
+          }
+        });
   }
 
-  /** Sends {@code form} in place of the pending request itself. */
-  void send(PendingRequest<?> pending, Request form) {
-    int xid = pending.xid() == 0 ? session.nextXid() : pending.xid();
-    if (xid == Xid.AUTH) {
-      authInFlight.add(pending);
-    } else {
-      inFlight.add(new Numbered(xid, session.ports().nanoTime(), form.op(), pending));
-    }
-    writeRequest(xid, form);
+  /** Passes replies and events to the receiver from now on, on the client's thread. */
+  void deliverTo(Executor clientThread, Consumer<List<Inbox.Frame>> receiver) {
+    inbox = new Inbox(requireNonNull(channel), keeper::execute, clientThread, receiver);
   }
 
-  /**
-   * Fails the futures of overdue requests. The requests keep their places, since their answers may
-   * still come.
-   *
-   * @return the earliest remaining deadline; {@link Long#MAX_VALUE} for none
-   */
-  long failOverdue(long nowNanos) {
-    long next = Long.MAX_VALUE;
-    List<PendingRequest<?>> overdue = new ArrayList<>();
-    for (Numbered numbered : inFlight) {
-      next = Session.earlier(next, deadlineOf(numbered.pending, nowNanos, overdue));
-    }
-    for (PendingRequest<?> pending : authInFlight) {
-      next = Session.earlier(next, deadlineOf(pending, nowNanos, overdue));
-    }
-    // Failed last, since a callback may send other requests.
-    overdue.forEach(this::failOverdue);
-    leaveIfStuck(nowNanos);
-    return next;
-  }
-
-  /**
-   * Disconnects from a server that answers pings but not the next request, which would delay all
-   * later requests.
-   */
-  private void leaveIfStuck(long nowNanos) {
-    Numbered head = inFlight.peek();
-    ConnectResponse session = agreed;
-    if (head == null || session == null || !head.pending.isOverdue(nowNanos)) {
-      return;
-    }
-    long waitedMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - head.sentNanos);
-    if (waitedMs > session.timeoutMs()) {
-      close("no answer to " + head.pending.request().op() + " for " + waitedMs + " ms");
-    }
-  }
-
-  /** Returns the deadline, or records that it has passed and returns {@link Long#MAX_VALUE}. */
-  private static long deadlineOf(
-      PendingRequest<?> pending, long nowNanos, List<PendingRequest<?>> overdue) {
-    if (!pending.isOverdue(nowNanos)) {
-      return pending.deadlineNanos();
-    }
-    if (!pending.future().isDone()) {
-      overdue.add(pending);
-    }
-    return Long.MAX_VALUE;
-  }
-
-  private void failOverdue(PendingRequest<?> pending) {
-    pending.fail(
-        new DeadlineException(
-            server
-                + " did not answer "
-                + pending.request().op()
-                + " "
-                + pending.path()
-                + " in time; the request may or may not have been applied"));
+  /** Asks the server to end the session. */
+  void closeSession() {
+    sendOwn(new Request.CloseSession());
   }
 
   /** Sets up the channel: first encryption, if configured, then this connection. */
@@ -280,7 +209,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
         Tls.addTo(fresh, server, options);
         if (isPlain()) {
           // Decryption keeps its input until it has a whole record.
-          fresh.config().setRecvByteBufAllocator(session.received());
+          fresh.config().setRecvByteBufAllocator(keeper.received());
         }
         fresh.pipeline().addLast(conversation);
       }
@@ -293,8 +222,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     end(why);
   }
 
+  /** Stops processing frames. New requests wait for the next connection. */
+  void abandon() {
+    isUsable = false;
+  }
+
   private void end(String why) {
-    if (!ended) {
+    abandon();
+    if (whyEnded == null) {
       whyEnded = why;
     }
     Channel current = channel;
@@ -313,10 +248,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
       return;
     }
     channel = context.channel();
-    helloNanos = session.ports().nanoTime();
-    int start = beginFrame();
-    hello.write(writer);
-    endFrame(start);
+    helloNanos = keeper.ports().nanoTime();
+    requestedNanos = helloNanos;
+    output = new ConnectionOutput(context.channel(), isPlain());
+    JuteWriter frame = new JuteWriter();
+    frame.writeInt(0);
+    hello.write(frame);
+    frame.putInt(0, frame.length() - 4);
+    write(frame);
     long usedNanos = helloNanos - startedNanos;
     timer =
         context
@@ -330,18 +269,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf bytes = (ByteBuf) message;
-    reading = true;
     try {
       Heartbeat beating = heartbeat;
       if (beating != null) {
-        beating.received(session.ports().nanoTime());
+        beating.received(keeper.ports().nanoTime());
       }
       frames.take(bytes, this);
     } finally {
-      reading = false;
       bytes.release();
+      flushInbox();
     }
-    flush();
   }
 
   @Override
@@ -351,7 +288,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    // An I/O error, or bytes that aren't the protocol.
+    fail(cause);
+  }
+
+  /** Ends the connection after an I/O error, or bytes that aren't the protocol. */
+  private void fail(Throwable cause) {
     LOG.debug("Connection to {} failed", server, cause);
     // A server that refuses this client causes a reset if the handshake has arrived unread.
     boolean isRefusal = cause instanceof SocketException && !open && !encrypted;
@@ -392,7 +333,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   /** Drops only this reply. The connection stays open for other requests. */
   @Override
   public void tooLong(int length, JuteReader in) {
-    if (ended || whyEnded != null) {
+    if (!isUsable) {
       return;
     }
     if (!open && length == HTTP) {
@@ -406,47 +347,91 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
               ? Tls.TLS_SERVER
               : "the server answered the handshake with " + length + " bytes");
     }
-    ReplyHeader header = ReplyHeader.read(in);
-    Numbered head = headFor(header);
-    inFlight.remove();
-    Request request = head.pending.request();
-    head.pending.fail(
-        new TooLargeException(
-            "the reply to "
-                + request.op()
-                + " "
-                + head.pending.path()
-                + " has "
-                + length
-                + " bytes, more than maxReplyBytes="
-                + options.maxReplyBytes()
-                + (head.pending.repeatable() ? "" : "; the request itself was applied")));
-    session.answered(head.pending, head.sentNanos, header, Reply.NOTHING);
-    session.sendWaiting();
+    JuteWriter header = new JuteWriter();
+    ReplyHeader.read(in).write(header);
+    received(new Inbox.Frame(length, header.toByteArray()));
   }
 
   @Override
-  public void frame(JuteReader in) {
-    if (ended || whyEnded != null) {
+  public void frame(byte[] bytes) {
+    if (!isUsable) {
       return;
     }
-    if (!open) {
-      handshake(ConnectResponse.read(in));
-      return;
+    if (open) {
+      received(new Inbox.Frame(bytes.length, bytes));
+    } else {
+      handshake(ConnectResponse.read(new JuteReader(bytes)));
     }
+  }
+
+  private void received(Inbox.Frame frame) {
+    JuteReader in = new JuteReader(frame.bytes());
     ReplyHeader header = ReplyHeader.read(in);
-    switch (header.xid()) {
-      case Xid.NOTIFICATION -> notification(header, WatcherEvent.read(in));
-      case Xid.PING -> pingAnswered();
-      case Xid.AUTH -> authAnswered(header);
-      default -> answered(header, in);
+    if (header.xid() == Xid.PING) {
+      pingAnswered();
+      return;
+    }
+    if (ownXid != 0 && header.xid() == ownXid) {
+      ownAnswered(header, in);
+      return;
+    }
+    Inbox to = inbox;
+    if (to == null) {
+      throw new IllegalStateException(
+          "the server answered request " + header.xid() + ", expected none");
+    }
+    keeper.saw(header);
+    checkReceipt(header, in);
+    to.add(frame);
+    if (header.xid() == Xid.AUTH && header.err() != 0) {
+      flushInbox();
+      keeper.authFailed();
+    } else if (header.xid() != Xid.NOTIFICATION && reportsExpiry(header, Reply.NOTHING)) {
+      flushInbox();
+      keeper.lose(EXPIRED);
+    }
+  }
+
+  private void checkReceipt(ReplyHeader header, JuteReader in) {
+    Receipt next = receipts.peek();
+    if (next != null && next.xid() == header.xid()) {
+      receipts.remove();
+      boolean hasResults = next.op() == OpCode.MULTI && header.err() == 0 && in.remaining() > 0;
+      if (!reportsExpiry(header, hasResults ? Reply.read(OpCode.MULTI, in) : Reply.NOTHING)) {
+        proven(next.sentNanos());
+      }
+    }
+  }
+
+  private void proven(long sentNanos) {
+    keeper.status().proven(sentNanos);
+    isBacklogged = false;
+  }
+
+  private void flushInbox() {
+    Inbox current = inbox;
+    if (current != null) {
+      current.flush();
+      isBacklogged |= current.isFull();
+    }
+  }
+
+  private void ownAnswered(ReplyHeader header, JuteReader in) {
+    ownXid = 0;
+    if (ownOp == OpCode.CLOSE_SESSION) {
+      flushInbox();
+      keeper.closedAtServer();
+    } else if (reportsExpiry(header, Reply.NOTHING)) {
+      keeper.lose(EXPIRED);
+    } else {
+      saslAnswered(header, header.err() == 0 ? Reply.read(OpCode.SASL, in) : Reply.NOTHING);
     }
   }
 
   private void handshake(ConnectResponse response) {
     cancelTimer();
     if (response.timeoutMs() <= 0) {
-      session.expired();
+      keeper.lose(EXPIRED);
       return;
     }
     open = true;
@@ -454,14 +439,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     SaslOptions sasl = options.sasl();
     if (sasl == null) {
       startBeating(response);
-      session.connected(this, response, helloNanos);
+      keeper.connected(this, response, helloNanos);
     } else {
       beginSasl(sasl);
     }
   }
 
   private void startBeating(ConnectResponse response) {
-    Heartbeat beating = new Heartbeat(response.timeoutMs(), session.ports().nanoTime());
+    Heartbeat beating = new Heartbeat(response.timeoutMs(), keeper.ports().nanoTime());
     heartbeat = beating;
     beat(beating);
   }
@@ -505,9 +490,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
                 throw new CompletionException(e);
               }
             },
-            session.ports().logins());
+            keeper.ports().logins());
     loginStep = taken;
-    taken.whenComplete((done, failure) -> session.execute(() -> loginStepTaken(done, failure)));
+    taken.whenComplete((done, failure) -> keeper.execute(() -> loginStepTaken(done, failure)));
   }
 
   private void loginStepTaken(@Nullable LoginStep step, @Nullable Throwable failure) {
@@ -525,23 +510,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     saslLogin = step.login();
     byte[] token = step.token();
     if (token == null) {
-      session.connected(this, response, helloNanos);
+      keeper.connected(this, response, helloNanos);
     } else {
-      sendToken(token);
+      sendOwn(new Request.Sasl(token));
     }
   }
 
   private void loginFailed(Throwable cause) {
     if (cause instanceof SaslException && !SaslLogin.isPassing(cause)) {
       LOG.warn("SASL login at {} failed: {}", server, cause.getMessage());
-      session.authFailed(this);
+      keeper.authFailed();
     } else {
       close("SASL login failed: " + messageOf(cause));
     }
-  }
-
-  private void sendToken(byte[] token) {
-    send(PendingRequest.own(new Request.Sasl(token), 0));
   }
 
   private void saslAnswered(ReplyHeader header, Reply body) {
@@ -551,7 +532,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     }
     if (header.err() != 0) {
       LOG.warn("{} refused the SASL login", server);
-      session.authFailed(this);
+      keeper.authFailed();
       return;
     }
     byte[] given = body instanceof Reply.OfToken answer ? answer.token() : null;
@@ -565,7 +546,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     if (current == null || ended) {
       return;
     }
-    long now = session.ports().nanoTime();
+    long now = keeper.ports().nanoTime();
+    if (isBacklogged && isProofOverdue(beating, now)) {
+      // The next connection has no watches or requests until the client's thread has caught up.
+      close("more than " + (Inbox.MAX_BYTES >> 20) + " MiB wait for the client's thread");
+      return;
+    }
+    beating.sent(requestedNanos);
     if (beating.isTimeToDisconnect(now)) {
       close("no data received for " + beating.silentMs(now) + " ms");
       return;
@@ -581,65 +568,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
             .schedule(() -> beat(beating), beating.nextCheckNanos(now), TimeUnit.NANOSECONDS);
   }
 
+  /** Whether the session is at risk, because the answers to pings are behind unread frames. */
+  private boolean isProofOverdue(Heartbeat beating, long nowNanos) {
+    SessionStatus status = keeper.status();
+    long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(status.view().timeoutMs());
+    return status.untilExpiryNanos() < timeoutNanos / 2 || beating.isTimeToDisconnect(nowNanos);
+  }
+
   private void pingAnswered() {
     Long sentNanos = pingsSentNanos.poll();
     if (sentNanos != null) {
-      session.proven(sentNanos);
+      proven(sentNanos);
     }
   }
 
-  private void notification(ReplyHeader header, WatcherEvent event) {
-    EventType type = EventType.of(event.type());
-    if (type == null) {
-      throw new IllegalStateException("the server sent an event of an unknown type: " + event);
-    }
-    session.notified(type, event.path(), header.zxid());
-  }
-
-  private void authAnswered(ReplyHeader header) {
-    PendingRequest<?> pending = authInFlight.poll();
-    if (pending != null) {
-      pending.answered(header, Reply.NOTHING);
-    }
-    if (header.err() != 0) {
-      session.authFailed(this);
-    }
-  }
-
-  /** The request that the server has to answer next. The reply must belong to it. */
-  private Numbered headFor(ReplyHeader header) {
-    Numbered head = inFlight.peek();
-    if (head == null || head.xid != header.xid()) {
-      // Replies come in the order of the requests. Anything else is a protocol error.
-      throw new IllegalStateException(
-          "the server answered request "
-              + header.xid()
-              + ", expected "
-              + (head == null ? "none" : head.xid));
-    }
-    return head;
-  }
-
-  private void answered(ReplyHeader header, JuteReader in) {
-    // Stays at the head until its reply is decoded. If that fails, the request fails with the
-    // connection.
-    Numbered head = headFor(header);
-    Request request = head.pending.request();
-    Reply body = header.err() == 0 ? Reply.read(head.sentAs, in) : Reply.NOTHING;
-    inFlight.remove();
-    if (header.err() == ErrorCode.SESSION_EXPIRED.code() || isRolledBackAsExpired(body)) {
-      inFlight.addFirst(
-          new Numbered(head.xid, head.sentNanos, head.sentAs, head.pending.notDone()));
-      refuseRequests("the session has expired");
-      session.expired();
-      return;
-    }
-    session.answered(head.pending, head.sentNanos, header, body);
-    if (request instanceof Request.Sasl) {
-      saslAnswered(header, body);
-    }
-    head.pending.answered(header, body);
-    session.sendWaiting();
+  /** Whether a reply says that the session has expired. */
+  static boolean reportsExpiry(ReplyHeader header, Reply body) {
+    return header.err() == ErrorCode.SESSION_EXPIRED.code() || isRolledBackAsExpired(body);
   }
 
   /** ZooKeeper's servers report the end of the session for the first operation of a transaction. */
@@ -654,81 +599,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     return false;
   }
 
+  private void sendOwn(Request request) {
+    ownXid = nextXid();
+    ownOp = request.op();
+    writeRequest(ownXid, request);
+  }
+
   private void writeRequest(int xid, Request request) {
-    int start = beginFrame();
-    writer.writeInt(xid);
-    writer.writeInt(request.op().code());
-    request.write(writer);
-    endFrame(start);
-  }
-
-  private int beginFrame() {
-    int start = writer.length();
-    writer.writeInt(0);
-    return start;
-  }
-
-  /** Flushes after everything that is queued now is written. */
-  private void endFrame(int start) {
-    Channel current = channel;
-    if (current == null || ended) {
-      writer.truncate(start);
-      return;
-    }
-    writer.putInt(start, writer.length() - start - 4);
-    Heartbeat beating = heartbeat;
-    if (beating != null) {
-      beating.sent(session.ports().nanoTime());
-    }
-    if (writer.length() >= FLUSH_AT_BYTES) {
-      flush();
-    } else if (!reading && !flushQueued) {
-      flushQueued = true;
-      current.eventLoop().execute(this::flushQueued);
-    }
-  }
-
-  private void flushQueued() {
-    flushQueued = false;
-    flush();
-  }
-
-  private void flush() {
-    Channel current = channel;
-    int length = writer.length();
-    if (current == null || length == 0) {
-      return;
-    }
-    if (!current.isOpen()) {
-      // Keeps the original reason for the end of the connection; a write error would replace it.
-      writer.reset();
-      return;
-    }
-    if (Thread.interrupted()) {
-      // A callback has left the interrupt flag set, which would make the JDK close the socket.
-      LOG.debug("Cleared the interrupt flag of the client's own thread");
-    }
-    byte[] bytes = writer.array();
-    int taken = 0;
-    if (isPlain() && current instanceof ClientSocket socket) {
-      try {
-        taken = socket.writeNow(bytes, length);
-      } catch (IOException e) {
-        writer.reset();
-        end(messageOf(e));
-        return;
-      }
-    }
-    if (taken < length) {
-      ByteBuf rest = current.alloc().ioBuffer(length - taken);
-      rest.writeBytes(bytes, taken, length - taken);
-      current.writeAndFlush(rest, current.voidPromise());
-    }
-    if (bytes.length > KEEP_BYTES) {
-      writer = new JuteWriter();
-    } else {
-      writer.reset();
-    }
+    JuteWriter frame = new JuteWriter();
+    ConnectionOutput.encode(xid, request, frame);
+    write(frame);
   }
 
   private void end() {
@@ -736,27 +616,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
       return;
     }
     ended = true;
+    abandon();
+    flushInbox();
     cancelTimer();
     CompletableFuture<LoginStep> step = loginStep;
     if (step != null) {
       // Prevents the start of a login that still waits for another connection's login.
       step.cancel(false);
     }
-    List<PendingRequest<?>> unanswered = new ArrayList<>(authInFlight);
-    Numbered head = inFlight.poll();
-    if (head != null) {
-      // The server had to answer this request next, so the request may be why it closed the
-      // connection.
-      unanswered.add(left ? head.pending : head.pending.lostAgain());
-    }
-    inFlight.forEach(numbered -> unanswered.add(numbered.pending));
-    authInFlight.clear();
-    inFlight.clear();
     String why = whyEnded;
     if (why == null) {
       why = open ? "the server closed the connection" : whyUnanswered();
     }
-    session.connectionEnded(this, why, unanswered);
+    keeper.connectionEnded(this, why, left);
   }
 
   private String whyUnanswered() {

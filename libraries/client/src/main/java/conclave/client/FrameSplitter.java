@@ -21,14 +21,14 @@ final class FrameSplitter {
   /** The number of bytes of an overlong frame that are still to be skipped. */
   private int toSkip;
 
-  /** Receives frames. The readers are valid only during the call. */
+  /** Receives frames, without their lengths. */
   interface Receiver {
-    void frame(JuteReader frame);
+    void frame(byte[] frame);
 
     /**
      * A frame is longer than the limit. The rest of it is skipped.
      *
-     * @param header the first bytes of the frame
+     * @param header the first bytes of the frame; valid only during the call
      */
     void tooLong(int length, JuteReader header);
   }
@@ -67,7 +67,7 @@ final class FrameSplitter {
       }
       int taken = Math.min(available, length);
       if (length <= maxBytes) {
-        receiver.frame(new JuteReader(bytes, start + 4, length));
+        receiver.frame(Arrays.copyOfRange(bytes, start + 4, start + 4 + length));
       } else {
         receiver.tooLong(length, new JuteReader(bytes, start + 4, HEADER_BYTES));
         toSkip = length - taken;

@@ -53,9 +53,11 @@ final class Heartbeat {
     pinging = false;
   }
 
-  /** Records that bytes were sent. */
-  void sent(long nowNanos) {
-    sentNanos = nowNanos;
+  /** Records that bytes were sent at that time, unless a later time is known. */
+  void sent(long atNanos) {
+    if (atNanos - sentNanos > 0) {
+      sentNanos = atNanos;
+    }
   }
 
   /** Records that a ping was sent. */

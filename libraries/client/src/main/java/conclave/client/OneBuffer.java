@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The buffer into which all connections of a client read. Connections copy what they keep before
  * the next read, so there is no need for an allocator, which costs more than a small read. Confined
- * to the event loop.
+ * to the network thread.
  */
 final class OneBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
   private static final int BYTES = 32 * 1024;

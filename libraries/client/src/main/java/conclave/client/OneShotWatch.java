@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It refers to a read's future only after the caller has asked for that by {@link
  * Watched#event}. So repeated reads whose events are ignored occupy no memory. Confined to the
- * event loop, except for {@link Event#subscribe}.
+ * client's thread, except for {@link Event#subscribe}.
  */
 final class OneShotWatch {
   /** The number of reads whose futures the callers haven't completed or cancelled. */

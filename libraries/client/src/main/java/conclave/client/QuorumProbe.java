@@ -24,15 +24,15 @@ final class QuorumProbe extends ChannelInboundHandlerAdapter {
   private QuorumProbe() {}
 
   /**
-   * Completes on the event loop: true for a server with a quorum, false for one without or if it
-   * doesn't answer.
+   * Completes on the network thread: true for a server with a quorum, false for one without or if
+   * it doesn't answer.
    */
   static CompletableFuture<Boolean> ask(
       ClientPorts ports, InetSocketAddress server, ClientOptions options) {
     QuorumProbe probe = new QuorumProbe();
     Channel channel =
         new Bootstrap()
-            .group(ports.loop())
+            .group(ports.network())
             .channelFactory(ports.channels())
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, options.connectTimeoutMs())
             .handler(
@@ -53,7 +53,7 @@ final class QuorumProbe extends ChannelInboundHandlerAdapter {
             .channel();
     var giveUp =
         ports
-            .loop()
+            .network()
             .schedule(
                 () -> probe.answer.complete(false),
                 options.connectTimeoutMs(),

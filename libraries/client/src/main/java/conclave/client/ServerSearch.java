@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Searches for a server, in rounds through all of them. Names are looked up again for every round,
- * since a server may have moved, on a separate thread. Confined to the event loop.
+ * since a server may have moved, on a separate thread. Confined to the network thread.
  */
 final class ServerSearch {
   private static final Logger LOG = LoggerFactory.getLogger(ServerSearch.class);
@@ -63,6 +63,11 @@ final class ServerSearch {
 
   private final Set<Obstacle> obstacles = EnumSet.noneOf(Obstacle.class);
 
+  /** Both of them for other threads. */
+  private volatile Failures published = new Failures(describeFailures(), Set.of());
+
+  private record Failures(String text, Set<Obstacle> obstacles) {}
+
   private Addresses last = Addresses.NONE;
 
   /** The look-up in progress, or null. */
@@ -82,7 +87,7 @@ final class ServerSearch {
     this.target = target;
     this.options = options;
     this.ports = ports;
-    this.loop = ports.loop();
+    this.loop = ports.network();
     this.servers = new ServerList(ports.random());
   }
 
@@ -152,6 +157,7 @@ final class ServerSearch {
       if (found.failures().containsValue(Addresses.NO_SUCH_HOST)) {
         obstacles.add(Obstacle.NO_SUCH_HOST);
       }
+      publish();
     }
     beginWithKnown();
   }
@@ -164,6 +170,7 @@ final class ServerSearch {
       if (servers.isEmpty() && lookUp != null) {
         failures.put("the servers' host names", "DNS did not respond");
       }
+      publish();
       servers.begin();
       next();
     }
@@ -175,6 +182,7 @@ final class ServerSearch {
     rounds = 0;
     failures.clear();
     obstacles.clear();
+    publish();
     servers.connected();
   }
 
@@ -184,12 +192,14 @@ final class ServerSearch {
       obstacles.add(obstacle);
     }
     failures.put(describe(server), why);
+    publish();
     next();
   }
 
   /** Searches again: immediately after a long connection, with growing pauses after short ones. */
   void lost(InetSocketAddress server, String why) {
     failures.put(describe(server), why);
+    publish();
     servers.tryLast(server);
     boolean lasted = ports.nanoTime() - connectedSinceNanos > TimeUnit.SECONDS.toNanos(1);
     shortLived = lasted ? 0 : shortLived + 1;
@@ -242,14 +252,18 @@ final class ServerSearch {
         TimeUnit.MILLISECONDS);
   }
 
-  /** Returns the failure of something that has found no connection. */
+  /** Returns the failure of something that has found no connection. From any thread. */
   ConnectionLostException failure(String what) {
-    return new ConnectionLostException(
-        what + ": " + describeFailures(), false, Set.copyOf(obstacles));
+    Failures known = published;
+    return new ConnectionLostException(what + ": " + known.text(), false, known.obstacles());
+  }
+
+  private void publish() {
+    published = new Failures(describeFailures(), Set.copyOf(obstacles));
   }
 
   /** The reasons why there is no connection, by server. */
-  String describeFailures() {
+  private String describeFailures() {
     List<String> all = new ArrayList<>();
     failures.forEach((server, why) -> all.add(server + " (" + why + ")"));
     return all.isEmpty() ? "there is no connection" : String.join(", ", all);

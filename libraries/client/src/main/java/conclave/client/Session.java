@@ -1,7 +1,5 @@
 package conclave.client;
 
-import conclave.protocol.ConnectRequest;
-import conclave.protocol.ConnectResponse;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.EventType;
 import conclave.protocol.OpCode;
@@ -10,12 +8,8 @@ import conclave.protocol.Reply;
 import conclave.protocol.ReplyHeader;
 import conclave.protocol.Request;
 import conclave.protocol.Xid;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -28,25 +22,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The client's session and, when it is lost, the next one. Keeps the session across lost
- * connections, restores credentials, and holds requests while there is no connection. Methods run
- * on the event loop unless they say otherwise.
+ * The session as the client's thread sees it: requests, watches and listeners. Restores credentials
+ * and watches on each connection, and holds requests while there is none.
+ *
+ * <p>The {@link SessionKeeper} queues all changes and frames for this thread. So nothing changes
+ * while a task runs, and a thread that is behind sees what it would see on a slow network. Methods
+ * run on the client's thread unless they say otherwise.
  */
-final class Session implements ServerSearch.Owner {
-  private static final Logger LOG = LoggerFactory.getLogger(Session.class);
-
-  /** The minimum time for one connection attempt, since the server may be busy. */
-  private static final int MIN_ATTEMPT_MS = 500;
-
-  private static final byte[] NO_PASSWORD = new byte[16];
-
-  /** The minimum time for which closing tries to reach a server. It tries each server once. */
-  private static final long MIN_CLOSE_MS = 500;
-
+final class Session {
   /**
    * The number of connections that may end while a request is the next to be answered. Then the
    * request counts as the cause.
@@ -62,8 +47,8 @@ final class Session implements ServerSearch.Owner {
   private final ClientOptions options;
   private final ClientPorts ports;
   private final EventLoop loop;
-  private final ServerSearch search;
-  private final OneBuffer received = new OneBuffer();
+  private final SessionKeeper keeper;
+  private final SessionStatus status;
   private final SessionWatches watches;
   private final List<Request.Auth> credentials = new ArrayList<>();
   private final Map<Object, Consumer<SessionEvent>> listeners = new LinkedHashMap<>();
@@ -72,28 +57,18 @@ final class Session implements ServerSearch.Owner {
 
   private final CompletableFuture<Void> firstConnect = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final long startedNanos;
 
-  /**
-   * The session as other threads see it.
-   *
-   * @param generation the number of sessions that were lost before this one
-   */
-  record View(SessionState state, long id, int timeoutMs, int generation) {}
-
-  private volatile View view;
-
-  /** The time at which the newest answered request of this session was sent. */
-  private volatile long provenNanos;
+  /** The session after the last change that this thread has processed. Read by other threads. */
+  private volatile SessionView view;
 
   /** The thread that runs a task after the event loop has terminated; null for none. */
   private volatile @Nullable Thread threadAfterEnd;
 
-  private @Nullable Connection connection;
-  private @Nullable ScheduledFuture<?> lossTimer;
+  /** Null without a connection. */
+  private @Nullable Pipeline pipeline;
+
   private @Nullable ScheduledFuture<?> sweepTimer;
   private long sweepAtNanos;
-  private boolean connected;
 
   /** Read by other threads. */
   private volatile boolean closing;
@@ -101,29 +76,17 @@ final class Session implements ServerSearch.Owner {
   /** Read by other threads. */
   private volatile boolean over;
 
-  private long closingSinceNanos;
   private int leavingRecipes;
   private boolean closesAfterLeaving;
-
-  private int roundsWithoutSession;
-  private int lastXid;
-
-  private byte[] password = NO_PASSWORD;
-
-  /**
-   * Whether a server with a quorum knows the session. Other servers can't continue a session that
-   * was created by a server without a quorum.
-   */
-  private boolean knownToQuorum;
 
   Session(ConnectString target, ClientOptions options, ClientPorts ports) {
     this.options = options;
     this.ports = ports;
     this.loop = ports.loop();
-    this.search = new ServerSearch(this, target, options, ports);
-    this.watches = new SessionWatches(target, () -> connected ? connection : null);
-    this.startedNanos = ports.nanoTime();
-    this.view = new View(SessionState.SUSPENDED, 0, options.sessionTimeoutMs(), 0);
+    this.keeper = new SessionKeeper(this, target, options, ports);
+    this.status = keeper.status();
+    this.watches = new SessionWatches(target, () -> pipeline);
+    this.view = status.view();
     for (ClientOptions.Credentials known : options.credentials()) {
       credentials.add(new Request.Auth(0, known.scheme(), known.secret()));
     }
@@ -131,7 +94,7 @@ final class Session implements ServerSearch.Owner {
 
   /** Begins to look for a server; the future completes with the first connection. */
   CompletableFuture<Void> start() {
-    loop.execute(search::next);
+    keeper.start();
     return firstConnect;
   }
 
@@ -140,37 +103,40 @@ final class Session implements ServerSearch.Owner {
     return ended;
   }
 
-  /** Returns the session as other threads see it. May be called from any thread. */
-  View view() {
+  /** Completes when the session was closed although the client's thread is blocked. */
+  CompletableFuture<Void> closedAlone() {
+    return keeper.closedAlone();
+  }
+
+  /** Returns the session as the client's thread sees it. From any thread. */
+  SessionView view() {
     return view;
   }
 
-  /**
-   * Returns how long the session is certain to stay valid. From any thread.
-   *
-   * <p>A server counts from the arrival of a request, which is later than its sending. The newest
-   * answered request is the newest one that certainly arrived.
-   */
-  long certainForNanos(int generation) {
-    // Read before the view: a later session's time would prolong the session that it has replaced.
-    long proven = provenNanos;
-    View now = view;
-    boolean lives = now.state() == SessionState.SUSPENDED || now.state().isConnected();
-    if (!lives || now.id() == 0 || now.generation() != generation) {
-      return 0;
-    }
-    long age = ports.nanoTime() - proven;
-    return Math.max(0, TimeUnit.MILLISECONDS.toNanos(now.timeoutMs()) - age);
+  /** From any thread. */
+  SessionStatus status() {
+    return status;
   }
 
   /**
-   * Whether the calling thread is the event loop's, or the thread that replaces it after the end.
+   * Returns the state, with a suspension or loss that the client's thread hasn't processed yet. A
+   * new connection counts only when that thread has restored the watches. From any thread.
    */
+  SessionState currentState() {
+    SessionView seen = view;
+    SessionView now = status.view();
+    if (now.generation() != seen.generation() && !status.isEnding()) {
+      return SessionState.LOST;
+    }
+    return now.state().isConnected() && !seen.state().isConnected() ? seen.state() : now.state();
+  }
+
+  /** Whether the calling thread is the client's, or the thread that replaces it after the end. */
   boolean isOnLoop() {
     return loop.inEventLoop() || Thread.currentThread() == threadAfterEnd;
   }
 
-  /** Throws on the event loop, which would wait for itself if it blocked. From any thread. */
+  /** Throws on the client's thread, which would wait for itself if it blocked. From any thread. */
   void checkMayBlock() {
     if (isOnLoop()) {
       throw new IllegalStateException(
@@ -181,7 +147,7 @@ final class Session implements ServerSearch.Owner {
 
   /** Whether the client has ended. From any thread. */
   boolean isOver() {
-    return over || closing;
+    return over || closing || !isOnLoop() && status.isEnding();
   }
 
   EventLoop loop() {
@@ -190,11 +156,6 @@ final class Session implements ServerSearch.Owner {
 
   ClientPorts ports() {
     return ports;
-  }
-
-  /** The buffer of all connections without encryption. */
-  OneBuffer received() {
-    return received;
   }
 
   /** Reports the current state, and then every change. From any thread. */
@@ -241,9 +202,10 @@ final class Session implements ServerSearch.Owner {
 
   /** Ends the session, and closes it at the server if one can be reached. From any thread. */
   void close() {
+    keeper.execute(() -> keeper.closeAtTheLatestIn(LEAVING_MS + options.connectTimeoutMs()));
     execute(
         () -> {
-          if (leavingRecipes == 0 || !connected || isOver()) {
+          if (leavingRecipes == 0 || pipeline == null || isOver()) {
             beginClose();
           } else if (!closesAfterLeaving) {
             closesAfterLeaving = true;
@@ -267,7 +229,8 @@ final class Session implements ServerSearch.Owner {
 
   /** Removes a one-shot watch whose event is no longer wanted. From any thread. */
   void unwatch(String path, OneShotWatch.Event event) {
-    // Immediately on the event loop: a caller that deletes the znode next must not be notified.
+    // Immediately on the client's thread: a caller that deletes the znode next must not be
+    // notified.
     executeOrRun(() -> watches.remove(path, event));
   }
 
@@ -285,8 +248,9 @@ final class Session implements ServerSearch.Owner {
   }
 
   /**
-   * Runs a task on the event loop. After the session has ended, the loop terminates. Then the task
-   * runs on {@link ClientPorts#afterEnd}, so that its requests fail and nothing waits for ever.
+   * Runs a task on the client's thread. After the session has ended, its loop terminates. Then the
+   * task runs on {@link ClientPorts#afterEnd}, so that its requests fail and nothing waits for
+   * ever.
    */
   void execute(Runnable task) {
     Runnable once = new Once(task);
@@ -331,38 +295,22 @@ final class Session implements ServerSearch.Owner {
     }
   }
 
-  /**
-   * Starts to close the session. Without a connection the client looks for a server first, since
-   * the session's ephemeral znodes would stay until it expires.
-   */
   private void beginClose() {
     if (closing || over) {
       return;
     }
     List.copyOf(beforeClose.values()).forEach(UserCode::run);
     closing = true;
-    closingSinceNanos = ports.nanoTime();
-    waiting.fail(pending -> true, pending -> new SessionEndedException(SessionState.CLOSED));
-    loop.schedule(
-        () -> finish(SessionState.CLOSED), options.connectTimeoutMs(), TimeUnit.MILLISECONDS);
-    Connection current = connection;
-    if (connected && current != null) {
-      endAtServer(current);
-    } else if (!knownToQuorum) {
-      finish(SessionState.CLOSED);
-    } else {
-      search.next();
+    Pipeline current = pipeline;
+    if (current != null) {
+      current.flush();
     }
-  }
-
-  private void endAtServer(Connection current) {
-    PendingRequest<PendingRequest.Answer> end = PendingRequest.own(new Request.CloseSession(), 0);
-    end.future().thenRun(() -> finish(SessionState.CLOSED));
-    current.send(end);
+    keeper.execute(keeper::close);
+    waiting.fail(pending -> true, pending -> new SessionEndedException(SessionState.CLOSED));
   }
 
   private void accept(PendingRequest<?> pending) {
-    Connection current = connection;
+    Pipeline current = pipeline;
     SessionState end = endFor(pending);
     if (end != null) {
       pending.fail(new SessionEndedException(end));
@@ -383,7 +331,7 @@ final class Session implements ServerSearch.Owner {
     if (pending.hasDeadline()) {
       sweepBy(pending.deadlineNanos());
     }
-    if (connected && current != null && waiting.isEmpty() && current.accepts(pending)) {
+    if (current != null && waiting.isEmpty() && current.accepts(pending)) {
       send(current, pending);
     } else {
       waiting.add(pending);
@@ -413,17 +361,7 @@ final class Session implements ServerSearch.Owner {
         && pending.generation() != view.generation();
   }
 
-  /**
-   * The numbers continue across connections. When a session moves to another server, its last
-   * requests may still be in flight to the leader, and ZooKeeper's servers distinguish them from
-   * later ones only by the number (ZOOKEEPER-2684).
-   */
-  int nextXid() {
-    lastXid = lastXid == Integer.MAX_VALUE ? 1 : lastXid + 1;
-    return lastXid;
-  }
-
-  private void send(Connection current, PendingRequest<?> pending) {
+  private void send(Pipeline current, PendingRequest<?> pending) {
     if (current.supports(pending.request())) {
       current.send(pending, watches.asking(pending));
     } else if (pending.parts().isEmpty()) {
@@ -449,8 +387,8 @@ final class Session implements ServerSearch.Owner {
 
   /** Sends the waiting requests that may be sent now. */
   void sendWaiting() {
-    Connection current = connection;
-    while (connected && current != null && current == connection) {
+    Pipeline current = pipeline;
+    while (current != null && current == pipeline) {
       PendingRequest<?> next = waiting.next(current);
       if (next == null) {
         return;
@@ -459,107 +397,40 @@ final class Session implements ServerSearch.Owner {
     }
   }
 
-  @Override
-  public boolean needsServer() {
-    return !over && connection == null;
-  }
-
-  @Override
-  public void connectTo(InetSocketAddress server) {
-    View current = view;
-    ConnectRequest hello =
-        new ConnectRequest(
-            0,
-            watches.lastZxid(),
-            options.sessionTimeoutMs(),
-            knownToQuorum ? current.id() : 0,
-            knownToQuorum ? password : NO_PASSWORD,
-            options.acceptReadOnly());
-    int withinMs = attemptMs();
-    Connection attempt = new Connection(this, server, options, hello, withinMs);
-    connection = attempt;
-    try {
-      ChannelFuture connecting =
-          new Bootstrap()
-              .group(loop)
-              .channelFactory(ports.channels())
-              .option(ChannelOption.TCP_NODELAY, true)
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, withinMs)
-              .handler(attempt.initializer())
-              .connect(server);
-      if (connecting.cause() != null && !connecting.channel().isRegistered()) {
-        // Without a socket, Netty would need another thread to call a listener.
-        execute(() -> attempt.connectFailed(connecting.cause()));
-        return;
-      }
-      connecting.addListener(
-          done -> {
-            if (!done.isSuccess()) {
-              executeOrRun(() -> attempt.connectFailed(done.cause()));
-            }
-          });
-    } catch (Throwable e) {
-      connection = null;
-      throw e;
-    }
-  }
-
-  /**
-   * The time limit for one connection attempt. To keep a session, no server gets more than a third
-   * of the timeout: up to a third has passed before the client noticed the silence of the last
-   * server, so there is time for two more servers. ZooKeeper's client divides the timeout by the
-   * number of servers.
-   */
-  private int attemptMs() {
-    return knownToQuorum
-        ? Math.min(options.connectTimeoutMs(), Math.max(view.timeoutMs() / 3, MIN_ATTEMPT_MS))
-        : options.connectTimeoutMs();
-  }
-
   /**
    * A server has accepted a session.
    *
-   * @param askedNanos when the handshake was sent
+   * @param hasForgottenPosition whether that server may lack transactions that the client has seen
    */
-  void connected(Connection which, ConnectResponse response, long askedNanos) {
-    if (knownToQuorum && view.id() != response.sessionId()) {
-      // The server has created another session instead of continuing the offered one.
-      announceLoss();
-      if (over) {
-        return;
-      }
-    }
-    boolean readOnly = Boolean.TRUE.equals(response.readOnly());
-    byte[] given = response.passwd();
-    password = given == null ? NO_PASSWORD : given;
-    knownToQuorum = knownToQuorum || !readOnly;
-    provenNanos = askedNanos;
-    connected = true;
-    search.connected();
-    cancelLossTimer();
-    LOG.debug(
-        "{} session 0x{} at {}, timeout {} ms",
-        view.id() == response.sessionId() ? "Resumed" : "Opened",
-        Long.toHexString(response.sessionId()),
-        which.server(),
-        response.timeoutMs());
-    view = new View(view.state(), response.sessionId(), response.timeoutMs(), view.generation());
+  void connected(Connection connection, SessionView now, boolean hasForgottenPosition) {
+    Pipeline fresh = new Pipeline(this, connection, options);
+    pipeline = fresh;
     if (closing) {
-      endAtServer(which);
       return;
     }
-    restore(which);
-    moveTo(readOnly ? SessionState.CONNECTED_READ_ONLY : SessionState.CONNECTED);
-    firstConnect.complete(null);
-    if (readOnly) {
-      search.findQuorum(which.server(), () -> !over && connection == which, which::close);
+    if (hasForgottenPosition) {
+      watches.forgetPosition();
     }
+    restore(fresh);
+    moveTo(now);
+    firstConnect.complete(null);
     watches.notifyOfGap();
     sendWaiting();
   }
 
+  void neverConnected(ConnectionLostException failure) {
+    firstConnect.completeExceptionally(failure);
+  }
+
+  void received(List<Inbox.Frame> frames) {
+    Pipeline current = pipeline;
+    if (current != null) {
+      current.received(frames);
+    }
+  }
+
   /** Credentials first: the server checks permissions when it sends missed events. */
-  private void restore(Connection which) {
+  private void restore(Pipeline which) {
     for (Request.Auth auth : credentials) {
       if (!waiting.contains(pending -> pending.request() == auth)) {
         which.send(PendingRequest.own(auth, Xid.AUTH));
@@ -568,26 +439,13 @@ final class Session implements ServerSearch.Owner {
     watches.restore(which);
   }
 
-  /** Called when the server no longer knows the session. */
-  void expired() {
-    lose();
-  }
-
-  /** The server has refused the credentials, and would refuse them again. */
-  void authFailed(Connection which) {
-    if (!over) {
-      finish(SessionState.AUTH_FAILED);
-    }
-    which.close("the server refused the credentials");
-  }
-
   void notified(EventType type, String path, long zxid) {
     watches.notified(type, path, zxid);
   }
 
   /** A request was answered. */
   void answered(PendingRequest<?> pending, long sentNanos, ReplyHeader header, Reply body) {
-    proven(sentNanos);
+    status.proven(sentNanos);
     watches.answered(pending, header.zxid(), ErrorCode.of(header.err()));
     for (int i = 0; i < pending.parts().size(); i++) {
       if (body instanceof Reply.OfMulti multi) {
@@ -598,35 +456,23 @@ final class Session implements ServerSearch.Owner {
     }
   }
 
-  /** Records that a request sent at that time has arrived at the server. */
-  void proven(long sentNanos) {
-    if (sentNanos - provenNanos > 0) {
-      provenNanos = sentNanos;
+  /**
+   * @param byClient whether this client has closed the connection
+   */
+  void connectionEnded(String why, boolean byClient, SessionView now) {
+    endPipeline(why, byClient);
+    if (!closing) {
+      moveTo(now);
     }
   }
 
-  void connectionEnded(Connection which, String why, List<PendingRequest<?>> unanswered) {
-    if (connection != which) {
-      throw new IllegalStateException(
-          "end of a connection that doesn't belong to the session: " + which);
-    }
-    boolean wasConnected = connected;
-    connection = null;
-    connected = false;
-    unanswered.forEach(watches::notAnswered);
-    giveBack(which, why, unanswered);
-    if (over) {
-      return;
-    }
-    if (wasConnected) {
-      LOG.debug("Connection to {} lost: {}", which.server(), why);
-      if (!closing && view.state() != SessionState.LOST) {
-        moveTo(SessionState.SUSPENDED);
-      }
-      startLossTimer();
-      search.lost(which.server(), why);
-    } else {
-      search.failed(which.server(), why, which.obstacle());
+  private void endPipeline(String why, boolean byClient) {
+    Pipeline old = pipeline;
+    pipeline = null;
+    if (old != null) {
+      List<PendingRequest<?>> unanswered = old.end(byClient);
+      unanswered.forEach(watches::notAnswered);
+      giveBack(old, why, unanswered);
     }
   }
 
@@ -634,7 +480,7 @@ final class Session implements ServerSearch.Owner {
    * Fails the unanswered requests, except for those that may be sent again. These keep their order,
    * before all later requests.
    */
-  private void giveBack(Connection which, String why, List<PendingRequest<?>> unanswered) {
+  private void giveBack(Pipeline which, String why, List<PendingRequest<?>> unanswered) {
     List<PendingRequest<?>> again = new ArrayList<>();
     long now = ports.nanoTime();
     for (PendingRequest<?> pending : unanswered) {
@@ -679,79 +525,12 @@ final class Session implements ServerSearch.Owner {
     waiting.addFirst(again);
   }
 
-  private void startLossTimer() {
-    cancelLossTimer();
-    if (knownToQuorum) {
-      lossTimer =
-          loop.schedule(this::lose, certainForNanos(view.generation()), TimeUnit.NANOSECONDS);
-    }
-  }
-
-  private void cancelLossTimer() {
-    ScheduledFuture<?> timer = lossTimer;
-    if (timer != null) {
-      timer.cancel(false);
-    }
-    lossTimer = null;
-  }
-
-  /** Ends the operations of the lost session, and starts another session. */
-  private void lose() {
-    if (over) {
-      return;
-    }
-    Connection attempt = connection;
-    if (attempt != null) {
-      // Listeners may send requests for the next session immediately.
-      attempt.refuseRequests("the session is lost");
-    }
-    announceLoss();
-    if (over) {
-      return;
-    }
-    if (attempt != null) {
-      // This connection attempt requests the lost session.
-      attempt.close("the session is lost");
-    } else {
-      search.next();
-    }
-  }
-
-  private void announceLoss() {
-    cancelLossTimer();
-    if (closing || !options.renewSession()) {
-      finish(closing ? SessionState.CLOSED : SessionState.LOST);
-      return;
-    }
-    LOG.debug("Session 0x{} is lost", Long.toHexString(view.id()));
-    View lost = view;
-    password = NO_PASSWORD;
-    knownToQuorum = false;
-    roundsWithoutSession = 0;
-    view = new View(lost.state(), lost.id(), lost.timeoutMs(), lost.generation() + 1);
-    moveTo(SessionState.LOST);
+  /** Ends the operations of the lost session. Listeners may send requests for the next one. */
+  void lost(SessionView now) {
+    moveTo(now);
     SessionEndedException cause = new SessionEndedException(SessionState.LOST);
     watches.failOneShotWatches(cause);
     waiting.fail(this::isOfAnotherSession, pending -> cause);
-  }
-
-  @Override
-  public boolean roundFailed() {
-    if (closing
-        && ports.nanoTime() - closingSinceNanos >= TimeUnit.MILLISECONDS.toNanos(MIN_CLOSE_MS)) {
-      finish(SessionState.CLOSED);
-      return false;
-    }
-    if (!knownToQuorum && roundsWithoutSession++ > 0) {
-      watches.forgetPosition();
-    }
-    long triedMs = TimeUnit.NANOSECONDS.toMillis(ports.nanoTime() - startedNanos);
-    if (!firstConnect.isDone() && triedMs >= options.firstConnectWithinMs()) {
-      firstConnect.completeExceptionally(search.failure("no server answered"));
-      finish(SessionState.CLOSED);
-      return false;
-    }
-    return true;
   }
 
   /** Schedules a check of deadlines for that time or earlier. */
@@ -775,9 +554,9 @@ final class Session implements ServerSearch.Owner {
     long now = ports.nanoTime();
     waiting.fail(
         pending -> pending.isOverdue(now),
-        pending -> search.failure(pending.request().op() + " " + pending.path() + " was not sent"));
+        pending -> keeper.failure(pending.request().op() + " " + pending.path() + " was not sent"));
     long next = waiting.earliestDeadlineNanos();
-    Connection current = connection;
+    Pipeline current = pipeline;
     if (current != null) {
       next = earlier(next, current.failOverdue(now));
     }
@@ -794,33 +573,26 @@ final class Session implements ServerSearch.Owner {
     return one - other <= 0 ? one : other;
   }
 
-  private void moveTo(SessionState next) {
-    View current = view;
-    if (current.state() != next || next.isConnected()) {
-      view = new View(next, current.id(), current.timeoutMs(), current.generation());
-      SessionEvent event = new SessionEvent(next, current.id());
+  private void moveTo(SessionView next) {
+    SessionState before = view.state();
+    view = next;
+    if (before != next.state()) {
+      SessionEvent event = new SessionEvent(next.state(), next.id());
       List.copyOf(listeners.values()).forEach(listener -> UserCode.notify(listener, event));
     }
   }
 
-  private void finish(SessionState how) {
-    if (over) {
-      return;
-    }
+  /** The last session has ended. */
+  void finish(SessionState how) {
     over = true;
-    connected = false;
-    cancelLossTimer();
-    moveTo(how);
+    moveTo(view.in(how));
     listeners.clear();
     beforeClose.clear();
     SessionEndedException cause = new SessionEndedException(how);
     waiting.fail(pending -> true, pending -> cause);
     watches.failOneShotWatches(cause);
     firstConnect.completeExceptionally(cause);
-    Connection current = connection;
-    if (current != null) {
-      current.close("the session has ended");
-    }
+    endPipeline("the session has ended", true);
     ended.complete(null);
   }
 }

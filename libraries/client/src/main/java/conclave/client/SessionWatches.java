@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the watches at the server in sync with those of this client: sets them again on a new
- * connection, delivers events, and removes unused watches. Confined to the event loop.
+ * connection, delivers events, and removes unused watches. Confined to the client's thread.
  */
 final class SessionWatches {
   private static final Logger LOG = LoggerFactory.getLogger(SessionWatches.class);
@@ -25,10 +25,7 @@ final class SessionWatches {
   private final ConnectString target;
 
   /** The current connection, or null. */
-  private final Supplier<@Nullable Connection> connection;
-
-  /** The last transaction that this client has seen in any answer or event. */
-  private long lastZxid;
+  private final Supplier<@Nullable Pipeline> connection;
 
   /** The last transaction whose events have all arrived. */
   private long lastCompleteZxid;
@@ -36,22 +33,13 @@ final class SessionWatches {
   /** Whether the server has confirmed the restored watches of this connection. */
   private boolean restored;
 
-  SessionWatches(ConnectString target, Supplier<@Nullable Connection> connection) {
+  SessionWatches(ConnectString target, Supplier<@Nullable Pipeline> connection) {
     this.target = target;
     this.connection = connection;
   }
 
-  /** The transaction that a server must have to continue this session. */
-  long lastZxid() {
-    return lastZxid;
-  }
-
-  /**
-   * Forgets the last seen transaction. An ensemble that has lost its data refuses clients that have
-   * seen later transactions.
-   */
+  /** Forgets the last seen transaction, since the ensemble may have lost its data. */
   void forgetPosition() {
-    lastZxid = 0;
     lastCompleteZxid = 0;
   }
 
@@ -70,7 +58,6 @@ final class SessionWatches {
 
   void answered(PendingRequest<?> pending, long zxid, ErrorCode error) {
     if (zxid > 0) {
-      lastZxid = zxid;
       // A server sends the events of a transaction before any reply that shows it.
       completeTo(zxid);
     }
@@ -82,7 +69,6 @@ final class SessionWatches {
   }
 
   void notified(EventType type, String path, long zxid) {
-    lastZxid = Math.max(lastZxid, zxid);
     // More events of the same transaction may follow.
     completeTo(Math.max(lastCompleteZxid, zxid - 1));
     for (WatchTable.TriggeredWatches triggered : table.fired(type, path)) {
@@ -102,7 +88,7 @@ final class SessionWatches {
   }
 
   /** Sets all watches again on a new connection. */
-  void restore(Connection on) {
+  void restore(Pipeline on) {
     List<Request.SetWatches> requests = table.restore(lastCompleteZxid);
     restored = requests.isEmpty();
     for (int i = 0; i < requests.size(); i++) {
@@ -118,7 +104,7 @@ final class SessionWatches {
    * Closes the connection if the server refuses to restore the watches, since the client would miss
    * events.
    */
-  private void restored(Connection on, PendingRequest.Answer answer, boolean isLast) {
+  private void restored(Pipeline on, PendingRequest.Answer answer, boolean isLast) {
     ErrorCode error = ErrorCode.of(answer.header().err());
     if (error == ErrorCode.UNIMPLEMENTED) {
       LOG.warn("{} has no persistent watches: it is older than ZooKeeper 3.6", on.server());
@@ -161,7 +147,7 @@ final class SessionWatches {
 
   private void forgetAtServer(String path) {
     table.forgotten(path);
-    Connection current = connection.get();
+    Pipeline current = connection.get();
     if (current != null) {
       current.send(
           PendingRequest.own(new Request.Watches(OpCode.REMOVE_WATCHES, path, ANY_KIND), 0));
@@ -173,7 +159,7 @@ final class SessionWatches {
    * path.
    */
   private void addAgain(String path) {
-    Connection current = connection.get();
+    Pipeline current = connection.get();
     Request.AddWatch again = table.addAgain(path);
     if (again != null && current != null) {
       PendingRequest<PendingRequest.Answer> adding = PendingRequest.own(again, 0);
@@ -182,7 +168,7 @@ final class SessionWatches {
     }
   }
 
-  private void addedAgain(Connection on, String path, PendingRequest.Answer answer) {
+  private void addedAgain(Pipeline on, String path, PendingRequest.Answer answer) {
     ErrorCode error = ErrorCode.of(answer.header().err());
     if (error == ErrorCode.OK) {
       notifyOfGap(table.persistentListeners(path));

@@ -8,7 +8,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Requests that wait for a connection, in the order of their calls. Confined to the event loop. */
+/**
+ * Requests that wait for a connection, in the order of their calls. Confined to the client's
+ * thread.
+ */
 final class WaitingRequests {
   private final Deque<PendingRequest<?>> waiting = new ArrayDeque<>();
 
@@ -28,7 +31,7 @@ final class WaitingRequests {
   }
 
   /** Removes the next request that may be sent on the connection; null for none. */
-  @Nullable PendingRequest<?> next(Connection connection) {
+  @Nullable PendingRequest<?> next(Pipeline connection) {
     while (!waiting.isEmpty() && waiting.peek().future().isDone()) {
       // The caller has cancelled the request.
       waiting.remove();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of this client, to restore them on the next connection and to deliver events. Paths
- * are the server's. Confined to the event loop.
+ * are the server's. Confined to the client's thread.
  *
  * <p>A server keeps one watch for each kind and path, which all listeners here share. ZooKeeper
  * before 3.9 keeps only one kind for each path (ZOOKEEPER-4466), so that a one-shot watch would

@@ -23,8 +23,8 @@ class FrameSplitterTest implements FrameSplitter.Receiver {
   private final List<String> received = new ArrayList<>();
 
   @Override
-  public void frame(JuteReader frame) {
-    received.add("frame " + Arrays.hashCode(frame.readBuffer()));
+  public void frame(byte[] frame) {
+    received.add("frame " + Arrays.hashCode(new JuteReader(frame).readBuffer()));
   }
 
   @Override

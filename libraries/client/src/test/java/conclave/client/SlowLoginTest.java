@@ -93,6 +93,7 @@ class SlowLoginTest {
       try (ScriptedServer.Peer peer = server.acceptSession(SESSION_TIMEOUT_MS)) {
         Thread waits = asked.get(60, TimeUnit.SECONDS);
         assertThat(ports.loop().inEventLoop(waits)).isFalse();
+        assertThat(ports.network().inEventLoop(waits)).isFalse();
         // Twice the session timeout: the client must not ping or abandon the server meanwhile.
         ports
             .loop()

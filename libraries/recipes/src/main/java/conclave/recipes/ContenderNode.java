@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A contender's place in a queue, in one session: from the creation of its znode to the deletion.
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * methods of {@link Held}.
  */
 final class ContenderNode implements Attempt<Held>, Held {
+  private static final Logger LOG = LoggerFactory.getLogger(ContenderNode.class);
   private static final Duration HOLDER_WATCHES_ITSELF_AFTER = Duration.ofMillis(250);
   private static final Duration WAITER_WATCHES_ITSELF_AFTER = Duration.ofSeconds(2);
 
@@ -48,6 +51,7 @@ final class ContenderNode implements Attempt<Held>, Held {
   private volatile long token;
   private long sessionId;
   private @Nullable Registration session;
+  private @Nullable Registration alarm;
   private @Nullable Registration untilWatched;
 
   /** Whether it watches its own znode, or has requested that watch. */
@@ -69,6 +73,7 @@ final class ContenderNode implements Attempt<Held>, Held {
     this.waits = waits;
     this.left = client.newFuture();
     this.lost = new ReadOnlyFuture<>(client);
+    ReadOnlyFuture.atOnce(lost, this::logLoss);
   }
 
   /** Queues up and waits for its turn. */
@@ -183,6 +188,8 @@ final class ContenderNode implements Attempt<Held>, Held {
 
   private void grant(Created own) {
     RecipeCalls.close(untilWatched);
+    // First, since a callback of the grant may block this thread.
+    alarm = client.onSessionEndAtOnce(this::sessionEnded);
     if (!granted.complete(this)) {
       leave();
       return;
@@ -194,6 +201,32 @@ final class ContenderNode implements Attempt<Held>, Held {
     session = client.onSession(event -> sessionChanged(own, event));
     if (!watchesItself) {
       untilWatched = client.schedule(() -> watchItself(own), HOLDER_WATCHES_ITSELF_AFTER);
+    }
+  }
+
+  /** Runs on the network thread, so that a blocked callback doesn't hide the loss. */
+  private void sessionEnded(SessionState how) {
+    if (!hasEnded()) {
+      Loss why = lossBy(how);
+      lost.giveAhead(why);
+      client.executor().execute(() -> lost.give(why));
+    }
+  }
+
+  private static Loss lossBy(SessionState how) {
+    return how == SessionState.LOST ? Loss.SESSION_LOST : Loss.CLIENT_ENDED;
+  }
+
+  private void logLoss(Loss why) {
+    // The owner has closed the client, or the client has logged that it has ended.
+    if (why != Loss.CLIENT_ENDED && !granted.isCompletedExceptionally()) {
+      LOG.warn(
+          "Lost the lock, lease or leadership at {} with token {}: {}",
+          queue.path(),
+          token,
+          why == Loss.SESSION_LOST
+              ? "the session is lost"
+              : "another client has deleted its znode");
     }
   }
 
@@ -260,13 +293,14 @@ final class ContenderNode implements Attempt<Held>, Held {
     end();
     left.complete(null);
     if (!granted.completeExceptionally(ended) && !known) {
-      lost.give(ended.state() == SessionState.LOST ? Loss.SESSION_LOST : Loss.CLIENT_ENDED);
+      lost.give(lossBy(ended.state()));
     }
   }
 
   /** Removes all watches. */
   private void end() {
     finished = true;
+    RecipeCalls.close(alarm);
     RecipeCalls.close(session);
     RecipeCalls.close(untilWatched);
     itself.close();
@@ -318,7 +352,9 @@ final class ContenderNode implements Attempt<Held>, Held {
 
   @Override
   public boolean isHeld() {
-    return !hasEnded() && client.state() == SessionState.CONNECTED && !client.certainFor().isZero();
+    return !hasEnded()
+        && client.currentState() == SessionState.CONNECTED
+        && !client.certainFor().isZero();
   }
 
   @Override

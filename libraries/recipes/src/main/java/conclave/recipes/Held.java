@@ -38,8 +38,10 @@ public interface Held extends AutoCloseable {
   Duration certainFor();
 
   /**
-   * Completes when it is lost without a release, on the client's thread. Never completes after a
-   * release.
+   * Completes when it is lost without a release. Never completes after a release. Callbacks and
+   * derived futures run on the client's thread. If that thread is blocked when the session ends,
+   * they wait, but {@code isDone}, {@code getNow}, {@code get} and {@code join} of this future
+   * don't.
    */
   CompletableFuture<Loss> lost();
 

@@ -115,7 +115,10 @@ public final class MultiLock {
       implements Locks {
     Together(ConclaveClient client, List<Held> each) {
       this(client, each, new ReadOnlyFuture<>(client));
-      each.forEach(one -> one.lost().thenAccept(first::give));
+      for (Held one : each) {
+        ReadOnlyFuture.atOnce(one.lost(), first::giveAhead);
+        one.lost().thenAccept(first::give);
+      }
     }
 
     @Override

@@ -52,6 +52,11 @@ public final class ClockedClient {
     }
 
     @Override
+    public EventLoop network() {
+      return real.network();
+    }
+
+    @Override
     public ChannelFactory<? extends Channel> channels() {
       return real.channels();
     }

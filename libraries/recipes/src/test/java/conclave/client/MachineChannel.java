@@ -17,6 +17,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A Netty channel on the simulated network. */
@@ -25,11 +26,15 @@ final class MachineChannel extends AbstractChannel {
 
   private final Machine machine;
   private final MachineLoop loop;
+  private final BooleanSupplier isCutOff;
   private final ChannelConfig config = new Config(this);
   private ClientMachine.@Nullable Connection wire;
   private @Nullable SocketAddress remote;
   private boolean open = true;
   private boolean active;
+
+  /** Whether data was dropped, after which a TCP connection delivers nothing more. */
+  private boolean isSilent;
 
   /** Accepts and ignores socket options, which have no meaning in the simulation. */
   private static final class Config extends DefaultChannelConfig {
@@ -43,10 +48,16 @@ final class MachineChannel extends AbstractChannel {
     }
   }
 
-  MachineChannel(Machine machine, MachineLoop loop) {
+  MachineChannel(Machine machine, MachineLoop loop, BooleanSupplier isCutOff) {
     super(null);
     this.machine = machine;
     this.loop = loop;
+    this.isCutOff = isCutOff;
+  }
+
+  private boolean passesData() {
+    isSilent |= isCutOff.getAsBoolean();
+    return !isSilent;
   }
 
   /** Passes the network's events to the event loop. */
@@ -85,6 +96,9 @@ final class MachineChannel extends AbstractChannel {
 
     @Override
     public void received(byte[] bytes) {
+      if (!passesData()) {
+        return;
+      }
       loop.enter(
           () -> {
             pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes));
@@ -94,7 +108,9 @@ final class MachineChannel extends AbstractChannel {
 
     @Override
     public void closed() {
-      loop.enter(() -> unsafe().close(voidPromise()));
+      if (passesData()) {
+        loop.enter(() -> unsafe().close(voidPromise()));
+      }
     }
   }
 
@@ -137,7 +153,7 @@ final class MachineChannel extends AbstractChannel {
       ByteBuf frame = (ByteBuf) next;
       byte[] bytes = new byte[frame.readableBytes()];
       frame.readBytes(bytes);
-      if (to != null) {
+      if (to != null && passesData()) {
         to.send(bytes);
       }
       in.remove();

@@ -4,6 +4,7 @@ import conclave.simulator.ClientMachine;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
+import java.time.Duration;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -34,15 +35,30 @@ public final class MachineClient {
     return ConclaveClient.connect(ConnectString.parse(servers), options, new OfMachine(machine));
   }
 
+  /** Lets the client's thread run nothing for that long, as if a callback blocked it. */
+  public static void block(ConclaveClient client, Duration time) {
+    ((OfMachine) client.runtime()).loop.block(time.toNanos());
+  }
+
+  /** Drops everything that the client sends or receives, for that long. */
+  public static void cutOff(ConclaveClient client, Duration time) {
+    OfMachine ports = (OfMachine) client.runtime();
+    ports.cuts++;
+    ports.machine.after(time.toNanos(), () -> ports.cuts--);
+  }
+
   /** The time, randomness and network of a simulated machine. */
   private static final class OfMachine implements ClientPorts {
     private final Machine machine;
     private final MachineLoop loop;
+    private final MachineLoop network;
     private final Random random;
+    private int cuts;
 
     OfMachine(Machine machine) {
       this.machine = machine;
       this.loop = new MachineLoop(machine);
+      this.network = new MachineLoop(machine);
       this.random = new Random(machine.random().nextLong());
     }
 
@@ -52,18 +68,24 @@ public final class MachineClient {
     }
 
     @Override
+    public EventLoop network() {
+      return network;
+    }
+
+    @Override
     public ChannelFactory<? extends Channel> channels() {
-      return () -> new MachineChannel(machine, loop);
+      return () -> new MachineChannel(machine, network, () -> cuts > 0);
     }
 
     @Override
     public Executor logins() {
       // The simulation has one thread, which must not block.
-      return loop;
+      return network;
     }
 
     @Override
     public void close() {
+      network.close();
       loop.close();
     }
 

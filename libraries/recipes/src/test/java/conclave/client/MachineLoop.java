@@ -30,6 +30,7 @@ final class MachineLoop extends AbstractScheduledEventExecutor implements EventL
   private int depth;
   private boolean closed;
   private boolean turnPlanned;
+  private int blocks;
   private long wakeAtNanos = Long.MAX_VALUE;
 
   MachineLoop(Machine machine) {
@@ -76,6 +77,17 @@ final class MachineLoop extends AbstractScheduledEventExecutor implements EventL
     plan();
   }
 
+  /** Runs no task and no timer for that long. */
+  void block(long nanos) {
+    blocks++;
+    machine.after(
+        nanos,
+        () -> {
+          blocks--;
+          turn();
+        });
+  }
+
   private void plan() {
     if (depth > 0 || terminated.isDone()) {
       return;
@@ -105,6 +117,9 @@ final class MachineLoop extends AbstractScheduledEventExecutor implements EventL
 
   private void turn() {
     turnPlanned = false;
+    if (blocks > 0) {
+      return;
+    }
     enter(
         () -> {
           fetchFromScheduledTaskQueue(tasks);

@@ -1,6 +1,7 @@
 package conclave.recipes;
 
 import conclave.client.ConclaveClient;
+import conclave.client.MachineClient;
 import conclave.protocol.EventType;
 import conclave.simulator.ClientMachine;
 import java.time.Duration;
@@ -66,6 +67,9 @@ final class LockWorkload extends SimulatedWorkload {
   private long greatestWritten;
   private int grants;
   private int refusedWrites;
+  private boolean blocksThreads;
+  private int lossesWhileBlocked;
+  private int keptWhileBlocked;
 
   private final Set<String> deleted = new HashSet<>();
   private int deletionEvents;
@@ -78,6 +82,23 @@ final class LockWorkload extends SimulatedWorkload {
     this.recipe = recipe;
     this.permits = permits;
     this.wakesOne = wakesOne;
+  }
+
+  /**
+   * Lets a callback of some holders block their client's thread for longer than a session. Half of
+   * them also lose their network.
+   */
+  LockWorkload withBlockedThreads() {
+    blocksThreads = true;
+    return this;
+  }
+
+  int lossesWhileBlocked() {
+    return lossesWhileBlocked;
+  }
+
+  int keptWhileBlocked() {
+    return keptWhileBlocked;
   }
 
   int grants() {
@@ -151,6 +172,16 @@ final class LockWorkload extends SimulatedWorkload {
     if (held.isHeld()) {
       greatestHeldToken = Math.max(greatestHeldToken, held.token());
     }
+    if (blocksThreads && !isHealed() && held.isHeld() && machine.random().nextInt(3) == 0) {
+      Duration time = Duration.ofMillis(client.sessionTimeoutMs() * 3L / 2);
+      MachineClient.block(client, time);
+      if (machine.random().nextBoolean()) {
+        later(machine, 2_000, () -> MachineClient.cutOff(client, time));
+      }
+      new BlockedHolder(machine, held, time, () -> stay(machine, client, door, attempt, held, 1))
+          .step();
+      return;
+    }
     int steps = machine.random().nextInt(machine.random().nextInt(4) == 0 ? 80 : 12);
     stay(machine, client, door, attempt, held, 1 + steps);
   }
@@ -179,6 +210,47 @@ final class LockWorkload extends SimulatedWorkload {
       want(machine, client, door);
     } else {
       out.whenComplete((left, failure) -> want(machine, client, door));
+    }
+  }
+
+  /** Another thread of a holder whose client's thread is blocked. */
+  private final class BlockedHolder {
+    private static final int STEP_MS = 20;
+
+    private final ClientMachine machine;
+    private final Held held;
+    private final long untilNanos;
+    private final Runnable afterwards;
+    private long lastStepNanos;
+    private boolean hasPaused;
+    private boolean wasUncertain;
+
+    BlockedHolder(ClientMachine machine, Held held, Duration time, Runnable afterwards) {
+      this.machine = machine;
+      this.held = held;
+      this.lastStepNanos = machine.nanoTime();
+      this.untilNanos = lastStepNanos + time.toNanos();
+      this.afterwards = afterwards;
+    }
+
+    void step() {
+      look(machine);
+      long now = machine.nanoTime();
+      // A paused process can't notice the loss in time; its token protects the resource.
+      hasPaused |= now - lastStepNanos > Duration.ofMillis(2 * STEP_MS).toNanos();
+      lastStepNanos = now;
+      if (held.lost().isDone()) {
+        lossesWhileBlocked++;
+        afterwards.run();
+      } else if (now - untilNanos >= 0) {
+        keptWhileBlocked += held.isHeld() ? 1 : 0;
+        afterwards.run();
+      } else if (wasUncertain && !hasPaused) {
+        machine.fail("a lock is lost when its session may have expired", "token=" + held.token());
+      } else {
+        wasUncertain = held.certainFor().isZero();
+        machine.after(Duration.ofMillis(STEP_MS).toNanos(), () -> guarded(machine, this::step));
+      }
     }
   }
 

@@ -228,6 +228,23 @@ class SimulatedRecipesTest {
 
   @Test
   @Tag("full")
+  void holderWithABlockedThreadKeepsItsLockOrNoticesTheLossInTime() {
+    List<LockWorkload> runs = new ArrayList<>();
+    check(
+        members -> {
+          LockWorkload run =
+              contention(members, (client, user) -> lock(new Lock(client, LockWorkload.PATH)));
+          runs.add(run);
+          return run.withBlockedThreads();
+        },
+        6,
+        7);
+    assertThat(runs).anyMatch(run -> run.keptWhileBlocked() > 0);
+    assertThat(runs).anyMatch(run -> run.lossesWhileBlocked() > 0);
+  }
+
+  @Test
+  @Tag("full")
   void readWriteLockNeverGrantsAWriterWithOtherHolders() {
     check(SimulatedRecipesTest::readersAndWriters);
   }

@@ -10,6 +10,7 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * Configures Logback without a file, because parsing one takes 0.1 s at each start. {@code
@@ -17,6 +18,16 @@ import java.nio.charset.StandardCharsets;
  * the level.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
+  /**
+   * Commands report outages and lost locks in their own words, and a full pipe may block their
+   * client's thread.
+   */
+  private static final List<String> REPORTED_BY_COMMANDS =
+      List.of(
+          "conclave.client.SessionKeeper",
+          "conclave.client.ClientThread",
+          "conclave.recipes.ContenderNode");
+
   static final String LEVEL_PROPERTY = "conclave.log.level";
   private static final String FORMAT_PROPERTY = "conclave.log.format";
 
@@ -43,6 +54,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.addAppender(console);
     // Commands log only warnings by default, but an audit log must be complete.
     context.getLogger("conclave.console.audit").setLevel(Level.INFO);
+    if (root.getLevel() == Level.WARN && System.getenv("CONCLAVE_LOG_LEVEL") == null) {
+      REPORTED_BY_COMMANDS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+    }
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 

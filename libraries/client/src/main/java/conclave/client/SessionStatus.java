@@ -1,0 +1,137 @@
+package conclave.client;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known about the session now, however far the client's thread is behind. The network
+ * thread changes it, and any thread reads it.
+ */
+final class SessionStatus {
+  private final ClientRuntime clock;
+  private volatile SessionView view;
+
+  /** How the last session ends; null until the client is closing or has ended. */
+  private volatile @Nullable SessionState end;
+
+  /** The time at which the newest answered request of this session was sent. */
+  private final AtomicLong provenNanos = new AtomicLong();
+
+  /** Guarded by this object. */
+  private final Set<Alarm> alarms = new LinkedHashSet<>();
+
+  /** Waits for the end of the current session. */
+  private final class Alarm implements Registration {
+    private final Consumer<SessionState> action;
+
+    Alarm(Consumer<SessionState> action) {
+      this.action = action;
+    }
+
+    @Override
+    public void close() {
+      synchronized (SessionStatus.this) {
+        alarms.remove(this);
+      }
+    }
+  }
+
+  SessionStatus(ClientRuntime clock, int timeoutMs) {
+    this.clock = clock;
+    this.view = new SessionView(SessionState.SUSPENDED, 0, timeoutMs, 0);
+  }
+
+  SessionView view() {
+    return view;
+  }
+
+  /** Whether the client is closing or has ended. */
+  boolean isEnding() {
+    return end != null;
+  }
+
+  /**
+   * Returns how long the session is certain to stay valid.
+   *
+   * <p>A server counts from the arrival of a request, which is later than its sending. The newest
+   * answered request is the newest one that certainly arrived.
+   */
+  long certainForNanos(int generation) {
+    // Read before the view: a later session's time would prolong the session that it has replaced.
+    long left = untilExpiryNanos();
+    SessionView now = view;
+    boolean lives = now.state() == SessionState.SUSPENDED || now.state().isConnected();
+    return lives && end == null && now.id() != 0 && now.generation() == generation ? left : 0;
+  }
+
+  /** The time until a server may expire the newest session, whatever its state. */
+  long untilExpiryNanos() {
+    long timeout = TimeUnit.MILLISECONDS.toNanos(view.timeoutMs());
+    long proven = provenNanos.get();
+    return Math.max(0, timeout - (clock.nanoTime() - proven));
+  }
+
+  /** Records that a request sent at that time has arrived at the server. From any thread. */
+  void proven(long sentNanos) {
+    long known = provenNanos.get();
+    while (sentNanos - known > 0 && !provenNanos.compareAndSet(known, sentNanos)) {
+      known = provenNanos.get();
+    }
+  }
+
+  /**
+   * @param askedNanos when the handshake was sent
+   */
+  void connected(SessionState state, long id, int timeoutMs, long askedNanos) {
+    provenNanos.set(askedNanos);
+    view = new SessionView(state, id, timeoutMs, view.generation());
+  }
+
+  void moveTo(SessionState state) {
+    view = view.in(state);
+  }
+
+  /**
+   * Records that the session is lost, and that another will follow.
+   *
+   * @return runs the alarms; call it after the event is queued, which their tasks must follow
+   */
+  synchronized Runnable lose() {
+    SessionView lost = view;
+    view = new SessionView(SessionState.LOST, lost.id(), lost.timeoutMs(), lost.generation() + 1);
+    return takeAlarms(SessionState.LOST);
+  }
+
+  /** Records that the last session ends. Returns the same as {@link #lose}. */
+  synchronized Runnable end(SessionState how) {
+    end = how;
+    return takeAlarms(how);
+  }
+
+  /** Runs the action when that session ends; on the calling thread if it has ended. */
+  Registration whenEnded(int generation, Consumer<SessionState> action) {
+    Alarm alarm = new Alarm(action);
+    SessionState how;
+    synchronized (this) {
+      how = view.generation() == generation ? end : SessionState.LOST;
+      if (how == null) {
+        alarms.add(alarm);
+      }
+    }
+    if (how != null) {
+      UserCode.notify(action, how);
+    }
+    return alarm;
+  }
+
+  private Runnable takeAlarms(SessionState how) {
+    List<Alarm> all = List.copyOf(alarms);
+    alarms.clear();
+    return () -> all.forEach(alarm -> UserCode.notify(alarm.action, how));
+  }
+}
