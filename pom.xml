@@ -87,7 +87,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <netty.version>4.2.21.Final</netty.version>
     <!-- What the client brings into other projects. From 4.2.20, Netty needs a native method that the epoll library of ZooKeeper's client lacks; SamplesTest checks that. -->
-    <netty.client.version>4.2.18.Final</netty.client.version>
+    <netty.client.version>4.2.19.Final</netty.client.version>
     <spring-security.version>7.2.0</spring-security.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>2.23.0</jackson.version>

@@ -3,8 +3,9 @@ module conclave.protocol {
   requires static org.jspecify;
 
   exports conclave.protocol;
-  // For the server in the testkit, and no API.
+  // For the client and the server in the testkit, and no API.
   exports conclave.protocol.security to
+      conclave.client,
       conclave.testkit;
   exports conclave.protocol.status to
       conclave.testkit;

@@ -1,6 +1,7 @@
 package conclave.client;
 
 import conclave.protocol.Acl;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -68,6 +69,14 @@ public final class ClientBuilder {
   public ClientBuilder tls(TlsOptions tls) {
     options = options.withTls(tls);
     return this;
+  }
+
+  /**
+   * Encrypts the connection with the PEM files of {@code conclave cert client}, and notices their
+   * renewal; see {@link TlsOptions#fromPem}.
+   */
+  public ClientBuilder tls(Path authorities, Path keyAndCertificate) {
+    return tls(TlsOptions.fromPem(authorities, keyAndCertificate));
   }
 
   /** Authenticates with SASL. */

@@ -1,6 +1,7 @@
 package conclave.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,7 +30,12 @@ public class ClientFuture<T> extends CompletableFuture<T> {
   @Override
   public T join() {
     checkMayBlock();
-    return super.join();
+    try {
+      return super.join();
+    } catch (CompletionException e) {
+      // A derived future throws the wrapper that it has stored, with the stack of another thread.
+      throw e.getCause() == null ? e : new CompletionException(e.getCause());
+    }
   }
 
   @Override

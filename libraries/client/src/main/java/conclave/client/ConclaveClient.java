@@ -951,7 +951,7 @@ public final class ConclaveClient implements AutoCloseable {
     if (error == ErrorCode.MARSHALLING_ERROR && request.op().isRead()) {
       throw new TooLargeException(
           "the reply to "
-              + (request.op() + " " + path).strip()
+              + Wording.request(request.op(), path)
               + " exceeds the server's limit; read it in parts, such as pages of children");
     }
     Refusal refusal = Refusal.of(error);

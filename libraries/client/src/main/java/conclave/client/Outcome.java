@@ -56,7 +56,8 @@ public sealed interface Outcome<T> {
       return done.result();
     }
     Refused<T> refused = (Refused<T>) this;
-    throw new RefusedException(refused.op(), refused.path(), refused.refusal().code());
+    throw new RefusedException(refused.op(), refused.path(), refused.refusal().code())
+        .withCallersStack();
   }
 
   /**

@@ -67,6 +67,11 @@ record PendingRequest<T>(
     return request instanceof Request.OfPath named ? named.path() : "";
   }
 
+  /** The request in words, for messages. */
+  String describe() {
+    return Wording.request(request.op(), path());
+  }
+
   /**
    * A copy that counts one more connection that ended while this request was the next to be
    * answered.

@@ -186,7 +186,7 @@ final class Pipeline {
     }
     long waitedMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - head.sentNanos);
     if (waitedMs > session.view().timeoutMs()) {
-      close("no answer to " + head.pending.request().op() + " for " + waitedMs + " ms");
+      close("no answer to " + head.pending.describe() + " for " + waitedMs + " ms");
     }
   }
 
@@ -205,11 +205,9 @@ final class Pipeline {
   private void failOverdue(PendingRequest<?> pending) {
     pending.fail(
         new DeadlineException(
-            server
+            ServerSearch.describe(server)
                 + " did not answer "
-                + pending.request().op()
-                + " "
-                + pending.path()
+                + pending.describe()
                 + " in time; the request may or may not have been applied"));
   }
 
@@ -255,13 +253,10 @@ final class Pipeline {
   private void tooLong(int length, ReplyHeader header) {
     Numbered head = headFor(header);
     inFlight.remove();
-    Request request = head.pending.request();
     head.pending.fail(
         new TooLargeException(
             "the reply to "
-                + request.op()
-                + " "
-                + head.pending.path()
+                + head.pending.describe()
                 + " has "
                 + length
                 + " bytes, more than maxReplyBytes="

@@ -11,12 +11,11 @@ public final class RefusedException extends ConclaveException {
 
   RefusedException(OpCode op, String path, ErrorCode error) {
     super(
-        op
-            + (path.isEmpty() ? "" : " " + path)
+        Wording.request(op, path)
             + " was refused: "
-            + error
+            + Wording.refusal(op, error)
             + " ("
-            + error.code()
+            + error
             + ")");
     this.op = op;
     this.path = path;

@@ -321,11 +321,7 @@ final class Session {
     }
     if (pending.isOverdue(ports.nanoTime())) {
       pending.fail(
-          new DeadlineException(
-              pending.request().op()
-                  + " "
-                  + pending.path()
-                  + " was not sent within its time limit"));
+          new DeadlineException(pending.describe() + " was not sent within its time limit"));
       return;
     }
     if (pending.hasDeadline()) {
@@ -497,9 +493,7 @@ final class Session {
             new TooLargeException(
                 ServerSearch.describe(which.server())
                     + " closed the connection on "
-                    + pending.request().op()
-                    + " "
-                    + pending.path()
+                    + pending.describe()
                     + " with "
                     + pending.dataBytes()
                     + " bytes of data, which is probably more than its jute.maxbuffer;"
@@ -515,9 +509,7 @@ final class Session {
                         ? ", " + MAX_LOSSES + " times at this request"
                         : "")
                     + "); "
-                    + pending.request().op()
-                    + " "
-                    + pending.path()
+                    + pending.describe()
                     + " may or may not have been applied",
                 pending.losses() == MAX_LOSSES));
       }
@@ -554,7 +546,7 @@ final class Session {
     long now = ports.nanoTime();
     waiting.fail(
         pending -> pending.isOverdue(now),
-        pending -> keeper.failure(pending.request().op() + " " + pending.path() + " was not sent"));
+        pending -> keeper.failure(pending.describe() + " was not sent"));
     long next = waiting.earliestDeadlineNanos();
     Pipeline current = pipeline;
     if (current != null) {

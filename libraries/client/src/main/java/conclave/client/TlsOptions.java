@@ -1,15 +1,7 @@
 package conclave.client;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,8 +19,21 @@ public record TlsOptions(SSLContext context, boolean verifyHostname) {
   }
 
   /**
-   * Reads trusted certificates and, for servers that require client certificates, a key from files
-   * in PKCS12 or JKS.
+   * Uses PEM files, such as those of {@code conclave cert client}. Each new connection reads them
+   * again, so a renewed certificate needs no restart. While they are unusable, the last usable
+   * content stays in use.
+   *
+   * @param authorities the trusted certificates
+   * @param keyAndCertificate the client's key, and its certificate followed by the intermediate
+   *     ones; null without a client certificate
+   * @throws IllegalArgumentException when a file can't be read
+   */
+  public static TlsOptions fromPem(Path authorities, @Nullable Path keyAndCertificate) {
+    return fromStores(authorities, new char[0], keyAndCertificate, null);
+  }
+
+  /**
+   * Like {@link #fromPem}, for files with passwords: PKCS12, JKS, or PEM with an encrypted key.
    *
    * @param keyStore null without a client certificate
    * @throws IllegalArgumentException when a file can't be read or a password is wrong
@@ -38,39 +43,12 @@ public record TlsOptions(SSLContext context, boolean verifyHostname) {
       char[] trustPassword,
       @Nullable Path keyStore,
       char @Nullable [] keyPassword) {
-    try {
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(load(trustStore, trustPassword));
-      KeyManager[] keys = null;
-      if (keyStore != null) {
-        KeyManagerFactory factory =
-            KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        char[] password = keyPassword == null ? new char[0] : keyPassword;
-        factory.init(load(keyStore, password), password);
-        keys = factory.getKeyManagers();
-      }
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys, trust.getTrustManagers(), null);
-      return of(context);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("TLS can't be set up: " + e.getMessage(), e);
-    }
+    char[] password = keyPassword == null ? new char[0] : keyPassword;
+    return of(new RenewingContext(new TlsFiles(trustStore, trustPassword, keyStore, password)));
   }
 
   /** The same without verification of host names. */
   public TlsOptions withoutHostnameVerification() {
     return new TlsOptions(context, false);
-  }
-
-  private static KeyStore load(Path file, char[] password) throws GeneralSecurityException {
-    try (InputStream in = Files.newInputStream(file)) {
-      // Reads both formats: the JDK detects the format of the file.
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(in, password);
-      return store;
-    } catch (IOException e) {
-      throw new IllegalArgumentException(file + " can't be read: " + e.getMessage(), e);
-    }
   }
 }

@@ -56,6 +56,6 @@ public sealed interface TransactionOutcome {
       return done.results();
     }
     RolledBack refused = (RolledBack) this;
-    throw new RefusedException(refused.op(), refused.path(), refused.error());
+    throw new RefusedException(refused.op(), refused.path(), refused.error()).withCallersStack();
   }
 }

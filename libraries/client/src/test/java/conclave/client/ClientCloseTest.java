@@ -244,6 +244,39 @@ class ClientCloseTest {
     }
   }
 
+  @Test
+  void closingWaitsForARecipeThatLeaves() {
+    CompletableFuture<Void> leaving = new CompletableFuture<>();
+    client.delayClose(leaving);
+    CompletableFuture<Void> closed = client.closeAsync();
+
+    client.blocking().ensurePath("/left-in-order");
+    assertThat(client.isEnded()).isFalse();
+    // A failure ends the wait, too: the next request is already too late.
+    leaving.completeExceptionally(new IllegalStateException("expected by the test"));
+    assertRequestsFail(client);
+    assertThat(closed).succeedsWithin(SLACK);
+  }
+
+  @Test
+  @Tag("full")
+  void closingWaitsOnlyBrieflyForARecipeThatNeverLeaves() {
+    client.blocking().create("/never-left", null, CreateMode.EPHEMERAL);
+    client.delayClose(new CompletableFuture<>());
+    assertThat(client.closeAsync()).succeedsWithin(SLACK.plusMillis(Session.LEAVING_MS));
+    try (ConclaveClient other = ConclaveClient.connect(server.connectString()).join()) {
+      assertThat(other.blocking().exists("/never-left")).isEmpty();
+    }
+  }
+
+  @Test
+  void closingWithoutAConnectionWaitsForNoRecipe() {
+    refuse();
+    client.delayClose(new CompletableFuture<>());
+    client.closeAsync();
+    assertThat(CompletableFuture.supplyAsync(client::isEnded, client.executor()).join()).isTrue();
+  }
+
   /** If the thread didn't wait, the process could exit before its ephemeral znodes are deleted. */
   @Test
   void interruptedThreadWaitsForCloseAndKeepsItsInterruptFlag() {

@@ -77,7 +77,7 @@ class GuardedCreateTest {
       next.readRequest();
       assertThatThrownBy(() -> creating.get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(ConnectionLostException.class)
-          .hasMessageContaining("CREATE2")
+          .hasMessageContaining("create /q/")
           .hasMessageContaining("may or may not have been applied");
     }
   }

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import ch.qos.logback.classic.Level;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.admin.member.StateQuery;
 import conclave.cli.common.Captured;
 import conclave.cli.common.TargetOptions;
+import conclave.client.ClientBuilder;
 import conclave.client.ConclaveClient;
 import conclave.console.Console;
 import conclave.harness.Await;
@@ -31,6 +33,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -175,6 +179,36 @@ class CertificateRenewalTest {
     backup.connect().join().close();
     replace("backup-127.0.0.1/client.pem", "half a file");
     assertThat(isAnswered(backup)).isTrue();
+  }
+
+  @Test
+  void ourClientConnectsWithThePrintedLinesAndItsRenewedCertificate() throws Exception {
+    init(FIRST);
+    ConclaveServer first = startAlone();
+    String printed = run(0, "cert client --dir . shop --path /shop");
+    Matcher lines =
+        Pattern.compile(
+                """
+                ConclaveClient.builder\\("(.+)"\\)
+                 +.tls\\(Path.of\\("(.+)"\\), Path.of\\("(.+)"\\)\\)
+                 +.connectBlocking\\(\\)
+                """)
+            .matcher(printed);
+    assertThat(lines.find()).as(printed).isTrue();
+    ClientBuilder builder =
+        ConclaveClient.builder(lines.group(1))
+            .tls(Path.of(lines.group(2)), Path.of(lines.group(3)));
+    try (ConclaveClient client = builder.connectBlocking();
+        LogLines log = new LogLines(Level.INFO)) {
+      client.blocking().ensurePath("/orders");
+
+      run(0, "cert renew --dir . shop");
+      first.close();
+      startAlone();
+
+      assertThat(client.blocking().exists("/orders")).isPresent();
+      assertThat(log.messages()).anyMatch(line -> line.startsWith("Loaded the changed TLS files"));
+    }
   }
 
   /** As after a chown, the file becomes usable while its inode, its size and its time stay. */

@@ -1,9 +1,10 @@
 package conclave.server.auth;
 
 import conclave.protocol.FileText;
+import conclave.protocol.security.PemCertificates;
+import conclave.protocol.security.PemKeys;
 import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.StoreType;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.security.KeyStoreException;
 import java.security.PrivateKey;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,18 +23,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Loads key stores and trust stores. */
 final class Stores {
-
-  private static final Pattern PEM_CERTIFICATE =
-      Pattern.compile(
-          "-----BEGIN (?:X509 |TRUSTED )?CERTIFICATE-----.*?-----END (?:X509 |TRUSTED )?CERTIFICATE-----",
-          Pattern.DOTALL);
 
   private Stores() {}
 
@@ -138,7 +131,7 @@ final class Stores {
 
   /** Loads trusted certificates from a store of any type. */
   static KeyStore loadTrusted(Store store, Path location) throws TlsException {
-    KeyStore trusted = load(store, location, text -> trusting(pemCertificates(text)));
+    KeyStore trusted = load(store, location, text -> trusting(PemCertificates.read(text)));
     try {
       for (String alias : Collections.list(trusted.aliases())) {
         if (trusted.isCertificateEntry(alias)) {
@@ -210,12 +203,11 @@ final class Stores {
     Path beside = certificates == null ? certificateBeside(location) : certificates;
     boolean isSeparate =
         beside != null
-            && (certificates != null
-                || Files.exists(beside) && !PEM_CERTIFICATE.matcher(text).find());
+            && (certificates != null || Files.exists(beside) && !PemCertificates.areIn(text));
     List<X509Certificate> chain =
         KeyPairs.chain(
             key,
-            pemCertificates(
+            PemCertificates.read(
                 isSeparate ? Files.readString(beside, StandardCharsets.ISO_8859_1) : text));
     KeyStore keys = newStore();
     keys.setKeyEntry("key", key, password, chain.toArray(Certificate[]::new));
@@ -236,21 +228,5 @@ final class Stores {
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);
     return store;
-  }
-
-  private static List<X509Certificate> pemCertificates(String text)
-      throws GeneralSecurityException {
-    CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    List<X509Certificate> certificates = new ArrayList<>();
-    Matcher matcher = PEM_CERTIFICATE.matcher(text);
-    while (matcher.find()) {
-      byte[] block = matcher.group().getBytes(StandardCharsets.ISO_8859_1);
-      certificates.add(
-          (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block)));
-    }
-    if (certificates.isEmpty()) {
-      throw new GeneralSecurityException("it contains no certificate");
-    }
-    return certificates;
   }
 }

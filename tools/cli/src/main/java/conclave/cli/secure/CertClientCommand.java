@@ -213,6 +213,12 @@ final class CertClientCommand extends FolderCommand {
           "  KazooClient(%s, use_ssl=True, ca=%s, certfile=%s, keyfile=%3$s)"
               .formatted(
                   Json.line(chrooted), Json.line(trust.toString()), Json.line(key.toString())));
+      print("Conclave's Java client:");
+      print("  ConclaveClient.builder(" + Json.line(chrooted) + ")");
+      print(
+          "      .tls(Path.of(%s), Path.of(%s))"
+              .formatted(Json.line(trust.toString()), Json.line(key.toString())));
+      print("      .connectBlocking()");
       print("Conclave:");
       print(
           "  conclave ls --profile %s %s"

@@ -1,4 +1,4 @@
-package conclave.server.auth;
+package conclave.protocol.security;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -16,7 +16,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /** Reads private keys in PEM format. */
-final class PemKeys {
+public final class PemKeys {
   private static final Pattern KEY =
       Pattern.compile(
           "-----BEGIN ([A-Z0-9 ]*)PRIVATE KEY-----(.*?)-----END \\1PRIVATE KEY-----",
@@ -33,7 +33,7 @@ final class PemKeys {
    * @param password ignored if the key isn't encrypted
    * @throws GeneralSecurityException with a message that says what to do
    */
-  static PrivateKey read(String text, char[] password) throws GeneralSecurityException {
+  public static PrivateKey read(String text, char[] password) throws GeneralSecurityException {
     Matcher matcher = KEY.matcher(text);
     if (!matcher.find()) {
       throw new GeneralSecurityException("it contains no private key");

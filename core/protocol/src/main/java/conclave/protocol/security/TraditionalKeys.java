@@ -1,4 +1,4 @@
-package conclave.server.auth;
+package conclave.protocol.security;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;

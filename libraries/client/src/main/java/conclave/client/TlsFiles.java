@@ -1,0 +1,160 @@
+package conclave.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import conclave.protocol.security.PemCertificates;
+import conclave.protocol.security.PemKeys;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files with a client's trusted certificates and key, in PEM, PKCS12 or JKS, and the context
+ * for their current content. Thread-safe.
+ */
+final class TlsFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
+
+  private final Path trustFile;
+  private final char[] trustPassword;
+  private final @Nullable Path keyFile;
+  private final char[] keyPassword;
+
+  private Content loaded;
+  private SSLContext context;
+
+  /** The last problem in the log; null while the files are usable. */
+  private @Nullable String problem;
+
+  /** The files' bytes, one character each. */
+  private record Content(String trust, String key) {}
+
+  /**
+   * @throws IllegalArgumentException when a file can't be read or a password is wrong
+   */
+  TlsFiles(Path trustFile, char[] trustPassword, @Nullable Path keyFile, char[] keyPassword) {
+    this.trustFile = trustFile;
+    this.trustPassword = trustPassword.clone();
+    this.keyFile = keyFile;
+    this.keyPassword = keyPassword.clone();
+    this.loaded = read();
+    this.context = contextOf(loaded);
+  }
+
+  /**
+   * Returns the context for the files as they are now, or the last one if they are unusable. A new
+   * context resumes no TLS session, which would keep the old certificate.
+   */
+  synchronized SSLContext current() {
+    try {
+      Content now = read();
+      if (!now.equals(loaded)) {
+        context = contextOf(now);
+        loaded = now;
+        LOG.info(
+            "Loaded the changed TLS files {}",
+            keyFile == null ? trustFile : trustFile + " and " + keyFile);
+      }
+      problem = null;
+    } catch (IllegalArgumentException e) {
+      String why = String.valueOf(e.getMessage());
+      if (!why.equals(problem)) {
+        LOG.warn("The previous certificates stay in use: {}", why);
+      }
+      problem = why;
+    }
+    return context;
+  }
+
+  private Content read() {
+    return new Content(read(trustFile), keyFile == null ? "" : read(keyFile));
+  }
+
+  private static String read(Path file) {
+    try {
+      return Files.readString(file, ISO_8859_1);
+    } catch (IOException e) {
+      throw unreadable(file, e);
+    }
+  }
+
+  private SSLContext contextOf(Content content) {
+    try {
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(trustStore(content.trust()));
+      KeyManager[] keys = null;
+      if (keyFile != null) {
+        KeyManagerFactory factory =
+            KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(keyStore(keyFile, content.key()), keyPassword);
+        keys = factory.getKeyManagers();
+      }
+      SSLContext fresh = SSLContext.getInstance("TLS");
+      fresh.init(keys, trust.getTrustManagers(), null);
+      return fresh;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalArgumentException("TLS can't be set up: " + e.getMessage(), e);
+    }
+  }
+
+  private KeyStore trustStore(String text) {
+    try {
+      KeyStore store = store(text, trustPassword);
+      if (isPem(text)) {
+        for (X509Certificate certificate : PemCertificates.read(text)) {
+          store.setCertificateEntry("certificate" + store.size(), certificate);
+        }
+      }
+      return store;
+    } catch (IOException | GeneralSecurityException e) {
+      throw unreadable(trustFile, e);
+    }
+  }
+
+  private KeyStore keyStore(Path file, String text) {
+    try {
+      KeyStore store = store(text, keyPassword);
+      if (isPem(text)) {
+        PrivateKey key = PemKeys.read(text, keyPassword);
+        store.setKeyEntry(
+            "key", key, keyPassword, PemCertificates.read(text).toArray(Certificate[]::new));
+      }
+      return store;
+    } catch (IOException | GeneralSecurityException e) {
+      throw unreadable(file, e);
+    }
+  }
+
+  /** Returns an empty store for PEM. */
+  private static KeyStore store(String text, char[] password)
+      throws IOException, GeneralSecurityException {
+    // Also reads JKS: the JDK detects the format.
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(isPem(text) ? null : new ByteArrayInputStream(text.getBytes(ISO_8859_1)), password);
+    return store;
+  }
+
+  private static boolean isPem(String text) {
+    return text.contains("-----BEGIN ");
+  }
+
+  private static IllegalArgumentException unreadable(Path file, Exception cause) {
+    String why = cause instanceof NoSuchFileException ? "it does not exist" : cause.getMessage();
+    return new IllegalArgumentException(file + " can't be read: " + why, cause);
+  }
+}
