@@ -107,7 +107,8 @@ final class EveryRead {
                         server.adminPort,
                         http("GET", path, ""),
                         false,
-                        path.endsWith("snapshot"))));
+                        // The certificates are for administrators, and an open root has none.
+                        path.endsWith("snapshot") || path.endsWith("certificates"))));
     addConsole(server, session, all);
     addEtcd(server, all);
     return all;
