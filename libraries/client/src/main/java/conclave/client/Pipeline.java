@@ -57,9 +57,6 @@ final class Pipeline {
   /** Whether this client has found a reason to end the connection. */
   private boolean left;
 
-  /** Whether frames are being processed. Requests made meanwhile are sent afterwards. */
-  private boolean reading;
-
   private boolean flushQueued;
 
   /** The server's extensions; null until a request needs one and the server has listed them. */
@@ -145,7 +142,7 @@ final class Pipeline {
     if (xid == Xid.AUTH) {
       authInFlight.add(pending);
     } else {
-      long now = session.ports().nanoTime();
+      long now = receipt == null ? session.ports().nanoTime() : receipt.sentNanos();
       inFlight.add(new Numbered(xid, now, form.op(), pending));
       if (receipt == null && xid > 0) {
         receipt = new Connection.Receipt(xid, form.op(), now);
@@ -220,7 +217,6 @@ final class Pipeline {
 
   /** Processes the frames of one read. */
   void received(List<Inbox.Frame> frames) {
-    reading = true;
     try {
       for (int i = 0; i < frames.size() && !abandoned; i++) {
         process(frames.get(i));
@@ -229,10 +225,7 @@ final class Pipeline {
       // Bytes that aren't the protocol, or a reply that the heap can't hold.
       abandoned = true;
       connection.failSoon(e);
-    } finally {
-      reading = false;
     }
-    flush();
   }
 
   private void process(Inbox.Frame frame) {
@@ -262,7 +255,7 @@ final class Pipeline {
                 + " bytes, more than maxReplyBytes="
                 + options.maxReplyBytes()
                 + (head.pending.repeatable() ? "" : "; the request itself was applied")));
-    session.answered(head.pending, head.sentNanos, header, Reply.NOTHING);
+    session.answered(head.pending, header, Reply.NOTHING);
     session.sendWaiting();
   }
 
@@ -308,17 +301,19 @@ final class Pipeline {
       connection.expireSoon();
       return;
     }
-    session.answered(head.pending, head.sentNanos, header, body);
+    session.answered(head.pending, header, body);
     head.pending.answered(header, body);
     session.sendWaiting();
   }
 
-  /** Flushes after everything that is queued now is written. */
+  /**
+   * Flushes after the tasks and frames that are queued now, so that their requests share a write.
+   */
   private void writeRequest(int xid, Request request) {
     ConnectionOutput.encode(xid, request, writer);
     if (writer.length() >= FLUSH_AT_BYTES) {
       flush();
-    } else if (!reading && !flushQueued) {
+    } else if (!flushQueued) {
       flushQueued = true;
       session.execute(this::flushQueued);
     }

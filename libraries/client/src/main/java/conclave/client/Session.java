@@ -440,8 +440,7 @@ final class Session {
   }
 
   /** A request was answered. */
-  void answered(PendingRequest<?> pending, long sentNanos, ReplyHeader header, Reply body) {
-    status.proven(sentNanos);
+  void answered(PendingRequest<?> pending, ReplyHeader header, Reply body) {
     watches.answered(pending, header.zxid(), ErrorCode.of(header.err()));
     for (int i = 0; i < pending.parts().size(); i++) {
       if (body instanceof Reply.OfMulti multi) {

@@ -4,7 +4,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class SessionStatus {
   private volatile @Nullable SessionState end;
 
   /** The time at which the newest answered request of this session was sent. */
-  private final AtomicLong provenNanos = new AtomicLong();
+  private volatile long provenNanos;
 
   /** Guarded by this object. */
   private final Set<Alarm> alarms = new LinkedHashSet<>();
@@ -72,15 +71,14 @@ final class SessionStatus {
   /** The time until a server may expire the newest session, whatever its state. */
   long untilExpiryNanos() {
     long timeout = TimeUnit.MILLISECONDS.toNanos(view.timeoutMs());
-    long proven = provenNanos.get();
+    long proven = provenNanos;
     return Math.max(0, timeout - (clock.nanoTime() - proven));
   }
 
-  /** Records that a request sent at that time has arrived at the server. From any thread. */
+  /** Records that a request sent at that time has arrived at the server. */
   void proven(long sentNanos) {
-    long known = provenNanos.get();
-    while (sentNanos - known > 0 && !provenNanos.compareAndSet(known, sentNanos)) {
-      known = provenNanos.get();
+    if (sentNanos - provenNanos > 0) {
+      provenNanos = sentNanos;
     }
   }
 
@@ -88,7 +86,7 @@ final class SessionStatus {
    * @param askedNanos when the handshake was sent
    */
   void connected(SessionState state, long id, int timeoutMs, long askedNanos) {
-    provenNanos.set(askedNanos);
+    provenNanos = askedNanos;
     view = new SessionView(state, id, timeoutMs, view.generation());
   }
 

@@ -295,10 +295,10 @@ class ThreadShortageTest {
           .hasCauseInstanceOf(ConnectionLostException.class);
       client.close();
       Await.until(
-          "its thread has ended",
+          "its threads have ended",
           () ->
               Thread.getAllStackTraces().keySet().stream()
-                  .noneMatch(thread -> thread.getName().startsWith("conclave-client")));
+                  .noneMatch(thread -> thread.getName().matches("conclave-(client|network).*")));
       CompletableFuture.runAsync(() -> {}, client.executor()).join();
     }
   }
