@@ -42,6 +42,7 @@
     <module>tools/bench</module>
     <module>deploy/licenses</module>
     <module>deploy/packaging</module>
+    <module>testing/examples</module>
     <module>testing/releases</module>
     <module>testing/compat</module>
   </modules>
@@ -124,6 +125,9 @@
     <zookeeper.38.version>3.8.6</zookeeper.38.version>
     <zookeeper.36.version>3.6.4</zookeeper.36.version>
     <curator.version>5.9.0</curator.version>
+    <!-- For the lint of the examples, whose own poms repeat the versions. -->
+    <hadoop.version>3.4.2</hadoop.version>
+    <dubbo.version>3.3.6</dubbo.version>
     <!-- What Apache's 3.9.6 distribution puts on its server's class path: the benchmark's peer runs on exactly that. -->
     <apache.netty.version>4.1.137.Final</apache.netty.version>
     <apache.slf4j.version>2.0.13</apache.slf4j.version>
@@ -420,6 +424,12 @@
           <configuration>
             <lineEndings>UNIX</lineEndings>
             <java>
+              <!-- Only this project has the folder "examples". -->
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+                <include>examples/**/*.java</include>
+              </includes>
               <googleJavaFormat><version>${googlejavaformat.version}</version></googleJavaFormat>
             </java>
           </configuration>
@@ -525,6 +535,11 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- For examples/run: builds that project with the libraries of this checkout. -->
+      <id>examples</id>
+      <modules><module>examples</module></modules>
     </profile>
     <profile>
       <!-- "mvn install -DskipTests" is how users get the libraries. -->

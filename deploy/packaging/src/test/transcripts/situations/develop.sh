@@ -3,5 +3,5 @@
 
 # The reader has saved the sample $1, which the page shows.
 copy_sample() {
-  on admin "cat >'${1##*/}'" <"$CHECKOUT/deploy/packaging/src/samples/$1"
+  on admin "cat >'${1##*/}'" <"$CHECKOUT/examples/first-programs/$1"
 }

@@ -32,12 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.snakeyaml.engine.v2.api.Load;
 
 /**
- * Builds sample projects outside the checkout with the installed libraries, as {@code mvn install}
- * leaves them.
+ * Builds the projects of examples/first-programs outside the checkout, with the libraries as {@code
+ * mvn install} leaves them.
  */
 @Tag("full")
 class SamplesTest {
-  private static final Path SAMPLES = Path.of("src/samples");
+  private static final Path SAMPLES = Path.of("../../examples/first-programs");
   private static final Pattern DEPENDENCY =
       Pattern.compile(" *<dependency>(?:(?!<dependency>).)*</dependency>\n", Pattern.DOTALL);
 
@@ -75,7 +75,7 @@ class SamplesTest {
           </modules>
         </project>
         """);
-    install(dir.resolve("repository"));
+    Libraries.install(dir.resolve("repository"));
     run(
         Path.of(System.getProperty("conclave.maven"), "bin/mvn").toString(),
         "-B",
@@ -104,34 +104,6 @@ class SamplesTest {
     }
     assertThat(all).hasSize(2);
     return pom.replace(all.get(1) + all.get(0), all.get(0) + all.get(1));
-  }
-
-  /**
-   * Creates a local repository with this build's libraries, and links to everything that Maven has
-   * downloaded.
-   */
-  private static void install(Path repository) throws IOException {
-    Files.createDirectory(repository);
-    try (Stream<Path> groups = Files.list(Path.of(System.getProperty("conclave.repository")))) {
-      for (Path group : groups.filter(it -> !it.endsWith("conclave")).toList()) {
-        Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
-      }
-    }
-    String version = System.getProperty("conclave.version");
-    for (String module :
-        List.of("", "bom", "protocol", "client", "recipes", "failover", "testkit")) {
-      String name = module.isEmpty() ? "conclave" : "conclave-" + module;
-      Path folder = repository.resolve("conclave").resolve(name).resolve(version);
-      Files.createDirectories(folder);
-      String file = name + "-" + version;
-      String group = module.isEmpty() ? "" : module.equals("protocol") ? "core" : "libraries";
-      Path home = Path.of("../..", group, module);
-      Files.copy(home.resolve("pom.xml"), folder.resolve(file + ".pom"));
-      Path jar = home.resolve("target").resolve(file + ".jar");
-      if (!module.isEmpty() && !module.equals("bom")) {
-        Files.copy(jar, folder.resolve(file + ".jar"));
-      }
-    }
   }
 
   private static String run(String... command) throws Exception {

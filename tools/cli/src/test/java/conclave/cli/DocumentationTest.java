@@ -137,7 +137,8 @@ class DocumentationTest {
   private static List<Path> sources() throws IOException {
     List<Path> sources = new ArrayList<>();
     TOP_PAGES.forEach(name -> sources.add(ROOT.resolve(name)));
-    for (String name : ".ci bin core deploy docs libraries server testing tools".split(" ")) {
+    for (String name :
+        ".ci bin core deploy docs examples libraries server testing tools".split(" ")) {
       addFiles(ROOT.resolve(name), sources);
     }
     return sources;

@@ -11,61 +11,35 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that the pages show every recipe, with exactly the code that the tests of this package
- * run.
- */
+/** Checks that the pages show every recipe, with code from the folder {@code examples}. */
 class RecipesPageTest {
+  static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
+  private static final Pattern COMMAND = Pattern.compile("`examples/run (\\w+)`");
   private static final Path INDEX = Path.of("../../docs/develop/recipes.md");
   private static final Path PAGES = Path.of("../../docs/develop/recipes");
-  private static final Path TOUR = Path.of("../../docs/start/tour.md");
-  private static final String OF_TOUR = "tour-";
-  private static final Path SNIPPETS = Path.of("src/test/java/conclave/recipes/snippets");
-  private static final Pattern ON_PAGE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final Pattern IN_SOURCE =
-      Pattern.compile("// tag::([a-z-]+)\n(.*?)\n *// end::\\1\n", Pattern.DOTALL);
+  private static final Path EXAMPLES = Path.of("../../examples/src/main/java/example");
 
+  /** A block of code, and the last example that its page names before it. */
+  private record Quote(String example, String code) {}
+
+  /** A whole method or class has no undefined variables. */
   @Test
-  void pagesShowExactlyTheSnippets() throws IOException {
-    Map<String, String> snippets = snippets();
-    snippets.keySet().removeIf(name -> name.startsWith(OF_TOUR));
-    assertThat(snippets).hasSizeGreaterThan(5);
-    List<Path> pages = new ArrayList<>(List.of(INDEX));
-    try (Stream<Path> files = Files.list(PAGES)) {
-      files.sorted().forEach(pages::add);
-    }
-    assertShown(pages, snippets);
-  }
+  void pagesQuoteWholeMethodsAndClassesOfTheExamples() throws IOException {
+    for (Quote quote : quotes()) {
+      String source = Files.readString(EXAMPLES.resolve(quote.example() + ".java"));
 
-  @Test
-  void gettingStartedShowsExactlyItsSnippets() throws IOException {
-    Map<String, String> snippets = snippets();
-    snippets.keySet().removeIf(name -> !name.startsWith(OF_TOUR));
-    assertThat(snippets).hasSize(1);
-    assertShown(List.of(TOUR), snippets);
-  }
-
-  private static void assertShown(List<Path> pages, Map<String, String> snippets)
-      throws IOException {
-    List<String> shown = new ArrayList<>();
-    for (Path page : pages) {
-      Matcher block = ON_PAGE.matcher(Files.readString(page));
-      while (block.find()) {
-        shown.add(block.group(1).stripTrailing());
-      }
+      assertThat(quote.code()).matches("(?s)(public static|static|record) .*\n}\n");
+      assertThat(Stream.of(2, 4).map(depth -> quote.code().indent(depth).replaceAll(" +\n", "\n")))
+          .as("a quote of %s", quote.example())
+          .anyMatch(source::contains);
     }
-    snippets.forEach(
-        (name, code) ->
-            assertThat(shown).as("code of snippet " + name + " in " + pages).contains(code));
-    assertThat(snippets.values()).containsAll(shown);
   }
 
   @Test
@@ -77,8 +51,8 @@ class RecipesPageTest {
 
   /** Recipes are the classes that are created with a client. */
   @Test
-  void everyRecipeHasASnippet() throws Exception {
-    String all = String.join("\n", snippets().values());
+  void everyRecipeHasAQuote() throws Exception {
+    String all = quotes().stream().map(Quote::code).collect(Collectors.joining());
     List<String> missing = new ArrayList<>();
     for (Class<?> recipe : recipes()) {
       if (!all.contains("new " + recipe.getSimpleName() + "(")
@@ -87,7 +61,7 @@ class RecipesPageTest {
         missing.add(recipe.getSimpleName());
       }
     }
-    assertThat(missing).as("recipes without a snippet").isEmpty();
+    assertThat(missing).as("recipes without a quote").isEmpty();
   }
 
   private static List<Class<?>> recipes() throws IOException, URISyntaxException {
@@ -133,18 +107,19 @@ class RecipesPageTest {
     return List.of(constructor.getParameterTypes()).contains(ConclaveClient.class);
   }
 
-  private static Map<String, String> snippets() throws IOException {
-    Map<String, String> snippets = new LinkedHashMap<>();
-    try (Stream<Path> files = Files.list(SNIPPETS)) {
-      for (Path file : files.sorted().toList()) {
-        Matcher tag = IN_SOURCE.matcher(Files.readString(file));
-        while (tag.find()) {
-          assertThat(snippets.put(tag.group(1), tag.group(2).stripIndent()))
-              .as("duplicate snippet " + tag.group(1))
-              .isNull();
+  private static List<Quote> quotes() throws IOException {
+    List<Quote> quotes = new ArrayList<>();
+    try (Stream<Path> pages = Stream.concat(Stream.of(INDEX), Files.list(PAGES))) {
+      for (Path page : pages.toList()) {
+        String text = Files.readString(page);
+        for (MatchResult block : JAVA.matcher(text).results().toList()) {
+          List<MatchResult> named =
+              COMMAND.matcher(text).region(0, block.start()).results().toList();
+          assertThat(named).as("the examples that %s names", page).isNotEmpty();
+          quotes.add(new Quote(named.get(named.size() - 1).group(1), block.group(1)));
         }
       }
     }
-    return snippets;
+    return quotes;
   }
 }

@@ -1,0 +1,264 @@
+package conclave.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.client.ConclaveClient;
+import conclave.harness.Command;
+import conclave.testkit.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the examples from a copy of their folder, several at a time and against one server. */
+@Tag("full")
+class ExamplesTest {
+  /** Runs first and without an address, so it builds the copy and starts its own ensemble. */
+  private static final String EMBEDDED = "Naming";
+
+  /** What each example prints, in this order. The longest examples come first. */
+  private static final Map<String, List<String>> STORIES = new LinkedHashMap<>();
+
+  static {
+    story(
+        "BrokersAndPartitions",
+        "consumer-1: reads",
+        "kill -9 consumer-1",
+        "consumer-2: owns 4",
+        "kill -9 east",
+        "can't reach east",
+        "from west",
+        "from west");
+    story(
+        "TwoPhaseOrder",
+        "on 3 apples: committed",
+        "on 1 unicorn: aborted, refused by stock",
+        "kill -9 stock",
+        "on 2 pears: aborted, no vote from stock");
+    story(
+        "Tasks",
+        "worker-1: begins attempt 1",
+        "kill -9 worker-1",
+        "% of attempt 2",
+        "result: cat.mp4 was encoded in attempt 2");
+    story(
+        "LiveMembers",
+        "0 of 2 present",
+        "host-2 is PRESENT",
+        "kill -9 host-1",
+        "host-1 is ABSENT",
+        "host-2 is ABSENT",
+        "0 of 2 present");
+    story(
+        "MasterElection",
+        "host-1: is the master",
+        "host-2: follows host-1",
+        "kill -9 host-1",
+        "host-2: is the master",
+        "host-1: follows host-2",
+        "host-1: is the master");
+    story(
+        "ReadersAndWriter",
+        "reader-1: holds",
+        "reader-2: holds",
+        "reader-1: releases",
+        "kill -9 reader-2",
+        "writer: holds");
+    story(
+        "ReliableMail",
+        "sender-1: is sending the invoice",
+        "kill -9 sender-1",
+        "sender-2: is sending the invoice",
+        "sender-2: stops");
+    story(
+        "FencedLock",
+        "host-1: holds",
+        "kill -STOP host-1",
+        "host-2: holds",
+        "host-2: its write is accepted",
+        "kill -CONT host-1",
+        "host-1: its write is refused");
+    story(
+        "PriceTopic",
+        "host-1: books apples",
+        "kill -9 host-1",
+        "host-2: books pears",
+        "host-2: books plums");
+    story(
+        "Discovery",
+        "orders-1 answers",
+        "kill -9 orders-1",
+        "orders-1 fails",
+        "orders-2 answers",
+        "shrunk to orders-2");
+    story("Gathering", "carol: joins", "alice: plays in", "dave: is too late");
+    story(
+        "Barriers",
+        "fast: waits for the end",
+        "maintenance has ended",
+        "slow: begins",
+        "slow: has done its part",
+        "slow: ends");
+    story("TakingTurns", "host-2: has finished", "host-1: cleans up", "host-2: cleans up");
+    story(
+        "SharedConfiguration",
+        "host-1: runs with 8",
+        "host-2: runs with 16",
+        "host-2: runs with 5000",
+        "rolls back",
+        "host-2: runs with 16",
+        "alice set 5000");
+    story(
+        "CuratorWatcher",
+        "created /flags/search \"off\"",
+        "changed /flags/search \"on\"",
+        "deleted /flags/search");
+    story("ZooKeeperWatcher", "is missing", "is normal", "is read-only", "is missing");
+    story(
+        "Queues",
+        "first out: resize",
+        "then: upload",
+        "empty: true",
+        "urgent: the site is down",
+        "then: a page is slow",
+        "ms: call back");
+    story(
+        "SharedValues",
+        "which makes 200",
+        "bob was faster",
+        "read-only until noon",
+        "ids: 0, 1",
+        "ids: 1000, 1001");
+    story("MoreLocks", "one thread, twice", "no third licence", "after a release", "both accounts");
+    story(
+        EMBEDDED,
+        "can't move it to db3",
+        "finds db2:5432",
+        "worker-0000000001",
+        "worker-0000000002");
+  }
+
+  private static final Map<String, CompletableFuture<Command.Result>> RUNS = new LinkedHashMap<>();
+
+  @TempDir static Path dir;
+  private static ExamplesCopy copy;
+  private static TestServer server;
+
+  private static void story(String example, String... printed) {
+    STORIES.put(example, List.of(printed));
+  }
+
+  @BeforeAll
+  static void runAll() throws IOException {
+    server = TestServer.start();
+    copy = new ExamplesCopy(dir);
+    Command.Result first = copy.run(EMBEDDED).runMerged();
+    first.orFail();
+    RUNS.put(EMBEDDED, CompletableFuture.completedFuture(first));
+    // The examples spend about half of their time waiting for sessions to expire.
+    ExecutorService pool = Executors.newFixedThreadPool(4);
+    for (String example : examples()) {
+      Command run = copy.run(example, server.connectString());
+      RUNS.computeIfAbsent(example, name -> CompletableFuture.supplyAsync(run::runMerged, pool));
+    }
+    pool.shutdown();
+    RUNS.values().forEach(run -> run.exceptionally(failure -> null).join());
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  static Set<String> examples() {
+    return STORIES.keySet();
+  }
+
+  private static String output(String example) {
+    return RUNS.get(example).join().orFail();
+  }
+
+  private static List<Long> numbers(String example, String before) {
+    return Pattern.compile(before + "(\\d+)")
+        .matcher(output(example))
+        .results()
+        .map(found -> Long.valueOf(found.group(1)))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("examples")
+  void exampleTellsItsStory(String example) {
+    assertThat(output(example))
+        .containsSubsequence(STORIES.get(example))
+        .doesNotContain("Exception", "ERROR ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"MasterElection", "FencedLock", "ReadersAndWriter", "ReliableMail"})
+  void laterHoldersHaveGreaterTokens(String example) {
+    assertThat(numbers(example, "the token "))
+        .hasSizeGreaterThan(1)
+        .isSorted()
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void everyOrderIsReadOnce() {
+    assertThat(numbers("BrokersAndPartitions", "reads order "))
+        .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L);
+  }
+
+  @Test
+  void examplesLeaveNoZnodes() {
+    try (ConclaveClient client = ConclaveClient.builder(server.connectString()).connectBlocking()) {
+      assertThat(client.blocking().getChildren("/")).containsExactly("zookeeper");
+    }
+  }
+
+  @Test
+  void everyExampleHasATestAndIsInTheManual() throws IOException {
+    List<String> listed =
+        copy.run("Unknown")
+            .runMerged()
+            .expect(2)
+            .lines()
+            .filter(line -> line.startsWith("  "))
+            .map(String::strip)
+            .toList();
+    String page = Files.readString(Path.of("../../docs/develop/examples.md"));
+
+    assertThat(listed)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(examples().stream(), Stream.of("HdfsFailover", "DubboFailover")).toList())
+        .allMatch(example -> page.contains("| `" + example + "` |"));
+  }
+
+  @Test
+  void examplesUseTheVersionsOfThisBuild() throws IOException {
+    String root = Files.readString(Path.of("../../pom.xml"));
+    String pom = Files.readString(ExamplesCopy.ORIGINAL.resolve("pom.xml"));
+
+    assertThat(
+            Pattern.compile("version>\\d+\\.[^<]+<").matcher(pom).results().map(MatchResult::group))
+        .isNotEmpty()
+        .allMatch(root::contains);
+  }
+}

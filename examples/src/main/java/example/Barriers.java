@@ -1,0 +1,56 @@
+package example;
+
+import conclave.client.ConclaveClient;
+import conclave.recipes.Barrier;
+import conclave.recipes.DoubleBarrier;
+import example.support.Child;
+import example.support.Demo;
+import java.time.Duration;
+
+/**
+ * Two workers wait until maintenance has ended. Then they begin a step together, and end it
+ * together.
+ */
+public final class Barriers {
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Barrier maintenance = new Barrier(demo.client(), "/barriers/maintenance");
+      maintenance.raise().join();
+      Child fast = demo.start("fast", Worker.class).await("waits for the end of maintenance");
+      System.out.println("maintenance has ended");
+      maintenance.remove().join();
+
+      fast.await("waits for the other worker");
+      demo.start("slow", Worker.class).await("ends the step");
+      fast.await("ends the step");
+    }
+  }
+
+  static final class Worker {
+    public static void main(String[] arguments) throws Exception {
+      try (ConclaveClient client = Demo.connect(arguments[0])) {
+        awaitMaintenance(client);
+        doStep(client, arguments[1].equals("fast") ? 100 : 1_000);
+      }
+    }
+
+    static void awaitMaintenance(ConclaveClient client) throws InterruptedException {
+      Barrier maintenance = new Barrier(client, "/barriers/maintenance");
+      if (!maintenance.awaitRemoval(Duration.ZERO).join()) {
+        System.out.println("waits for the end of maintenance");
+        maintenance.pass();
+      }
+    }
+
+    static void doStep(ConclaveClient client, long workMs) throws InterruptedException {
+      DoubleBarrier step = new DoubleBarrier(client, "/barriers/step-1", 2);
+      System.out.println("waits for the other worker");
+      step.awaitEntered();
+      System.out.println("begins the step");
+      Thread.sleep(workMs);
+      System.out.println("has done its part");
+      step.awaitLeft();
+      System.out.println("ends the step");
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package example;
+
+import conclave.client.ConclaveClient;
+import conclave.client.Refusal;
+import conclave.recipes.NamingService;
+import example.support.Demo;
+
+/** A name leads to the primary database. Of two operators who move it, only the first succeeds. */
+public final class Naming {
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      moveTheDatabase(demo.client(), demo.client());
+    }
+  }
+
+  static void moveTheDatabase(ConclaveClient alicesClient, ConclaveClient bobsClient) {
+    NamingService alice = new NamingService(alicesClient, "/names");
+    NamingService bob = new NamingService(bobsClient, "/names");
+    NamingService.Binding seen = alice.bind("db/primary", "db1:5432").join().orThrow();
+    System.out.println("alice binds db/primary to " + seen.value());
+
+    bob.rebind(seen, "db2:5432").join().orThrow();
+    System.out.println("bob moves it to db2:5432");
+    if (alice.rebind(seen, "db3:5432").join().was(Refusal.BAD_VERSION)) {
+      System.out.println("alice can't move it to db3:5432: it has changed since she saw it");
+    }
+    System.out.println("alice finds " + alice.lookup("db/primary").join().orElseThrow().value());
+
+    System.out.println("alice gets the name " + alice.uniqueName("worker-", "alice").join());
+    System.out.println("bob gets the name " + bob.uniqueName("worker-", "bob").join());
+  }
+}

@@ -1,0 +1,38 @@
+package example;
+
+import conclave.client.ConclaveClient;
+import conclave.recipes.Held;
+import conclave.recipes.Lock;
+import conclave.recipes.ReadWriteLock;
+import example.support.Child;
+import example.support.Demo;
+
+/** Two readers share a lock. A writer waits for both, although one of them dies. */
+public final class ReadersAndWriter {
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("reader-1", Host.class).await("holds the lock");
+      Child second = demo.start("reader-2", Host.class).await("holds the lock");
+      Child writer = demo.start("writer", Host.class).await("asks for the lock");
+
+      first.stop();
+      second.kill();
+      writer.await("holds the lock").stop(); // when reader-2's session has expired
+    }
+  }
+
+  static final class Host {
+    public static void main(String[] arguments) throws Exception {
+      try (ConclaveClient client = Demo.connect(arguments[0])) {
+        ReadWriteLock catalogue = new ReadWriteLock(client, "/locks/catalogue");
+        Lock lock = arguments[1].equals("writer") ? catalogue.write() : catalogue.read();
+        System.out.println("asks for the lock");
+        try (Held held = lock.lock()) {
+          System.out.println("holds the lock, with the token " + held.token());
+          Child.awaitStop(); // stands for reading or writing
+          System.out.println("releases the lock");
+        }
+      }
+    }
+  }
+}

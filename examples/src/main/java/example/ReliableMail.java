@@ -1,0 +1,51 @@
+package example;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import conclave.client.ConclaveClient;
+import conclave.client.Registration;
+import conclave.recipes.ReliableQueue;
+import example.support.Child;
+import example.support.Demo;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A consumer dies while it processes an item. The item stays queued, and another consumer gets it.
+ */
+public final class ReliableMail {
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      ReliableQueue queue = new ReliableQueue(demo.client(), "/mails", "/mails-locks");
+      Child first = demo.start("sender-1", Sender.class);
+      queue.offer("the invoice".getBytes(UTF_8)).join();
+      first.await("is sending the invoice").kill();
+
+      Child second = demo.start("sender-2", Sender.class);
+      second.await("is sending the invoice"); // when sender-1's session has expired
+      second.stop(); // in the middle of that mail, which it finishes first
+    }
+  }
+
+  static final class Sender {
+    public static void main(String[] arguments) throws Exception {
+      try (ConclaveClient client = Demo.connect(arguments[0])) {
+        ReliableQueue queue = new ReliableQueue(client, "/mails", "/mails-locks");
+        Registration consumer = queue.consume(4, Sender::send); // up to four at a time
+        Child.awaitStop();
+        System.out.println("stops");
+        consumer.stop(Duration.ofSeconds(10)).join();
+      }
+    }
+
+    /** The item is removed when the result is complete. */
+    private static CompletableFuture<Void> send(ReliableQueue.Delivery delivery) {
+      String mail = new String(delivery.item(), UTF_8);
+      System.out.println("is sending " + mail + ", with the token " + delivery.token());
+      return CompletableFuture.runAsync(
+          () -> System.out.println("has sent " + mail),
+          CompletableFuture.delayedExecutor(2_000, MILLISECONDS));
+    }
+  }
+}

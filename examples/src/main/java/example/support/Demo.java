@@ -1,0 +1,102 @@
+package example.support;
+
+import conclave.client.ConclaveClient;
+import conclave.testkit.TestEnsemble;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Stream;
+
+/**
+ * One run of an example: its ensemble, clients and processes. Each run has a new subtree and a new
+ * temporary folder, and deletes both at its end. So it is safe on a shared ensemble.
+ */
+public final class Demo implements AutoCloseable {
+  /** Short, because the examples wait for sessions to expire. */
+  public static final int SESSION_TIMEOUT_MS = 5_000;
+
+  private final Deque<Runnable> cleanups = new ConcurrentLinkedDeque<>();
+  private final String servers;
+  private final Path folder;
+
+  /** Uses the servers in the program's first argument, or else starts three in this process. */
+  public Demo(String[] arguments) throws IOException {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::close)); // for Ctrl-C
+    String address = arguments.length > 0 ? arguments[0] : startEnsemble();
+    String subtree = "/conclave-example-" + UUID.randomUUID();
+    ConclaveClient owner = ConclaveClient.builder(address).connectBlocking();
+    cleanups.push(owner::close);
+    owner.blocking().ensurePath(subtree);
+    cleanups.push(() -> owner.blocking().deleteTree(subtree));
+    servers = address.replaceFirst("/$", "") + subtree;
+    folder = Files.createTempDirectory("conclave-example");
+    cleanups.push(this::deleteFolder);
+  }
+
+  private String startEnsemble() {
+    TestEnsemble ensemble = TestEnsemble.start(3);
+    cleanups.push(ensemble::close);
+    return ensemble.connectString();
+  }
+
+  /** Opens a session. */
+  public static ConclaveClient connect(String servers) {
+    return ConclaveClient.builder(servers)
+        .sessionTimeout(Duration.ofMillis(SESSION_TIMEOUT_MS))
+        .connectBlocking();
+  }
+
+  /** Returns the connection string, which ends with this run's subtree as the chroot. */
+  public String servers() {
+    return servers;
+  }
+
+  /** Opens a session that lasts until the end of this run. */
+  public ConclaveClient client() {
+    ConclaveClient client = connect(servers);
+    cleanups.push(client::close);
+    return client;
+  }
+
+  /** Starts a process in the temporary folder. Its arguments are the servers and its name. */
+  public Child start(String name, Class<?> program) throws IOException {
+    return start(name, List.of(), program, servers, name);
+  }
+
+  /** Starts a process in the temporary folder, with flags for its JVM and with any arguments. */
+  public Child start(String name, List<String> flags, Class<?> program, String... arguments)
+      throws IOException {
+    Child child = new Child(name, folder, flags, program, arguments);
+    cleanups.push(child::destroy);
+    return child;
+  }
+
+  @Override
+  public synchronized void close() {
+    Runnable cleanup = cleanups.poll();
+    if (cleanup != null) {
+      try {
+        cleanup.run();
+      } finally {
+        close();
+      }
+    }
+  }
+
+  private void deleteFolder() {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
