@@ -21,7 +21,6 @@
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-testkit</artifactId></dependency>
-    <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId></dependency>
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.curator</groupId><artifactId>curator-recipes</artifactId><scope>provided</scope></dependency>
   </dependencies>

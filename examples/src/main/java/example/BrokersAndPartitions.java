@@ -13,6 +13,7 @@ import conclave.recipes.Strategy;
 import example.support.Broker;
 import example.support.Child;
 import example.support.Demo;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ public final class BrokersAndPartitions {
         PartitionGroup group = new PartitionGroup(client, "/consumers/billing");
         PartitionConsumer consumer = group.join(arguments[1], me).join();
         Child.awaitStop();
-        consumer.leave().join();
+        consumer.stop(Duration.ofSeconds(10)).join();
       } finally {
         me.reader.shutdown();
       }

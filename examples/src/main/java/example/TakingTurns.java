@@ -5,6 +5,7 @@ import conclave.recipes.Held;
 import conclave.recipes.LeaderSelector;
 import example.support.Child;
 import example.support.Demo;
+import java.time.Duration;
 
 /** Two hosts take turns at a job that only one may do at a time. */
 public final class TakingTurns {
@@ -24,6 +25,7 @@ public final class TakingTurns {
               new LeaderSelector(client, "/elections/cleaner", arguments[1], work)) {
         selector.start(); // does the work each time it is elected
         Child.awaitStop();
+        selector.stop(Duration.ofSeconds(10)).join(); // lets the current turn finish
       }
     }
 

@@ -60,7 +60,7 @@ public final class Tasks {
         work.dispatch(arguments[1]).join(); // one dispatcher is active, the others stand by
         TaskWorker worker = work.work(arguments[1], 2, pool, Worker::encode).join();
         Child.awaitStop();
-        worker.leave().join();
+        worker.stop(Duration.ofSeconds(10)).join(); // running tasks finish first
       } finally {
         pool.shutdown();
       }

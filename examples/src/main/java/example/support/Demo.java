@@ -28,7 +28,7 @@ public final class Demo implements AutoCloseable {
 
   /** Uses the servers in the program's first argument, or else starts three in this process. */
   public Demo(String[] arguments) throws IOException {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::close)); // for Ctrl-C
+    Runtime.getRuntime().addShutdownHook(new Thread(this::closeAtExit));
     String address = arguments.length > 0 ? arguments[0] : startEnsemble();
     String subtree = "/conclave-example-" + UUID.randomUUID();
     ConclaveClient owner = ConclaveClient.builder(address).connectBlocking();
@@ -88,6 +88,12 @@ public final class Demo implements AutoCloseable {
         close();
       }
     }
+  }
+
+  /** After Ctrl-C, the story fails because its processes and clients end. That is no error. */
+  private void closeAtExit() {
+    Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {});
+    close();
   }
 
   private void deleteFolder() {

@@ -86,7 +86,8 @@ class ExamplesTest {
         "sender-1: is sending the invoice",
         "kill -9 sender-1",
         "sender-2: is sending the invoice",
-        "sender-2: stops");
+        "sender-2: stops",
+        "sender-2: has sent the invoice");
     story(
         "FencedLock",
         "host-1: holds",
@@ -249,6 +250,11 @@ class ExamplesTest {
         .containsExactlyInAnyOrderElementsOf(
             Stream.concat(examples().stream(), Stream.of("HdfsFailover", "DubboFailover")).toList())
         .allMatch(example -> page.contains("| `" + example + "` |"));
+  }
+
+  @Test
+  void theScriptPassesTheLinter() {
+    Command.of("shellcheck", ExamplesCopy.ORIGINAL.resolve("run")).run().orFail();
   }
 
   @Test

@@ -2,6 +2,7 @@ package example;
 
 import conclave.client.ConclaveClient;
 import io.netty.util.Version;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.apache.zookeeper.ZooKeeper;
 
@@ -10,10 +11,10 @@ public final class BothClients {
   public static void main(String[] arguments) throws Exception {
     CountDownLatch connected = new CountDownLatch(1);
     try (ConclaveClient conclave = ConclaveClient.builder(arguments[0]).connectBlocking();
-        ZooKeeper zooKeeper =
-            new ZooKeeper(arguments[0], 10_000, event -> connected.countDown())) {
+        ZooKeeper zooKeeper = new ZooKeeper(arguments[0], 10_000, event -> connected.countDown())) {
       connected.await();
-      String netty = Version.identify().get("netty-common").artifactVersion().substring(0, 3);
+      Version version = Objects.requireNonNull(Version.identify().get("netty-common"));
+      String netty = version.artifactVersion().substring(0, 3);
       System.out.println(
           netty + conclave.blocking().getChildren("/") + zooKeeper.getChildren("/", false));
     }

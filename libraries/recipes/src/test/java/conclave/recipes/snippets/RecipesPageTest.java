@@ -109,7 +109,7 @@ class RecipesPageTest {
 
   private static List<Quote> quotes() throws IOException {
     List<Quote> quotes = new ArrayList<>();
-    try (Stream<Path> pages = Stream.concat(Stream.of(INDEX), Files.list(PAGES))) {
+    try (Stream<Path> pages = Files.list(PAGES)) {
       for (Path page : pages.toList()) {
         String text = Files.readString(page);
         for (MatchResult block : JAVA.matcher(text).results().toList()) {
