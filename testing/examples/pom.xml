@@ -88,10 +88,10 @@
                 <id>recipes</id>
                 <goals><goal>compile</goal></goals>
                 <configuration>
-                  <compileSourceRoots><root>${examples}/first-programs/recipes/src/main/java</root></compileSourceRoots>
+                  <!-- Without its module descriptor. -->
+                  <compileSourceRoots><root>${examples}/first-programs/recipes/src/main/java/example</root></compileSourceRoots>
                   <outputDirectory>${project.build.directory}/recipes</outputDirectory>
                   <skipMain>false</skipMain>
-                  <excludes><exclude>module-info.java</exclude></excludes>
                 </configuration>
               </execution>
             </executions>

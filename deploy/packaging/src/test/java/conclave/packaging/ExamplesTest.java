@@ -173,14 +173,23 @@ class ExamplesTest {
     Command.Result first = copy.run(EMBEDDED).runMerged();
     first.orFail();
     RUNS.put(EMBEDDED, CompletableFuture.completedFuture(first));
+    // An archive of one example's classes halves the start of the other JVMs.
+    String archive = dir.resolve("classes.jsa") + " -Xlog:disable";
+    Command.Result second =
+        onServer("MoreLocks", "-XX:ArchiveClassesAtExit=" + archive).runMerged();
+    RUNS.put("MoreLocks", CompletableFuture.completedFuture(second));
     // The examples spend about half of their time waiting for sessions to expire.
     ExecutorService pool = Executors.newFixedThreadPool(4);
     for (String example : examples()) {
-      Command run = copy.run(example, server.connectString());
+      Command run = onServer(example, "-XX:SharedArchiveFile=" + archive);
       RUNS.computeIfAbsent(example, name -> CompletableFuture.supplyAsync(run::runMerged, pool));
     }
     pool.shutdown();
     RUNS.values().forEach(run -> run.exceptionally(failure -> null).join());
+  }
+
+  private static Command onServer(String example, String flags) {
+    return copy.run(example, server.connectString()).variable("JAVA_TOOL_OPTIONS", flags);
   }
 
   @AfterAll
