@@ -109,7 +109,7 @@ class ExamplesTest {
         "orders-1 fails",
         "orders-2 answers",
         "shrunk to orders-2");
-    story("Gathering", "carol: joins", "alice: plays in", "dave: is too late");
+    story("Gathering", "bob: joins", "alice: plays in", "dave: is too late");
     story(
         "Barriers",
         "fast: waits for the end",
@@ -117,7 +117,7 @@ class ExamplesTest {
         "slow: begins",
         "slow: has done its part",
         "slow: ends");
-    story("TakingTurns", "host-2: has finished", "host-1: cleans up", "host-2: cleans up");
+    story("TakingTurns", "host-2: cleans up", "host-1: cleans up", "host-2: has finished");
     story(
         "SharedConfiguration",
         "host-1: runs with 8",
