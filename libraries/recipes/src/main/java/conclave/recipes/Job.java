@@ -55,8 +55,9 @@ public final class Job {
     return cancelled.copy();
   }
 
+  /** Also true if the session is lost, and a blocked callback still delays {@link #cancelled}. */
   public boolean isCancelled() {
-    return cancelled.isDone();
+    return cancelled.isDone() || assignments.client().certainFor().isZero();
   }
 
   /**

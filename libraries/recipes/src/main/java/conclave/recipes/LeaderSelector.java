@@ -78,7 +78,7 @@ public final class LeaderSelector implements Registration {
                 }
               });
       thread.start();
-      term.lost().thenAccept(loss -> thread.interrupt());
+      ReadOnlyFuture.atOnce(term.lost(), loss -> thread.interrupt());
       return new Interruptible(done, thread);
     };
   }
