@@ -52,10 +52,8 @@ final class Stopping {
     return inTime.handle(
         (isInTime, failure) -> {
           end.close();
-          if (!released.isDone()) {
-            abandon.getAsBoolean();
-          }
-          return failure == null && isInTime && !hadWork;
+          boolean hasWork = !released.isDone() && abandon.getAsBoolean();
+          return failure == null && isInTime && !hadWork && !hasWork;
         });
   }
 }
