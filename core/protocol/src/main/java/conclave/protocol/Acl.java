@@ -21,7 +21,7 @@ public record Acl(int perms, Id id) {
   /**
    * An entry that grants nothing, and marks a znode that exists only as the parent of containers.
    * Conclave's leader deletes such a znode like a container, some time after its last child, unless
-   * its data has been set.
+   * its data or ACL has been set.
    */
   public static final Acl DISPOSABLE = new Acl(0, new Id("ip", "0.0.0.0/32"));
 

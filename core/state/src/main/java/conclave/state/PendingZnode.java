@@ -90,9 +90,13 @@ final class PendingZnode {
     return copy;
   }
 
-  /** Whether it is a parent with {@link Acl#DISPOSABLE} that has never had data. */
+  /** Whether it is a parent with {@link Acl#DISPOSABLE} whose data and ACL were never set. */
   boolean isDisposable() {
-    return owner == 0 && version == 0 && dataLength <= 0 && acl.contains(Acl.DISPOSABLE);
+    return owner == 0
+        && version == 0
+        && aversion == 0
+        && dataLength <= 0
+        && acl.contains(Acl.DISPOSABLE);
   }
 
   void setData(byte @Nullable [] newData) {

@@ -460,6 +460,11 @@ final class Preparer {
     if (acl == null) {
       return refuse(AclRules.refusal(request.acl(), config.authSchemes()));
     }
+    // An edited ACL would keep the mark, and a copy of the znode would be disposable again.
+    if (acl.contains(Acl.DISPOSABLE)) {
+      List<Acl> others = acl.stream().filter(entry -> !entry.equals(Acl.DISPOSABLE)).toList();
+      acl = others.isEmpty() ? acl : others;
+    }
     PendingZnode node = overlay.find(path);
     if (node == null) {
       return refuse(ErrorCode.NO_NODE);

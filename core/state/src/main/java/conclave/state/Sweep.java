@@ -73,7 +73,10 @@ public final class Sweep {
       case CONTAINERS -> isUnused;
       case TTLS -> ageMs > EphemeralOwner.ttlMs(Content.owner(node.content));
       case DISPOSABLES ->
-          isUnused && Content.version(node.content) == 0 && Content.dataLength(node.content) <= 0;
+          isUnused
+              && Content.version(node.content) == 0
+              && Content.aversion(node.content) == 0
+              && Content.dataLength(node.content) <= 0;
     };
   }
 }

@@ -78,7 +78,7 @@ class CollectionTest {
     h.run(new Request.Create(OpCode.CREATE, "/new", null, DISPOSABLE, 0, 0));
     h.set("/set", "data");
     h.set("/emptied", "");
-    h.run(new Request.SetAcl("/acl", Acl.OPEN, -1));
+    h.run(new Request.SetAcl("/acl", DISPOSABLE, -1));
     h.create("/busy/child");
     h.delete("/deleted");
     assertThat(collectable(h.timeMs, 10, 0)).containsExactly("/unused");

@@ -474,8 +474,8 @@ public final class ConclaveClient implements AutoCloseable {
 
   /**
    * Like {@link #ensureContainer}, but the missing parents are {@linkplain Acl#DISPOSABLE
-   * disposable}: Conclave deletes them like containers, unless their data has been set. ZooKeeper
-   * keeps them. The chroot is never disposable.
+   * disposable}: Conclave deletes them like containers, unless their data or ACL has been set.
+   * ZooKeeper keeps them. The chroot is never disposable.
    */
   public CompletableFuture<Void> ensureContainerWithDisposableParents(String path) {
     return Subtrees.ensure(this, path, Subtrees.Kind.CONTAINER_IN_DISPOSABLE);

@@ -187,6 +187,11 @@ final class ContenderNode implements Attempt<Held>, Held {
   }
 
   private void grant(Created own) {
+    if (RecipeCalls.hasLostItsSession(client)) {
+      // This request fails when the client's thread learns of the loss.
+      checkTurn(own);
+      return;
+    }
     RecipeCalls.close(untilWatched);
     // First, since a callback of the grant may block this thread.
     alarm = client.onSessionEndAtOnce(this::sessionEnded);

@@ -2,7 +2,6 @@ package conclave.recipes;
 
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
-import conclave.client.SessionState;
 import conclave.client.TooLargeException;
 import conclave.recipes.Assignments.Assignment;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +57,7 @@ public final class Job {
 
   /** Also true if the session is lost, and a blocked callback still delays {@link #cancelled}. */
   public boolean isCancelled() {
-    return cancelled.isDone() || assignments.client().currentState() == SessionState.LOST;
+    return cancelled.isDone() || RecipeCalls.hasLostItsSession(assignments.client());
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,10 +25,13 @@ import java.util.TreeMap;
  * totals are even.
  */
 final class PartitionBalance {
+  /** Limits the search for a cheap transfer, which runs on the client's thread. */
+  private static final int MAX_CANDIDATES = 50;
+
   private final SortedSet<String> members;
-  private final Map<String, Integer> extrasOfMembers = new HashMap<>();
+  private final Map<String, Set<Topic>> extrasOfMembers = new HashMap<>();
   private final Comparator<String> byExtras =
-      Comparator.comparingInt(member -> extrasOfMembers.getOrDefault(member, 0));
+      Comparator.comparingInt(member -> extrasOf(member).size());
 
   private final class Topic {
     final List<Partition> partitions = new ArrayList<>();
@@ -58,12 +62,12 @@ final class PartitionBalance {
 
     void giveExtra(String member) {
       withExtra.add(member);
-      extrasOfMembers.merge(member, 1, Integer::sum);
+      extrasOf(member).add(this);
     }
 
     void takeExtra(String member) {
       withExtra.remove(member);
-      extrasOfMembers.merge(member, -1, Integer::sum);
+      extrasOf(member).remove(this);
     }
 
     void assign(Map<Partition, String> before, Map<Partition, String> owners) {
@@ -124,34 +128,34 @@ final class PartitionBalance {
     topics.forEach(
         topic -> topic.giveExtras(members.stream().filter(topic::couldKeepExtra).toList()));
     topics.forEach(topic -> topic.giveExtras(members));
-    evenOutTotals(topics);
+    evenOutTotals();
     SortedMap<Partition, String> owners = new TreeMap<>();
     topics.forEach(topic -> topic.assign(before, owners));
     return owners;
   }
 
   /** A member with more extras than another one has an extra in a topic where that one has none. */
-  private void evenOutTotals(Collection<Topic> topics) {
+  private void evenOutTotals() {
     while (true) {
       String to = Collections.min(members, byExtras);
-      int most = extrasOfMembers.getOrDefault(Collections.max(members, byExtras), 0);
-      if (most - extrasOfMembers.getOrDefault(to, 0) <= 1) {
+      int most = extrasOf(Collections.max(members, byExtras)).size();
+      if (most - extrasOf(to).size() <= 1) {
         return;
       }
       Transfer cheapest =
           members.stream()
-              .filter(from -> extrasOfMembers.getOrDefault(from, 0) == most)
-              .flatMap(
-                  from ->
-                      topics.stream()
-                          .filter(
-                              topic ->
-                                  topic.withExtra.contains(from) && !topic.withExtra.contains(to))
-                          .map(topic -> new Transfer(topic, from, to)))
+              .filter(from -> extrasOf(from).size() == most)
+              .flatMap(from -> extrasOf(from).stream().map(topic -> new Transfer(topic, from, to)))
+              .filter(transfer -> !transfer.topic().withExtra.contains(to))
+              .limit(MAX_CANDIDATES)
               .min(Comparator.comparingInt(Transfer::moves))
               .orElseThrow();
       cheapest.topic().takeExtra(cheapest.from());
       cheapest.topic().giveExtra(to);
     }
+  }
+
+  private Set<Topic> extrasOf(String member) {
+    return extrasOfMembers.computeIfAbsent(member, none -> new LinkedHashSet<>());
   }
 }

@@ -364,7 +364,7 @@ public final class PartitionConsumer implements Registration {
               }
               retries.succeeded();
               holding.token = token.get();
-              if (closed) {
+              if (closed || RecipeCalls.hasLostItsSession(client)) {
                 release(partition, holding);
                 return;
               }

@@ -7,6 +7,7 @@ import conclave.client.Created;
 import conclave.client.Outcome;
 import conclave.client.Refusal;
 import conclave.client.Registration;
+import conclave.client.SessionState;
 import conclave.protocol.Paths;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -88,6 +89,14 @@ final class RecipeCalls {
     connected.whenComplete((done, failure) -> session.close());
     connected.thenRun(step);
     call.whenComplete((result, failure) -> connected.cancel(false));
+  }
+
+  /**
+   * Whether the session is lost, even if that event still waits for the client's thread. After a
+   * blocked callback, earlier replies of that session must grant nothing.
+   */
+  static boolean hasLostItsSession(ConclaveClient client) {
+    return client.currentState() == SessionState.LOST;
   }
 
   static boolean isZero(Duration within) {

@@ -422,7 +422,7 @@ public final class ReliableQueue {
   }
 
   private void handOut(Delivery delivery) {
-    while (!waiting.isEmpty()) {
+    while (!waiting.isEmpty() && !RecipeCalls.hasLostItsSession(client)) {
       if (waiting.remove().complete(delivery)) {
         return;
       }

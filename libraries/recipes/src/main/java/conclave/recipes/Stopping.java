@@ -4,6 +4,7 @@ import conclave.client.ConclaveClient;
 import conclave.client.Registration;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /** The time limit and the result of {@link Registration#stop}, for all recipes. */
@@ -47,13 +48,17 @@ final class Stopping {
     boolean hadWork = RecipeCalls.isZero(within) && abandon.getAsBoolean();
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
     Registration end = client.onEnd(inTime::completeExceptionally);
+    // The end of the session releases everything, too, but not in order.
+    AtomicBoolean hasLostWork = new AtomicBoolean(hadWork);
+    Registration alarm = client.onSessionEndAtOnce(how -> hasLostWork.set(true));
     RecipeCalls.limit(client, inTime, within, false);
     released.whenComplete((done, failure) -> inTime.complete(failure == null && !client.isEnded()));
     return inTime.handle(
         (isInTime, failure) -> {
           end.close();
+          alarm.close();
           boolean hasWork = !released.isDone() && abandon.getAsBoolean();
-          return failure == null && isInTime && !hadWork && !hasWork;
+          return failure == null && isInTime && !hasLostWork.get() && !hasWork;
         });
   }
 }

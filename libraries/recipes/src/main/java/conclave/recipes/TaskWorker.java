@@ -15,10 +15,12 @@ import conclave.protocol.Paths;
 import conclave.recipes.Assignments.Assignee;
 import conclave.recipes.Assignments.Assignment;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -54,9 +56,13 @@ public final class TaskWorker implements Registration {
   private @Nullable Registration session;
   private final CompletableFuture<Void> left;
 
-  /** Not null once the worker takes no more tasks; completes when dispatchers can see that. */
+  /**
+   * Not null once the worker takes no more tasks; completes when it has handed back the waiting
+   * ones.
+   */
   private @Nullable CompletableFuture<?> withoutCapacity;
 
+  private final Set<Assignment> handedBack = new HashSet<>();
   private boolean releasing;
   private boolean executorRejects;
 
@@ -135,7 +141,6 @@ public final class TaskWorker implements Registration {
       return;
     }
     CompletableFuture<Boolean> announced = new CompletableFuture<>();
-    withoutCapacity = announced;
     client.delayClose(left);
     if (membership.isIn()) {
       membership
@@ -147,6 +152,9 @@ public final class TaskWorker implements Registration {
       announced.complete(false);
     }
     jobs.values().removeIf(Job::claim);
+    Set<String> running = Set.copyOf(jobs.keySet());
+    // At once, because the process may end before the running jobs do.
+    withoutCapacity = announced.thenCompose(done -> handBackTasks(running));
     releaseIfIdle();
   }
 
@@ -158,12 +166,13 @@ public final class TaskWorker implements Registration {
     RecipeCalls.close(session);
     assignments.close();
     withoutCapacity
-        .thenCompose(announced -> handBackTasks())
+        .handle((done, failure) -> Set.<String>of())
+        .thenCompose(this::handBackTasks)
         .whenComplete((done, failure) -> RecipeCalls.follow(membership.leave(), left));
   }
 
   /** Reads the assignments from the server, because the cache may lack the latest ones. */
-  private CompletableFuture<Void> handBackTasks() {
+  private CompletableFuture<Void> handBackTasks(Set<String> except) {
     if (!membership.isIn()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -175,7 +184,8 @@ public final class TaskWorker implements Registration {
                 CompletableFuture.allOf(
                     all.entrySet().stream()
                         .map(each -> Assignment.of(each.getKey(), each.getValue()))
-                        .filter(assignment -> assignment.to().equals(self))
+                        .filter(each -> each.to().equals(self) && !except.contains(each.task()))
+                        .filter(handedBack::add)
                         .map(inSession::handBack)
                         .toArray(CompletableFuture<?>[]::new)));
   }
@@ -204,6 +214,7 @@ public final class TaskWorker implements Registration {
 
   private void remove(Job job) {
     jobs.remove(job.task(), job);
+    leaveIfShutDown();
     releaseIfIdle();
   }
 
@@ -268,26 +279,33 @@ public final class TaskWorker implements Registration {
       runOn.execute(() -> run(job, retries));
       executorRejects = false;
     } catch (Throwable rejection) {
-      rejected(job, retries, rejection);
+      if (!executorRejects && !isShutDown()) {
+        LOG.warn(
+            "The executor of worker {} rejects tasks; trying again: {}",
+            id(),
+            rejection.toString());
+      }
+      executorRejects = true;
+      retries.later(() -> execute(job, retries));
     }
+    leaveIfShutDown();
   }
 
-  private void rejected(Job job, Retries retries, Throwable why) {
-    if (runOn instanceof ExecutorService pool && pool.isShutdown()) {
+  private boolean isShutDown() {
+    return runOn instanceof ExecutorService pool && pool.isShutdown();
+  }
+
+  /** Such an executor may also drop tasks without an exception. */
+  private void leaveIfShutDown() {
+    if (withoutCapacity == null && isShutDown()) {
       LOG.warn("Worker {} of {} leaves, because its executor is shut down", id(), work.at(""));
       takeNoMore();
-      return;
     }
-    if (!executorRejects) {
-      LOG.warn("The executor of worker {} rejects tasks; trying again: {}", id(), why.toString());
-    }
-    executorRejects = true;
-    retries.later(() -> execute(job, retries));
   }
 
   /** Runs on the executor. */
   private void run(Job job, Retries retries) {
-    if (!job.claim()) {
+    if (job.isCancelled() || !job.claim()) {
       return;
     }
     UserCode.call(() -> handler.run(job))

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
+import conclave.client.SessionState;
 import conclave.harness.Await;
 import conclave.harness.LogLines;
 import conclave.testkit.Relay;
@@ -69,6 +70,40 @@ class BlockedHolderTest extends RecipeTest {
     } finally {
       relay.open();
     }
+  }
+
+  /** The replies that grant the term wait behind the callback, until the session is lost. */
+  @Test
+  void termOfALostSessionDoesNotBegin() throws Exception {
+    Relay relay = relay();
+    ConclaveClient client = clientBehind(relay);
+    direct.ensurePath(path);
+    CompletableFuture<Void> unblock = new CompletableFuture<>();
+    keep(() -> unblock.complete(null));
+    CompletableFuture<Boolean> wasLost = new CompletableFuture<>();
+    LeaderSelector selector =
+        new LeaderSelector(
+            client,
+            path,
+            "me",
+            term -> {
+              wasLost.complete(term.lost().isDone());
+              return new CompletableFuture<>();
+            });
+    client
+        .executor()
+        .execute(
+            () -> {
+              selector.start();
+              client.schedule(unblock::join, Duration.ZERO);
+            });
+    awaitChildren(1);
+    relay.refuse();
+    awaitChildren(0);
+    Await.until("the loss", () -> client.currentState() == SessionState.LOST);
+    unblock.complete(null);
+    relay.open();
+    assertThat(soon(wasLost)).isFalse();
   }
 
   @Test

@@ -115,6 +115,22 @@ class LifeCycleTest extends RecipeTest {
     expectOnlyTheSecondItem(recipe);
   }
 
+  @Test
+  @Tag("full")
+  void stopIsNotInOrderIfTheSessionIsLostMeanwhile() throws Exception {
+    Relay relay = relay();
+    ConclaveClient client = clientBehind(relay);
+    Registration running = WorkRecipe.PARTITION_CONSUMER.start(client, path, first);
+    WorkRecipe.PARTITION_CONSUMER.add(direct.async(), path, "one");
+    WorkLog.Begun one = first.next();
+    CompletableFuture<Boolean> stopped = running.stop(Duration.ofDays(1));
+    settle(client);
+    relay.refuse();
+    await().atMost(LONG).until(one.work()::isCancelled);
+    relay.open();
+    assertThat(soon(stopped)).isFalse();
+  }
+
   /** As in try-with-resources. These two recipes finish their work when they are closed. */
   @ParameterizedTest
   @EnumSource(names = {"QUEUE_CONSUMER", "PARTITION_CONSUMER"})

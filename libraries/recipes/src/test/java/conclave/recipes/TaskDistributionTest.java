@@ -15,12 +15,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -318,7 +321,15 @@ class TaskDistributionTest extends RecipeTest {
   void workerWhosePoolIsShutDownKeepsNoTasks() throws Exception {
     TaskDistribution work = new TaskDistribution(client(), path, 1);
     soon(work.dispatch("d1"));
-    ExecutorService pool = Executors.newSingleThreadExecutor();
+    // This pool drops tasks without an exception.
+    ExecutorService pool =
+        new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new ThreadPoolExecutor.CallerRunsPolicy());
     pool.shutdown();
     soon(work.work("one", 8, pool, TaskDistributionTest::echo));
     soon(work.work("two", 1, HERE, TaskDistributionTest::echo));
@@ -340,6 +351,31 @@ class TaskDistributionTest extends RecipeTest {
     assertThat(log.unread()).isEmpty();
     soon(work.work("two", 1, HERE, TaskDistributionTest::echo));
     assertThat(soon(task.result())).isInstanceOf(TaskResult.Done.class);
+  }
+
+  @Test
+  @Tag("full")
+  void workerThatDiesWhileItStopsFailsOnlyItsRunningTask() throws Exception {
+    TaskDistribution work = new TaskDistribution(client(), path, 1);
+    soon(work.dispatch("d1"));
+    ConclaveClient dying = client();
+    BlockingQueue<Runnable> queued = new LinkedBlockingQueue<>();
+    TaskWorker one =
+        soon(
+            new TaskDistribution(dying, path)
+                .work("one", 2, queued::add, job -> new CompletableFuture<>()));
+    Task running = soon(work.submit(bytes("a")));
+    queued.take().run();
+    Task waiting = soon(work.submit(bytes("b")));
+    queued.take();
+    one.stop(SOON);
+    await()
+        .atMost(SOON)
+        .until(() -> direct.getData(path + "/tasks/" + waiting.name()).stat().version() == 1);
+    dying.close();
+    soon(work.work("two", 1, HERE, TaskDistributionTest::echo));
+    assertThat(soon(waiting.result())).isInstanceOf(TaskResult.Done.class);
+    assertThat(soon(running.result())).isInstanceOf(TaskResult.Failed.class);
   }
 
   @Test

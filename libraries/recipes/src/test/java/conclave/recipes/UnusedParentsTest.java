@@ -89,7 +89,12 @@ class UnusedParentsTest {
           assertThat(held.isHeld()).isTrue();
           switch (user) {
             case "data" -> client.blocking().setData("/u/data", DATA);
-            case "acl" -> soon(client.setAcl("/u/acl", Acl.OPEN, ConclaveClient.ANY_VERSION));
+            case "acl" ->
+                soon(
+                    client.setAcl(
+                        "/u/acl",
+                        soon(client.getAcl("/u/acl")).orThrow(),
+                        ConclaveClient.ANY_VERSION));
             case "child" -> client.blocking().create("/u/child/x", DATA, CreateMode.PERSISTENT);
             default -> {}
           }
@@ -99,6 +104,8 @@ class UnusedParentsTest {
       awaitAnotherCollection(client);
       assertThat(client.blocking().getChildren("/u"))
           .containsExactlyInAnyOrder("existing", "ensured", "data", "acl", "child");
+      // Otherwise a copy, whose versions begin again, would be disposable.
+      assertThat(soon(client.getAcl("/u/acl")).orThrow()).isEqualTo(Acl.OPEN);
       assertThat(client.blocking().getData("/u/data").data()).isEqualTo(DATA);
     }
   }

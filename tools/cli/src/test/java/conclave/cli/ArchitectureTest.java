@@ -342,6 +342,8 @@ class ArchitectureTest {
         .or(type(java.util.concurrent.ThreadLocalRandom.class))
         .or(type(java.security.SecureRandom.class))
         .or(type(java.util.Timer.class))
+        .and(not(type(java.io.ByteArrayInputStream.class)))
+        .and(not(type(java.io.ByteArrayOutputStream.class)))
         .and(not(type(java.io.Serializable.class)));
   }
 
