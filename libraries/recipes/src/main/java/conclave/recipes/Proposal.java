@@ -112,7 +112,8 @@ record Proposal(ConclaveClient client, String root) {
 
   /**
    * Reads the state from a server that has everything written before this call. The participants
-   * are read last: while their znode exists, {@link #cleanUp} has deleted none of the other parts.
+   * are read after the votes: while their znode exists, {@link #cleanUp} has deleted none of the
+   * other parts.
    */
   CompletableFuture<State> state() {
     return RecipeCalls.untilAnswered(client, () -> client.sync(root))
@@ -122,11 +123,25 @@ record Proposal(ConclaveClient client, String root) {
               var done = RetriedReads.names(client, path(DONE));
               var votes = RetriedReads.children(client, path(VOTES));
               return CompletableFuture.allOf(proposal, done, votes)
-                  .thenCompose(read -> RetriedReads.children(client, root))
+                  .thenCompose(read -> readParts())
                   .thenApply(
                       parts ->
                           state(parts, votes.join(), new HashSet<>(done.join()), proposal.join()));
             });
+  }
+
+  /** The decision is read after the participants, because their deletion implies that it exists. */
+  private CompletableFuture<Map<String, Node>> readParts() {
+    return RetriedReads.nodes(client, root, List.of(PARTICIPANTS, COORDINATOR))
+        .thenCompose(
+            parts ->
+                RetriedReads.node(client, path(DECISION))
+                    .thenApply(
+                        decision -> {
+                          Map<String, Node> all = new HashMap<>(parts);
+                          decision.ifPresent(node -> all.put(DECISION, node));
+                          return all;
+                        }));
   }
 
   private State state(

@@ -47,6 +47,34 @@ class ProposalTest extends RecipeTest {
     }
   }
 
+  /** The coordinator's session is lost, and the participants finish without it. */
+  @Test
+  void cleanUpBetweenAnyTwoReadsShowsTheDecision() throws Exception {
+    try (FrameRelay relay = new FrameRelay(RecipeTest::port);
+        ConclaveClient reader = Cuts.client(relay.connectString(), SESSION_MS)) {
+      for (int nth = 1; nth <= 12; nth++) {
+        Proposal proposal = new Proposal(direct.async(), path + "/" + nth);
+        soon(proposal.begin(ORDER, Set.of("bank")));
+        soon(proposal.vote("bank", true));
+        direct.delete(proposal.path(Proposal.COORDINATOR));
+        AtomicInteger untilEnd = new AtomicInteger(nth);
+        relay.beforeEach(
+            op -> {
+              if (untilEnd.decrementAndGet() == 0) {
+                proposal
+                    .decide()
+                    .thenCompose(x -> proposal.markDone("bank"))
+                    .thenCompose(x -> proposal.cleanUp())
+                    .join();
+              }
+            });
+        assertThat(soon(new Proposal(reader, proposal.root()).decide()))
+            .as("at request %d", nth)
+            .isPresent();
+      }
+    }
+  }
+
   @Test
   void proposalThatIsBeingDeletedIsNotDecidedAgain() throws Exception {
     Proposal proposal = carriedOut(path);
