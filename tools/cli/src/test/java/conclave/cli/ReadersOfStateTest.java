@@ -184,7 +184,8 @@ class ReadersOfStateTest {
       assertThat(run(3, "status", "--security", url))
           .contains("only to its user root")
           .doesNotContain("PORT");
-      assertThat(run(1, "status", "--security", "--auth=digest:root:secret", url))
+      // Three servers hash the password at once, which takes seconds on busy cores.
+      assertThat(run(1, "status", "--security", "--auth=digest:root:secret", "--timeout=30s", url))
           .contains("passwords aren't encrypted");
       assertThat(
               run(
