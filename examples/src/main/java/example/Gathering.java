@@ -9,7 +9,7 @@ import example.support.Demo;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A game starts when three players have gathered. A player who comes later isn't in it. */
+/** A game starts when three players have gathered. A later player isn't in it. */
 public final class Gathering {
   public static void main(String[] arguments) throws Exception {
     try (Demo demo = new Demo(arguments)) {

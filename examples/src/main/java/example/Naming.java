@@ -5,7 +5,7 @@ import conclave.client.Refusal;
 import conclave.recipes.NamingService;
 import example.support.Demo;
 
-/** A name leads to the primary database. Of two operators who move it, only the first succeeds. */
+/** A name leads to the primary database. Two operators move it, and only the first succeeds. */
 public final class Naming {
   public static void main(String[] arguments) throws Exception {
     try (Demo demo = new Demo(arguments)) {
