@@ -42,17 +42,7 @@ final class Deletions extends AbstractList<Event> {
 
   /** The number of deleted keys before a key. */
   private int indexOf(byte[] key) {
-    int low = 0;
-    int high = size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (Arrays.compareUnsigned(deleted.get(middle).key(), key) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return KeyRange.keysBefore(key, new MappedList<>(deleted, KeyValue::key));
   }
 
   @Override

@@ -35,6 +35,26 @@ public record KeyRange(byte[] key, byte[] end) {
     return end.length == 1 && end[0] == 0;
   }
 
+  /** Whether it contains every key. */
+  boolean isAll() {
+    return isOpen() && Arrays.compareUnsigned(key, end) <= 0;
+  }
+
+  /** Returns how many of these keys precede a key. */
+  static int keysBefore(byte[] key, List<byte[]> ascending) {
+    int low = 0;
+    int high = ascending.size();
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (Arrays.compareUnsigned(ascending.get(middle), key) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
   /** Its keys in a tree, as a view. */
   List<KeyValue> in(SortedTree<KeyValue> keys) {
     if (end.length == 0) {

@@ -335,7 +335,8 @@ public final class Keyspace {
    *
    * @param fromRevision the first revision
    * @param maxEvents the search ends with the revision in which it has seen so many events, inside
-   *     or outside of the range
+   *     or outside of the range. It sees few of the latter in blocks that a {@link BlockIndex}
+   *     covers
    * @return null if {@code fromRevision} has been compacted
    */
   public @Nullable EventBatch events(KeyRange range, long fromRevision, int maxEvents) {
@@ -344,12 +345,7 @@ public final class Keyspace {
     }
     EventList.Builder found = new EventList.Builder();
     SortedTree<RevisionHistory.Entry> entries = history.entries();
-    int index = history.indexOf(fromRevision);
-    for (int seen = 0; index < entries.size() && seen < maxEvents; index++) {
-      RevisionHistory.Entry entry = entries.get(index);
-      found.addIn(range, entry.events());
-      seen += entry.events().size();
-    }
+    int index = history.findEvents(range, fromRevision, maxEvents, found);
     long next = index < entries.size() ? entries.get(index).revision() : revision + 1;
     return new EventBatch(found.build(), Math.max(next, fromRevision));
   }

@@ -1,5 +1,7 @@
 package conclave.keyspace;
 
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +35,44 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
    * @param bytesBefore {@link RevisionHistory#totalBytes} before this entry
    * @param before the keys at the revision before; none if that is compacted
    * @param events the changes in their order
+   * @param eventsBefore the number of events of all earlier entries
+   * @param index null unless this entry ends its block
    */
-  record Entry(long revision, long timeMs, long bytesBefore, Keys before, List<Event> events)
+  record Entry(
+      long revision,
+      long timeMs,
+      long bytesBefore,
+      Keys before,
+      List<Event> events,
+      long eventsBefore,
+      @Nullable BlockIndex index)
       implements Comparable<Entry> {
+    static Entry of(
+        long revision,
+        long timeMs,
+        long bytesBefore,
+        Keys before,
+        List<Event> events,
+        long eventsBefore) {
+      boolean endsBlock = eventsBefore % BlockIndex.EVENTS + events.size() >= BlockIndex.EVENTS;
+      return new Entry(
+          revision,
+          timeMs,
+          bytesBefore,
+          before,
+          events,
+          eventsBefore,
+          endsBlock ? new BlockIndex() : null);
+    }
+
+    long block() {
+      return eventsBefore / BlockIndex.EVENTS;
+    }
+
+    Entry withNewIndex() {
+      return of(revision, timeMs, bytesBefore, before, events, eventsBefore);
+    }
+
     @Override
     public int compareTo(Entry other) {
       return Long.compare(revision, other.revision);
@@ -57,9 +94,10 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
     long nodeBytes =
         Math.min((writes - 1L) * WRITE_BYTES, (long) SLOT_BYTES * before.tree().size());
     long bytes = totalBytes + ENTRY_BYTES + nodeBytes + eventBytes;
-    int size = entries.size();
-    long monotonicMs = size == 0 ? timeMs : Math.max(timeMs, entries.get(size - 1).timeMs);
-    Entry entry = new Entry(revision, monotonicMs, totalBytes, before, events);
+    Entry last = entries.size() == 0 ? null : entries.get(entries.size() - 1);
+    long monotonicMs = last == null ? timeMs : Math.max(timeMs, last.timeMs);
+    long eventsBefore = last == null ? 0 : last.eventsBefore + last.events.size();
+    Entry entry = Entry.of(revision, monotonicMs, totalBytes, before, events, eventsBefore);
     return new RevisionHistory(entries.with(entry), compactRevision, bytes);
   }
 
@@ -71,9 +109,59 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
       CompactedEvents rest = CompactedEvents.of(first.events, revision);
       long bytesAfter = kept.size() > 1 ? kept.get(1).bytesBefore : totalBytes;
       long bytesBefore = bytesAfter - ENTRY_BYTES - rest.sizeBytes();
-      kept = kept.with(new Entry(revision, first.timeMs, bytesBefore, Keys.EMPTY, rest.events()));
+      kept =
+          kept.with(
+              Entry.of(
+                  revision,
+                  first.timeMs,
+                  bytesBefore,
+                  Keys.EMPTY,
+                  rest.events(),
+                  first.eventsBefore));
+      // The block has lost entries.
+      kept = kept.with(kept.get(startOfBlock(kept, first.block() + 1) - 1).withNewIndex());
     }
     return new RevisionHistory(kept, revision, totalBytes);
+  }
+
+  private static int startOfBlock(SortedTree<Entry> entries, long block) {
+    return entries.indexOf(entry -> entry.block() < block ? 1 : -1);
+  }
+
+  /**
+   * Collects the events of {@link Keyspace#events}.
+   *
+   * @return the index of the first entry that wasn't searched
+   */
+  int findEvents(KeyRange range, long fromRevision, int maxEvents, EventList.Builder found) {
+    int next = indexOf(fromRevision);
+    long seen = 0;
+    while (next < entries.size() && seen < maxEvents) {
+      long block = entries.get(next).block();
+      int end = range.isAll() ? entries.size() : startOfBlock(entries, block + 1);
+      BlockIndex index = range.isAll() ? null : entries.get(end - 1).index;
+      List<Entry> candidates = entries.list(next, end);
+      int searchEvents = 0;
+      if (index != null) {
+        searchEvents = index.isBuilt() ? BlockIndex.SEARCH_EVENTS : BlockIndex.EVENTS;
+        int start = startOfBlock(entries, block);
+        BitSet offsets = index.find(range, entries.list(start, end));
+        candidates = new ArrayList<>();
+        for (int at = offsets.nextSetBit(next - start); at >= 0; at = offsets.nextSetBit(at + 1)) {
+          candidates.add(entries.get(start + at));
+        }
+      }
+      for (Entry entry : candidates) {
+        if (seen >= maxEvents) {
+          return indexOf(entry.revision);
+        }
+        found.addIn(range, entry.events);
+        seen += entry.events.size();
+      }
+      seen += searchEvents;
+      next = end;
+    }
+    return next;
   }
 
   /** The estimated memory that would be free without this history. */
