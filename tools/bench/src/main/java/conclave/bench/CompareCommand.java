@@ -19,6 +19,7 @@ import conclave.bench.disturbance.PauseScenario;
 import conclave.bench.etcd.EtcdComparison;
 import conclave.bench.etcd.FirstPutsScenario;
 import conclave.bench.etcd.KubernetesComparison;
+import conclave.bench.etcd.LargeStoreScenario;
 import conclave.bench.everyday.Api;
 import conclave.bench.everyday.EverydayScenario;
 import conclave.bench.results.Metric;
@@ -80,7 +81,8 @@ final class CompareCommand implements Callable<Integer> {
     ELECTION,
     QUORUM,
     PAUSES,
-    EVERYDAY;
+    EVERYDAY,
+    LARGE;
 
     String title() {
       return name().toLowerCase(Locale.ROOT);
@@ -100,7 +102,7 @@ final class CompareCommand implements Callable<Integer> {
       paramLabel = "SCENARIO",
       description =
           "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK, NEIGHBOURS,"
-              + " OVERLOAD, SIZING, ZNODES, CONNECTIONS, PAUSES and EVERYDAY). The last two run"
+              + " OVERLOAD, SIZING, ZNODES, CONNECTIONS, LARGE, PAUSES and EVERYDAY). The last two run"
               + " alone, beside ZooKeeper and etcd. EVERYDAY is a light load on new ensembles, for"
               + " ten minutes with each API")
   private List<Choice> only = List.of();
@@ -121,7 +123,7 @@ final class CompareCommand implements Callable<Integer> {
               + " 1,000,000 keys."
               + " Scenarios: GET, SET, WATCH; or only START (the first puts); or only ELECTION, with"
               + " --ensemble; or only NEIGHBOURS, which compares Conclave's two APIs; or only"
-              + " EVERYDAY")
+              + " EVERYDAY; or only LARGE, one server with 150,000 keys of 5 KB")
   private boolean etcd;
 
   @Option(
@@ -199,6 +201,9 @@ final class CompareCommand implements Callable<Integer> {
     if (isEveryday()) {
       return everyday();
     }
+    if (only.contains(Choice.LARGE)) {
+      return largeStore();
+    }
     return baseline != null ? withBaseline(baseline) : etcd ? withEtcd() : withZooKeeper();
   }
 
@@ -233,6 +238,22 @@ final class CompareCommand implements Callable<Integer> {
             run -> scenario.compareWithPeers(run.report()))
         : new Comparison(
             scenarios, optionsWith(baseline), run -> scenario.compareWithBaseline(run.report()));
+  }
+
+  private Comparison largeStore() {
+    if (!etcd || only.size() > 1 || ensemble || soak) {
+      throw peers.wrong(
+          "LARGE requires --etcd, and is not available with other scenarios or --ensemble");
+    }
+    peers.defaultHeap("4g");
+    Scenario scenario = new LargeStoreScenario(quick);
+    List<LargeStoreScenario.Figure> figures = List.of(LargeStoreScenario.Figure.values());
+    return baseline == null
+        ? forKeys(scenario, run -> run.report().compare(Implementation.ETCD, "etcd", figures))
+        : new Comparison(
+            Map.of("", scenario),
+            optionsWith(baseline),
+            run -> run.report().compareWithBaseline(figures));
   }
 
   private boolean isPauses() {
@@ -274,7 +295,7 @@ final class CompareCommand implements Callable<Integer> {
 
   private Comparison withBaseline(Path script) {
     if (etcd) {
-      throw peers.wrong("--baseline with --etcd requires --only everyday");
+      throw peers.wrong("--baseline with --etcd requires --only everyday or --only large");
     }
     LaunchOptions options = optionsWith(script);
     Map<String, Scenario> scenarios = scenarios();
@@ -384,7 +405,8 @@ final class CompareCommand implements Callable<Integer> {
             Choice.ZNODES,
             Choice.CONNECTIONS,
             Choice.PAUSES,
-            Choice.EVERYDAY));
+            Choice.EVERYDAY,
+            Choice.LARGE));
     if (!only.isEmpty()) {
       chosen = EnumSet.copyOf(only);
     }
@@ -432,7 +454,7 @@ final class CompareCommand implements Callable<Integer> {
         case CONNECTIONS -> scenarios.put("connections", new ConnectionGrowthScenario());
         case FAILOVER, ELECTION, QUORUM ->
             throw new IllegalArgumentException("requires an ensemble: " + choice);
-        case PAUSES, EVERYDAY -> throw new IllegalArgumentException("runs alone: " + choice);
+        case PAUSES, EVERYDAY, LARGE -> throw new IllegalArgumentException("runs alone: " + choice);
       }
     }
     return scenarios;

@@ -73,7 +73,8 @@ final class EnsembleScenarios {
           ZNODES,
           CONNECTIONS,
           PAUSES,
-          EVERYDAY ->
+          EVERYDAY,
+          LARGE ->
           throw new IllegalArgumentException("not available for ensembles: " + choice);
     };
   }

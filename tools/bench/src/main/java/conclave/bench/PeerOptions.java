@@ -27,7 +27,8 @@ final class PeerOptions {
 
   @Option(
       names = "--heap",
-      description = "-Xmx for both servers (default: 2g; for PAUSES: 8g; for EVERYDAY: 1g)")
+      description =
+          "-Xmx for both servers (default: 2g; for PAUSES: 8g; for EVERYDAY: 1g; for LARGE: 4g)")
   private @Nullable String heap;
 
   private String defaultHeap = "2g";

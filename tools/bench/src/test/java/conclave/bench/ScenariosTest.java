@@ -12,6 +12,7 @@ import conclave.bench.capacity.WatchScenario;
 import conclave.bench.capacity.ZnodeGrowthScenario;
 import conclave.bench.disturbance.OverloadScenario;
 import conclave.bench.disturbance.PauseScenario;
+import conclave.bench.etcd.LargeStoreScenario;
 import conclave.bench.everyday.Api;
 import conclave.bench.everyday.EverydayScenario;
 import conclave.bench.load.Payload;
@@ -130,6 +131,18 @@ final class ScenariosTest {
     assertThat(table.toString(StandardCharsets.UTF_8).lines())
         .filteredOn(row -> row.matches("(znodes|keys): .* - +[0.]*[1-9].*"))
         .hasSize(16);
+    assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
+  void aLargeStoreIsMeasuredAcrossARestart() throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+
+    boolean isComplete = new LargeStoreScenario(true).measure(round(SERVER, results).subList(1, 2));
+
+    assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
+    assertThat(LargeStoreScenario.Figure.values())
+        .allMatch(figure -> results.median(Implementation.CONCLAVE, figure).orElse(0) > 0);
     assertThat(ProcessHandle.current().children()).isEmpty();
   }
 

@@ -79,7 +79,7 @@ public final class EtcdClient implements AutoCloseable {
     return status.getLeader() == status.getHeader().getMemberId();
   }
 
-  private ByteString call(String name, MessageLite request, long timeoutMs) throws IOException {
+  ByteString call(String name, MessageLite request, long timeoutMs) throws IOException {
     MethodDescriptor<ByteString, ByteString> method =
         MethodDescriptor.newBuilder(new Bytes(), new Bytes())
             .setType(MethodDescriptor.MethodType.UNARY)

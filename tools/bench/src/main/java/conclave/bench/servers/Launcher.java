@@ -107,7 +107,7 @@ public final class Launcher {
     // Otherwise etcd spends CPU on a warning for each request that takes over 100 ms.
     return EtcdCommand.of(ports, id, data, "http")
         .withProgram(EtcdProgram.name())
-        .with("--logger=zap", "--log-level=error");
+        .with("--logger=zap", "--log-level=error", "--quota-backend-bytes=" + (8L << 30));
   }
 
   private Command apache(Path directory, Path config) throws IOException {
