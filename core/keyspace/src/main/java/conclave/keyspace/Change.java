@@ -16,6 +16,18 @@ import conclave.protocol.MalformedRecordException;
 public record Change(long revision, long digest, Effect effect) {
   private static final int FORMAT = 1;
 
+  /** The format, revision and digest, and the kind and count of {@link Effect.Write}. */
+  private static final int BYTES_BEFORE_WRITES = 22;
+
+  /** Returns the encoding, for which values are copied only once. */
+  public byte[] toByteArray() {
+    long writeBytes =
+        effect instanceof Effect.Write write ? KeyWrite.encodedBytes(write.writes()) : 0;
+    JuteWriter out = new JuteWriter(Math.toIntExact(BYTES_BEFORE_WRITES + writeBytes));
+    write(out);
+    return out.length() == out.array().length ? out.array() : out.toByteArray();
+  }
+
   public void write(JuteWriter out) {
     out.writeByte(FORMAT);
     out.writeLong(revision);

@@ -3,6 +3,7 @@ package conclave.keyspace;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A put or a deletion in a {@link Change} or a snapshot. */
@@ -13,6 +14,14 @@ public sealed interface KeyWrite {
 
   /** The length of what {@link #write} writes. */
   int encodedBytes();
+
+  static long encodedBytes(List<KeyWrite> writes) {
+    long bytes = 0;
+    for (KeyWrite write : writes) {
+      bytes += write.encodedBytes();
+    }
+    return bytes;
+  }
 
   static KeyWrite read(JuteReader in) {
     int kind = in.readByte();

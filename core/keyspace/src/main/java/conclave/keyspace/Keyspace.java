@@ -138,7 +138,7 @@ public final class Keyspace {
     if (request instanceof Request.Operation operation) {
       reply = execution.run(operation);
       effect = new Effect.Write(draft.writes());
-      if (encodedBytes(draft.writes()) > limits.changeBytes()) {
+      if (KeyWrite.encodedBytes(draft.writes()) > limits.changeBytes()) {
         return refused(Refusal.REQUEST_TOO_LARGE);
       }
     } else {
@@ -166,10 +166,6 @@ public final class Keyspace {
     Keyspace next = draft.finish(timeMs);
     Change change = new Change(next.revision, next.digest(), alarm);
     return new Evaluation(new Reply.Refused(Refusal.NO_SPACE), change, next);
-  }
-
-  private static long encodedBytes(List<KeyWrite> writes) {
-    return writes.stream().mapToLong(KeyWrite::encodedBytes).sum();
   }
 
   private static Effect effect(Request request, Limits limits) {

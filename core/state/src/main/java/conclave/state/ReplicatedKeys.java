@@ -10,7 +10,6 @@ import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.protocol.Acl;
 import conclave.protocol.JuteReader;
-import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.Paths;
 import conclave.protocol.Txn;
@@ -39,7 +38,6 @@ public final class ReplicatedKeys {
   private final Tree tree;
   private final Preparer preparer;
   private final TxnLogger logger;
-  private final JuteWriter scratch = new JuteWriter(512);
   private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
   private volatile Keyspace keyspace = Keyspace.EMPTY;
   private Consumer<Keyspace> listener = ignored -> {};
@@ -130,9 +128,8 @@ public final class ReplicatedKeys {
     if (request.plain() instanceof Request.Compact && caller.sessionId() != 0) {
       clientCompactionMs = timeMs;
     }
-    scratch.reset();
-    evaluation.change().write(scratch);
-    Txn txn = preparer.setReserved(Paths.KEYS, scratch.toByteArray(), caller, zxid, timeMs);
+    Txn txn =
+        preparer.setReserved(Paths.KEYS, evaluation.change().toByteArray(), caller, zxid, timeMs);
     if (!(txn instanceof Txn.Error)) {
       inFlight.addLast(new InFlight(zxid, evaluation.next()));
     }
@@ -273,10 +270,9 @@ public final class ReplicatedKeys {
    * it, so it must reach the files by a snapshot.
    */
   public LoggedTxn prepareReplacement(Keyspace next, long txnZxid, long timeMs) {
-    scratch.reset();
-    new Change(next.revision(), next.digest(), new Effect.Write(List.of())).write(scratch);
+    Change change = new Change(next.revision(), next.digest(), new Effect.Write(List.of()));
     Caller server = new Caller(0, 0, List.of());
-    Txn txn = preparer.setReserved(Paths.KEYS, scratch.toByteArray(), server, txnZxid, timeMs);
+    Txn txn = preparer.setReserved(Paths.KEYS, change.toByteArray(), server, txnZxid, timeMs);
     if (!(txn instanceof Txn.Error)) {
       inFlight.addLast(new InFlight(txnZxid, next));
     }

@@ -280,7 +280,9 @@ public final class TxnLog implements AutoCloseable {
     if (needed <= file.length) {
       return;
     }
-    long length = growBytes == 0 ? needed : (needed / growBytes + 1) * growBytes;
+    // Zeros would double the writes of large batches, and spare hardly any of their syncs a growth.
+    long length =
+        growBytes == 0 || bytes >= GROW_BYTES / 4 ? needed : (needed / growBytes + 1) * growBytes;
     writeZeros(file.file, needed, length);
     file.length = length;
   }

@@ -155,21 +155,7 @@ final class LogThread implements Executor {
     diskWait.watchThisThread();
     try {
       while (!isStopping) {
-        Object next = queue.take();
-        long deadlineMs =
-            options.flushDelayMs() > 0 ? clock.monotonicMs() + options.flushDelayMs() : 0;
-        while (next instanceof Flushed flushed) {
-          writeMark();
-          for (Object txn : flushed.txns()) {
-            write(txn, flushed.atMs());
-          }
-          next = next(deadlineMs);
-        }
-        endBatch();
-        if (next instanceof Runnable step) {
-          writeMark();
-          step.run();
-        }
+        writeBatch();
       }
     } catch (InterruptedException e) {
       fatalErrors.stop(1, "The log thread was interrupted.", e);
@@ -178,6 +164,24 @@ final class LogThread implements Executor {
           e.exitCode(), "The transaction log can't be written; nothing more is accepted.", e);
     } catch (RuntimeException | Error e) {
       fatalErrors.stop(1, "Internal error in the log thread; please report the stack trace.", e);
+    }
+  }
+
+  /** Not a part of {@link #run}, whose loop the JVM compiles only after 60,000 batches. */
+  private void writeBatch() throws InterruptedException {
+    Object next = queue.take();
+    long deadlineMs = options.flushDelayMs() > 0 ? clock.monotonicMs() + options.flushDelayMs() : 0;
+    while (next instanceof Flushed flushed) {
+      writeMark();
+      for (Object txn : flushed.txns()) {
+        write(txn, flushed.atMs());
+      }
+      next = next(deadlineMs);
+    }
+    endBatch();
+    if (next instanceof Runnable step) {
+      writeMark();
+      step.run();
     }
   }
 
