@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 /**
  * Records the classes that a start loads. {@code bin/conclave} runs this program once, to create a
  * class-data archive for servers and client commands. It starts servers in a temporary directory on
- * free loopback ports, and runs commands against them.
+ * free loopback ports, and runs commands against them. With the argument {@code profiles}, it
+ * repeats the requests until the JVM has compiled their code.
  */
 final class Warmup {
   private static final List<String> COMMANDS =
@@ -27,32 +28,38 @@ final class Warmup {
           "delete /a/b0000000000",
           "delete /a");
 
+  private static final int PROFILED_ROUNDS = 100;
+
   private Warmup() {}
 
   public static void main(String[] args)
       throws IOException, InterruptedException, ReflectiveOperationException {
     NameCache.shorten();
+    WarmupLoad load = new WarmupLoad(List.of(args).contains("profiles") ? PROFILED_ROUNDS : 1);
     Path directory = Files.createTempDirectory("conclave-warmup");
     try {
       // First, because a server that a signal has stopped ends the process two seconds later.
-      WarmupEnsemble.run(directory);
+      WarmupEnsemble.run(directory, load);
       // The second start recovers existing files, which needs other classes than the first.
       for (int round = 0; round < 2; round++) {
-        run(directory);
+        run(directory, load);
       }
     } finally {
       delete(directory);
     }
   }
 
-  private static void run(Path directory)
+  private static void run(Path directory, WarmupLoad load)
       throws IOException, InterruptedException, ReflectiveOperationException {
     int port;
     int adminPort;
+    int etcdPort;
     try (ServerSocket first = onFreePort();
-        ServerSocket second = onFreePort()) {
+        ServerSocket second = onFreePort();
+        ServerSocket third = onFreePort()) {
       port = first.getLocalPort();
       adminPort = second.getLocalPort();
+      etcdPort = third.getLocalPort();
     }
     Path file =
         Files.writeString(
@@ -60,6 +67,8 @@ final class Warmup {
             configuration(directory, port)
                 + "admin.serverAddress=127.0.0.1\nadmin.serverPort="
                 + adminPort
+                + "\netcdClientPort="
+                + etcdPort
                 + "\n");
     Thread server = new Thread(() -> Main.execute("server", file.toString()), "warmup-server");
     server.start();
@@ -70,6 +79,7 @@ final class Warmup {
     Main.execute("shell", "-waitforconnection", "127.0.0.1:" + port, "ls", "/");
     Main.execute("health", "127.0.0.1:" + adminPort);
     Main.execute("--version");
+    load.run(port, etcdPort);
     // Stop the server with a signal, as users do. Every JDK has this class, but "--release" hides
     // it from the compiler.
     Class<?> signal = Class.forName("sun.misc.Signal");

@@ -24,7 +24,7 @@ final class WarmupEnsemble {
   private WarmupEnsemble() {}
 
   /** A failure is only reported, because the archive is useful without these classes. */
-  static void run(Path directory) {
+  static void run(Path directory, WarmupLoad load) {
     List<ConclaveServer> members = new ArrayList<>();
     try {
       List<Integer> ports = freePorts();
@@ -32,6 +32,9 @@ final class WarmupEnsemble {
         members.add(start(directory.resolve("member" + id), id, ports));
       }
       if (write(members)) {
+        for (ConclaveServer member : members) {
+          load.run(member.clientPort(), member.etcdClientPort());
+        }
         for (ConclaveServer member : members) {
           if (member.role().role() == RoleView.Kind.LEADING) {
             member.close();

@@ -1,4 +1,4 @@
-package conclave.bench.load;
+package conclave.etcd.load;
 
 import com.google.protobuf.MessageLite;
 import java.io.Closeable;
@@ -21,7 +21,7 @@ import java.util.Map;
  * part of HTTP/2, because a complete client would take more CPU than the server that it measures.
  * It doesn't decode headers: a call has failed if it ends without a reply.
  */
-final class GrpcChannel implements Closeable {
+public final class GrpcChannel implements Closeable {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
   private static final int FRAME_HEADER_BYTES = 9;
   private static final int MESSAGE_PREFIX_BYTES = 5;
@@ -50,7 +50,7 @@ final class GrpcChannel implements Closeable {
   };
 
   /** Receives the replies of all calls. */
-  interface Listener {
+  public interface Listener {
     void onReply(GrpcChannel from, ByteBuffer reply) throws IOException;
   }
 
@@ -84,17 +84,17 @@ final class GrpcChannel implements Closeable {
   }
 
   /** Queues a call with one request. */
-  void call(MessageLite request) {
+  public void call(MessageLite request) {
     unsent.add(new Request(request.toByteArray(), true));
   }
 
   /** Queues a request of this connection's only call, which stays open. */
-  void stream(MessageLite request) {
+  public void stream(MessageLite request) {
     unsent.add(new Request(request.toByteArray(), false));
   }
 
   /** Sends the queued requests, as far as the server's window allows. */
-  void flush() throws IOException {
+  public void flush() throws IOException {
     while (!unsent.isEmpty()
         && sendWindowBytes >= MESSAGE_PREFIX_BYTES + unsent.getFirst().bytes().length
         && output.remaining() > 2 * MAX_FRAME_BYTES) {

@@ -1,4 +1,4 @@
-package conclave.bench.load;
+package conclave.etcd.load;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -10,43 +10,45 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The gRPC connections of one thread. */
-final class GrpcChannels implements Closeable {
+public final class GrpcChannels implements Closeable {
+  private static final long PATIENCE_MS = 60_000;
+
   private final Selector selector;
   private final List<GrpcChannel> channels = new ArrayList<>();
 
-  GrpcChannels() throws IOException {
+  public GrpcChannels() throws IOException {
     selector = Selector.open();
   }
 
-  GrpcChannel open(InetSocketAddress server, String method, GrpcChannel.Listener listener)
+  public GrpcChannel open(InetSocketAddress server, String method, GrpcChannel.Listener listener)
       throws IOException {
     GrpcChannel channel = new GrpcChannel(server, selector, method, listener);
     channels.add(channel);
     return channel;
   }
 
-  int size() {
+  public int size() {
     return channels.size();
   }
 
-  GrpcChannel get(int index) {
+  public GrpcChannel get(int index) {
     return channels.get(index);
   }
 
   /** Sends the queued requests, and passes replies to the listeners until the condition holds. */
-  void runUntil(BooleanSupplier isDone) throws IOException {
+  public void runUntil(BooleanSupplier isDone) throws IOException {
     for (GrpcChannel channel : channels) {
       channel.flush();
     }
     while (!isDone.getAsBoolean()) {
-      if (!read(EtcdClient.PATIENCE_MS)) {
-        throw new IOException("no reply for " + EtcdClient.PATIENCE_MS + " ms");
+      if (!read(PATIENCE_MS)) {
+        throw new IOException("no reply for " + PATIENCE_MS + " ms");
       }
     }
   }
 
   /** Returns whether anything has arrived in this time. */
-  boolean read(long timeoutMs) throws IOException {
+  public boolean read(long timeoutMs) throws IOException {
     boolean isReady = selector.select(timeoutMs) > 0;
     for (SelectionKey ready : selector.selectedKeys()) {
       ((GrpcChannel) ready.attachment()).read();

@@ -2,6 +2,7 @@ package conclave.bench.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import conclave.etcd.load.GrpcChannel;
 import conclave.etcd.wire.PutRequest;
 import conclave.etcd.wire.StatusRequest;
 import conclave.etcd.wire.StatusResponse;

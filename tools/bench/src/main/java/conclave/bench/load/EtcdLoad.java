@@ -3,6 +3,8 @@ package conclave.bench.load;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import conclave.bench.servers.UnderLoad;
+import conclave.etcd.load.GrpcChannel;
+import conclave.etcd.load.GrpcChannels;
 import conclave.etcd.wire.PutRequest;
 import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RangeResponse;

@@ -2,6 +2,8 @@ package conclave.bench.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import conclave.etcd.load.GrpcChannel;
+import conclave.etcd.load.GrpcChannels;
 import conclave.etcd.wire.LeaseGrantRequest;
 import conclave.etcd.wire.LeaseRevokeRequest;
 import conclave.etcd.wire.PutRequest;

@@ -2,8 +2,10 @@ package conclave.bench.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import conclave.etcd.load.GrpcChannel;
+import conclave.etcd.load.GrpcChannels;
+import conclave.etcd.load.MixedKeyLoad;
 import conclave.etcd.wire.CompactionRequest;
-import conclave.etcd.wire.Compare;
 import conclave.etcd.wire.LeaseGrantRequest;
 import conclave.etcd.wire.PutRequest;
 import conclave.etcd.wire.RangeRequest;
@@ -108,17 +110,9 @@ public final class LargeStoreLoad {
 
   private TxnRequest update() {
     PutRequest.Builder put = putPod(random.nextInt(pods));
-    return TxnRequest.newBuilder()
-        .addCompare(
-            Compare.newBuilder()
-                .setKey(put.getKey())
-                .setTarget(Compare.CompareTarget.MOD)
-                .setResult(Compare.CompareResult.GREATER)
-                .setModRevision(0))
-        .addSuccess(RequestOp.newBuilder().setRequestPut(put))
-        .addFailure(
-            RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(put.getKey())))
-        .build();
+    return MixedKeyLoad.ifPresent(
+        RangeRequest.newBuilder().setKey(put.getKey()).build(),
+        RequestOp.newBuilder().setRequestPut(put));
   }
 
   private void check(TxnResponse reply) throws IOException {
