@@ -5,7 +5,10 @@ import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.Compressor;
+import io.grpc.CompressorRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -54,6 +57,26 @@ public final class ApiClient implements AutoCloseable {
         connection,
         ClientInterceptors.intercept(
             connection, MetadataUtils.newAttachHeadersInterceptor(headers)));
+  }
+
+  /** A client that compresses its requests. */
+  static ApiClient compressing(int port, Compressor compressor) {
+    CompressorRegistry compressors = CompressorRegistry.newEmptyInstance();
+    compressors.register(compressor);
+    ManagedChannel connection =
+        NettyChannelBuilder.forAddress("127.0.0.1", port)
+            .usePlaintext()
+            .compressorRegistry(compressors)
+            .build();
+    ClientInterceptor compression =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            return next.newCall(method, options.withCompression(compressor.getMessageEncoding()));
+          }
+        };
+    return new ApiClient(connection, ClientInterceptors.intercept(connection, compression));
   }
 
   /** Sends bytes as they are. */
@@ -141,6 +164,11 @@ public final class ApiClient implements AutoCloseable {
 
     public void send(Message request) {
       call.sendMessage(request.toByteArray());
+    }
+
+    /** Sets whether a compressing client compresses the following requests. */
+    void compress(boolean isEnabled) {
+      call.setMessageCompression(isEnabled);
     }
 
     public R next() throws InterruptedException {

@@ -29,11 +29,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of gRPC on a stream of HTTP/2: each message is a zero byte, its length and its bytes, and
- * the status follows in trailers. Belongs to the event loop of its connection.
+ * A call of gRPC on a stream of HTTP/2: each message is a flag for compression, its length and its
+ * bytes, and the status follows in trailers. Belongs to the event loop of its connection.
  */
 final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListener {
   private static final int PREFIX_BYTES = 5;
@@ -47,6 +48,7 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
   private final GrpcConnection connection;
   private final Http2Stream stream;
   private final RpcMethods methods;
+  private final boolean usesGzip;
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
   private int inputBudget;
   private @Nullable Future<?> inputTimer;
@@ -58,7 +60,7 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
   private boolean hasSentHeaders;
   private @Nullable LeaderCheck leaderCheck;
 
-  /** The state of a request that is longer than the call's window. */
+  /** The state of a request that is longer than the call's window, as sent or when inflated. */
   private enum Upload {
     NONE,
     WAITING,
@@ -70,11 +72,13 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
       Http2Stream stream,
       RpcMethod<Q> method,
       RpcMethods methods,
-      ClientIdentity identity) {
+      ClientIdentity identity,
+      boolean usesGzip) {
     super(method, methods, identity, connection.accounts(), 1);
     this.connection = connection;
     this.stream = stream;
     this.methods = methods;
+    this.usesGzip = usesGzip;
   }
 
   /**
@@ -110,11 +114,9 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
     }
     int bytes = data.readableBytes();
     if (input.isReadable() || !isWhole(data)) {
-      if (!requestMemory().take(bytes)) {
-        endForLackOfMemory();
+      if (!reserveInput(bytes)) {
         return bytes;
       }
-      inputBudget += bytes;
       if (inputTimer == null) {
         startInputTimer();
       }
@@ -125,6 +127,16 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
     withheldBytes += bytes;
     deliver();
     return 0;
+  }
+
+  /** Returns false if the port has too little memory, and ends the call. */
+  private boolean reserveInput(int bytes) {
+    if (!requestMemory().take(bytes)) {
+      endForLackOfMemory();
+      return false;
+    }
+    inputBudget += bytes;
+    return true;
   }
 
   private void startInputTimer() {
@@ -170,7 +182,7 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
     if (!method().isStreaming() && !hasAllRequests) {
       return false;
     }
-    Q request = read();
+    Q request = isCompressed() ? readCompressed() : read();
     if (request == null) {
       return false;
     }
@@ -189,16 +201,21 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
     int bytes = PREFIX_BYTES + (int) messageBytes(input);
     upload = Upload.WAITING;
     connection.windows().suspend(stream);
-    ticket().awaitUpload(bytes, () -> permitUpload(bytes));
+    // The inflated size is unknown until the end of the message arrives.
+    int turnBytes = isCompressed() ? methods.options().maxMessageBytes() : bytes;
+    ticket().awaitUpload(turnBytes, () -> permitUpload(bytes));
   }
 
   private void permitUpload(int bytes) {
     if (!hasEnded()) {
       upload = Upload.PERMITTED;
-      Objects.requireNonNull(inputTimer).cancel(false);
-      startInputTimer();
-      connection.windows().permit(stream, bytes);
+      if (!hasAllRequests) {
+        Objects.requireNonNull(inputTimer).cancel(false);
+        startInputTimer();
+        connection.windows().permit(stream, bytes);
+      }
       endTurnIfStalled();
+      deliver();
     }
   }
 
@@ -243,34 +260,92 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
         && data.readableBytes() >= PREFIX_BYTES + messageBytes(data);
   }
 
+  private boolean isCompressed() {
+    return usesGzip && input.getByte(input.readerIndex()) == 1;
+  }
+
   private @Nullable GrpcStatus checkPrefix() {
     if (input.readableBytes() < PREFIX_BYTES) {
       return null;
     }
-    if (input.getByte(input.readerIndex()) != 0) {
+    if (input.getByte(input.readerIndex()) != 0 && !isCompressed()) {
       return new GrpcStatus(
           GrpcStatus.UNIMPLEMENTED, "grpc: Decompressor is not installed for grpc-encoding");
     }
     long length = messageBytes(input);
-    int maxLength = methods.options().maxMessageBytes();
-    if (length > maxLength) {
-      return new GrpcStatus(
-          GrpcStatus.RESOURCE_EXHAUSTED,
-          "grpc: received message larger than max (" + length + " vs. " + maxLength + ")");
+    if (length > methods.options().maxMessageBytes()) {
+      return tooLarge("message", length);
     }
     return !method().isStreaming() && input.readableBytes() > PREFIX_BYTES + length
         ? new GrpcStatus(GrpcStatus.INTERNAL, "more than one request")
         : null;
   }
 
+  private GrpcStatus tooLarge(String what, long bytes) {
+    int maxBytes = methods.options().maxMessageBytes();
+    return new GrpcStatus(
+        GrpcStatus.RESOURCE_EXHAUSTED,
+        "grpc: received " + what + " larger than max (" + bytes + " vs. " + maxBytes + ")");
+  }
+
   /** Reads the next message; returns null if it is malformed, and ends the call. */
   private @Nullable Q read() {
-    messageCount++;
-    int length = (int) messageBytes(input);
-    input.skipBytes(PREFIX_BYTES);
-    ByteBuf bytes = input.readSlice(length);
+    return consume(CodedInputStream.newInstance(nextMessage().nioBuffer()));
+  }
+
+  /** Like {@link #read}, but also returns null while the message waits for its turn. */
+  private @Nullable Q readCompressed() {
     try {
-      return method().parse(CodedInputStream.newInstance(bytes.nioBuffer()));
+      GzipMessage message = new GzipMessage(nextMessage());
+      long bytes = message.inflatedBytes();
+      if (bytes > methods.options().maxMessageBytes()) {
+        end(tooLarge("message after decompression", bytes));
+      } else if (upload == Upload.NONE
+          && !method().isStreaming()
+          && bytes > RequestWindows.CALL_BYTES) {
+        awaitTurnToInflate((int) bytes);
+      } else if (upload != Upload.WAITING) {
+        return inflate(message);
+      }
+    } catch (DataFormatException e) {
+      end(
+          new GrpcStatus(
+              GrpcStatus.INTERNAL,
+              "grpc: failed to decompress the received message: " + e.getMessage()));
+    }
+    return null;
+  }
+
+  /** Flow control can't hold back a request that is large only when inflated, so it waits here. */
+  private void awaitTurnToInflate(int bytes) {
+    if (reserveInput(input.readableBytes() - inputBudget)) {
+      upload = Upload.WAITING;
+      ticket().awaitUpload(bytes, () -> permitUpload(bytes));
+    }
+  }
+
+  private @Nullable Q inflate(GzipMessage message) throws DataFormatException {
+    if (!requestMemory().take(message.inflatedBytes())) {
+      endForLackOfMemory();
+      return null;
+    }
+    try {
+      return consume(CodedInputStream.newInstance(message.inflate()));
+    } finally {
+      requestMemory().release(message.inflatedBytes());
+    }
+  }
+
+  private ByteBuf nextMessage() {
+    return input.slice(input.readerIndex() + PREFIX_BYTES, (int) messageBytes(input));
+  }
+
+  /** Parses the content of the next message, and removes that message from the input. */
+  private @Nullable Q consume(CodedInputStream content) {
+    messageCount++;
+    input.skipBytes(PREFIX_BYTES + (int) messageBytes(input));
+    try {
+      return method().parse(content);
     } catch (InvalidProtocolBufferException e) {
       end(malformed(String.valueOf(e.getMessage())));
       return null;

@@ -3,7 +3,6 @@ package conclave.etcd.grpc;
 import conclave.etcd.auth.ClientIdentity;
 import conclave.etcd.call.ClientAccounts;
 import conclave.etcd.call.RpcMethods;
-import conclave.etcd.rpc.GrpcStatus;
 import conclave.etcd.rpc.RpcMethod;
 import conclave.http.HttpPort;
 import conclave.protocol.status.ClientKind;
@@ -391,27 +390,23 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
     String compression = GrpcHeaders.compression(headers);
     boolean needsLeader = GrpcHeaders.needsLeader(headers);
     if (method == null) {
-      refuse(stream, unimplemented("unknown method " + headers.path()), isLast);
-    } else if (compression != null) {
+      refuse(stream, "unknown method " + headers.path(), isLast);
+    } else if (compression != null && !compression.equals(GrpcHeaders.GZIP)) {
       refuse(
           stream,
-          unimplemented(
-              "grpc: Decompressor is not installed for grpc-encoding \"" + compression + '"'),
+          "grpc: Decompressor is not installed for grpc-encoding \"" + compression + '"',
           isLast);
     } else {
       ClientIdentity identity = new ClientIdentity(GrpcHeaders.token(headers), commonName);
-      GrpcCall<?> call = new GrpcCall<>(this, stream, method, methods, identity);
+      GrpcCall<?> call =
+          new GrpcCall<>(this, stream, method, methods, identity, compression != null);
       stream.setProperty(callKey, call);
       call.start(isLast, needsLeader);
     }
   }
 
-  private static GrpcStatus unimplemented(String text) {
-    return new GrpcStatus(GrpcStatus.UNIMPLEMENTED, text);
-  }
-
-  private void refuse(Http2Stream stream, GrpcStatus status, boolean isLast) {
-    ChannelFuture end = write(stream, GrpcHeaders.onlyTrailers(status), true);
+  private void refuse(Http2Stream stream, String why, boolean isLast) {
+    ChannelFuture end = write(stream, GrpcHeaders.unimplemented(why), true);
     if (!isLast) {
       closeAfterReplies(stream, end);
     }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The headers of gRPC's requests and replies. */
 final class GrpcHeaders {
+  /** The only compression that requests may have. Replies have none. */
+  static final String GZIP = "gzip";
+
   private static final AsciiString STATUS = AsciiString.cached("grpc-status");
   private static final AsciiString MESSAGE = AsciiString.cached("grpc-message");
   private static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
@@ -60,6 +63,12 @@ final class GrpcHeaders {
   /** The only headers of a reply without messages. */
   static Http2Headers onlyTrailers(GrpcStatus status) {
     return add(status, new DefaultHttp2Headers(false).status(HTTP_OK).set(CONTENT_TYPE, GRPC));
+  }
+
+  /** The only headers of the reply to a call with an unknown method or compression. */
+  static Http2Headers unimplemented(String why) {
+    return onlyTrailers(new GrpcStatus(GrpcStatus.UNIMPLEMENTED, why))
+        .set("grpc-accept-encoding", GZIP);
   }
 
   private static Http2Headers add(GrpcStatus status, Http2Headers headers) {
