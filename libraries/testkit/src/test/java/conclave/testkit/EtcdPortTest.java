@@ -102,6 +102,19 @@ class EtcdPortTest {
     }
   }
 
+  @Test
+  void settingRestoresTheOldVersionInTheStatus() throws Exception {
+    assertThat(statusWith("etcdClientPort=0")).contains("\"version\":\"3.7.0\"");
+    assertThat(statusWith("etcdClientPort=0", "etcdStatusVersion=3.5.27"))
+        .contains("\"version\":\"3.5.27\"");
+  }
+
+  private static String statusWith(String... settings) throws Exception {
+    try (TestServer server = TestServer.start(settings)) {
+      return Http.at(server.server().etcdClientPort()).post("/v3/maintenance/status", "{}").body();
+    }
+  }
+
   /** Patroni demotes its primary at an error that it doesn't retry. */
   @Test
   @Tag("full")

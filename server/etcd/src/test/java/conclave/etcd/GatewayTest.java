@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.values.EtcdVersions;
 import conclave.keyspace.Limits;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -21,7 +22,17 @@ import org.junit.jupiter.api.Test;
 /** Limits of HTTP/1.1 and of its JSON, which only Conclave's port has in this form. */
 class GatewayTest {
   private static final EtcdOptions OPTIONS =
-      new EtcdOptions(Limits.DEFAULT, 1_000_000, 100, 2, 2_000_000, 60_000, 60_000, 60_000, 1_000);
+      new EtcdOptions(
+          Limits.DEFAULT,
+          1_000_000,
+          100,
+          2,
+          2_000_000,
+          60_000,
+          60_000,
+          60_000,
+          1_000,
+          EtcdVersions.API);
   private static final String CLOSE = "Connection: close\r\n";
 
   private TestServer server;

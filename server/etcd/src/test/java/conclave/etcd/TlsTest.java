@@ -4,8 +4,8 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.etcd.cluster.ServerMethods;
 import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.values.EtcdVersions;
 import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RangeResponse;
 import conclave.harness.Certificates;
@@ -83,7 +83,7 @@ class TlsTest {
               .header("Content-Type", "application/grpc")
               .post("/etcdserverpb.Maintenance/Status", new byte[5]);
       assertThat(grpc.version()).isEqualTo(HttpClient.Version.HTTP_2);
-      assertThat(grpc.body()).contains(ServerMethods.VERSION);
+      assertThat(grpc.body()).contains(EtcdVersions.API);
 
       HttpRequest.Builder create =
           client.request("POST", "/v3/watch", "{\"create_request\":{\"key\":\"YQ==\"}}");

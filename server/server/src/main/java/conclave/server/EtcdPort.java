@@ -20,6 +20,7 @@ import conclave.server.auth.ClientTls;
 import conclave.server.auth.HandshakeFailure;
 import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.http.ActivityPages;
 import conclave.server.http.ReleasePages;
 import conclave.server.loop.ReplicaLoop;
@@ -116,7 +117,7 @@ final class EtcdPort implements AutoCloseable {
       this.server =
           new EtcdServer(
               keyspace,
-              options(settings),
+              options(settings, config.get(Settings.ETCD_STATUS_VERSION)),
               address,
               settings.tls() ? this.tls : null,
               eventLoops,
@@ -203,7 +204,7 @@ final class EtcdPort implements AutoCloseable {
     };
   }
 
-  private static EtcdOptions options(ServerConfig.Etcd config) {
+  private static EtcdOptions options(ServerConfig.Etcd config, String statusVersion) {
     EtcdOptions defaults = EtcdOptions.DEFAULT;
     return new EtcdOptions(
         config.requestLimits(),
@@ -213,7 +214,9 @@ final class EtcdPort implements AutoCloseable {
         Math.min(MAX_BYTES, HeapShares.OF_THIS_JVM.etcdPortBytes()),
         defaults.requestTimeoutMs(),
         config.progressIntervalMs(),
-        defaults.leaderTimeoutMs());
+        defaults.leaderTimeoutMs(),
+        defaults.idleTimeoutMs(),
+        statusVersion);
   }
 
   /** See {@link EtcdServer#openMetricsPort}. */

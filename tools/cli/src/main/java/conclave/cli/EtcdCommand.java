@@ -2,7 +2,7 @@ package conclave.cli;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.VisibleText;
-import conclave.etcd.cluster.ServerMethods;
+import conclave.etcd.values.EtcdVersions;
 import conclave.launch.LaunchException;
 import conclave.launch.etcd.EtcdStart;
 import conclave.launch.etcd.FlagPage;
@@ -42,7 +42,7 @@ final class EtcdCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
     if (has("version")) {
-      System.out.println("etcd Version: " + ServerMethods.VERSION);
+      System.out.println("etcd Version: " + EtcdVersions.SERVER);
       System.out.println("Conclave Version: " + Version.number());
       return ExitCode.OK;
     }

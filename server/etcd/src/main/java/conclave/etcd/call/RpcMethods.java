@@ -173,7 +173,7 @@ public final class RpcMethods {
     this.watcherMemory = new WatcherMemory(memory, options.maxBytes(), service::roomBytes);
     add(new KeyValueMethods(service, options).all());
     add(new LeaseMethods(service, memory).all());
-    add(new ServerMethods(service).all());
+    add(new ServerMethods(service, options.statusVersion()).all());
     add(new ClusterMethods(service, host).all());
     add(new SnapshotMethods(service, options.keyspace()).all());
     add(new HealthMethods(service).all());

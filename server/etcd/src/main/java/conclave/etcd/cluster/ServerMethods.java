@@ -4,12 +4,14 @@ import conclave.etcd.rpc.GrpcStatus;
 import conclave.etcd.rpc.ReplyStream;
 import conclave.etcd.rpc.RpcMethod;
 import conclave.etcd.translation.Responses;
+import conclave.etcd.values.EtcdVersions;
 import conclave.etcd.wire.AlarmMember;
 import conclave.etcd.wire.AlarmRequest;
 import conclave.etcd.wire.AlarmResponse;
 import conclave.etcd.wire.AlarmType;
 import conclave.etcd.wire.DefragmentRequest;
 import conclave.etcd.wire.DefragmentResponse;
+import conclave.etcd.wire.DowngradeInfo;
 import conclave.etcd.wire.HashKVRequest;
 import conclave.etcd.wire.HashKVResponse;
 import conclave.etcd.wire.HashRequest;
@@ -31,16 +33,12 @@ import java.util.Objects;
 
 /** The service Maintenance. */
 public final class ServerMethods {
-  /**
-   * The last version of etcd whose API this port follows: 3.5.28 wants a login for the member list.
-   * kubeadm refuses versions before 3.5.24.
-   */
-  public static final String VERSION = "3.5.27";
-
   private final KeyspaceService service;
+  private final String version;
 
-  public ServerMethods(KeyspaceService service) {
+  public ServerMethods(KeyspaceService service, String version) {
     this.service = service;
+    this.version = version;
   }
 
   public List<RpcMethod<?>> all() {
@@ -78,7 +76,9 @@ public final class ServerMethods {
     StatusResponse.Builder response =
         StatusResponse.newBuilder()
             .setHeader(Responses.header(status, keyspace.revision()))
-            .setVersion(VERSION)
+            .setVersion(version)
+            .setStorageVersion(EtcdVersions.STORAGE)
+            .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setDbSize(usedBytes + keyspace.historyBytes())
             .setDbSizeInUse(usedBytes)
             .setDbSizeQuota(status.quotaBytes())

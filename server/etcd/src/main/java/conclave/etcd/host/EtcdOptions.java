@@ -1,9 +1,10 @@
 package conclave.etcd.host;
 
+import conclave.etcd.values.EtcdVersions;
 import conclave.keyspace.Limits;
 
 /**
- * Limits of the port for etcd's clients.
+ * Settings of the port for etcd's clients.
  *
  * @param keyspace for reads; changes are limited by the leader
  * @param maxRequestBytes the maximum size of a request that changes something
@@ -16,6 +17,7 @@ import conclave.keyspace.Limits;
  *     notifications gets one
  * @param leaderTimeoutMs the time without a leader after which calls end that insist on one
  * @param idleTimeoutMs the time after which an HTTP/1.1 connection without a call is closed
+ * @param statusVersion the version of etcd that {@code Status} reports
  */
 public record EtcdOptions(
     Limits keyspace,
@@ -26,7 +28,8 @@ public record EtcdOptions(
     long requestTimeoutMs,
     long progressIntervalMs,
     long leaderTimeoutMs,
-    long idleTimeoutMs) {
+    long idleTimeoutMs,
+    String statusVersion) {
 
   /** Longer than common clients keep an idle connection, so that they close it first. */
   private static final long IDLE_TIMEOUT_MS = 30 * 60_000;
@@ -36,7 +39,7 @@ public record EtcdOptions(
       new EtcdOptions(
           Limits.DEFAULT, 1_572_864, 10_000, 100_000, 256 << 20, 30_000, 600_000, 3_000);
 
-  /** With the default idle timeout. */
+  /** With the default idle timeout and version. */
   public EtcdOptions(
       Limits keyspace,
       int maxRequestBytes,
@@ -55,7 +58,8 @@ public record EtcdOptions(
         requestTimeoutMs,
         progressIntervalMs,
         leaderTimeoutMs,
-        IDLE_TIMEOUT_MS);
+        IDLE_TIMEOUT_MS,
+        EtcdVersions.API);
   }
 
   /** The maximum size of a message: as in etcd, it is larger than that of a change. */

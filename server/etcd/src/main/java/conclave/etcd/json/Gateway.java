@@ -2,8 +2,8 @@ package conclave.etcd.json;
 
 import conclave.etcd.auth.ClientIdentity;
 import conclave.etcd.call.RpcMethods;
-import conclave.etcd.cluster.ServerMethods;
 import conclave.etcd.rpc.RpcMethod;
+import conclave.etcd.values.EtcdVersions;
 import conclave.http.Exchange;
 import conclave.http.Page;
 import conclave.http.PageThread;
@@ -89,7 +89,7 @@ public final class Gateway {
 
   /** Clients take from it which path the API has. */
   public static Page version() {
-    String version = ServerMethods.VERSION;
+    String version = EtcdVersions.SERVER;
     String cluster = version.substring(0, version.lastIndexOf('.')) + ".0";
     return new Page(
         200, JSON, "{\"etcdserver\":\"" + version + "\",\"etcdcluster\":\"" + cluster + "\"}");

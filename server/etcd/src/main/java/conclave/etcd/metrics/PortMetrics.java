@@ -1,8 +1,8 @@
 package conclave.etcd.metrics;
 
-import conclave.etcd.cluster.ServerMethods;
 import conclave.etcd.host.EtcdHost;
 import conclave.etcd.rpc.RpcMethod;
+import conclave.etcd.values.EtcdVersions;
 import conclave.http.PrometheusText;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
@@ -44,7 +44,7 @@ public final class PortMetrics {
     KeyspaceService.Status status = service.status();
     Keyspace keyspace = service.applied();
     long used = keyspace.sizeBytes();
-    String version = ServerMethods.VERSION;
+    String version = EtcdVersions.SERVER;
     String id = Long.toHexString(status.member());
 
     text.single(EtcdMetric.ETCD_SERVER_VERSION, 1, "server_version", version);

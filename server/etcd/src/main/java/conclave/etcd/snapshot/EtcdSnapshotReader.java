@@ -4,6 +4,7 @@ import static conclave.etcd.snapshot.BoltReader.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import conclave.etcd.values.EtcdVersions;
 import conclave.etcd.values.WireValues;
 import conclave.etcd.wire.StoredLease;
 import conclave.etcd.wire.StoredRole;
@@ -176,7 +177,7 @@ public final class EtcdSnapshotReader {
       revision = Math.max(revision, number(meta.get(name)));
     }
     byte[] stored = meta.get("storageVersion");
-    String version = stored == null ? "3.5.0" : new String(stored, UTF_8);
+    String version = stored == null ? EtcdVersions.STORAGE : new String(stored, UTF_8);
     if (!version.matches("3\\.[5-7]\\..*")) {
       warnings.add("The file is from etcd " + version + ". Only data that etcd 3.7 knows is read.");
     }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import conclave.etcd.snapshot.BoltWriter.Entry;
+import conclave.etcd.values.EtcdVersions;
 import conclave.etcd.values.WireValues;
 import conclave.etcd.wire.SnapshotResponse;
 import conclave.etcd.wire.StoredLease;
@@ -195,7 +196,7 @@ public final class EtcdSnapshotWriter implements Iterator<SnapshotResponse> {
   public SnapshotResponse next() {
     if (remainingBytes == 0) {
       hasNext = false;
-      return SnapshotResponse.newBuilder().setBlob(ByteString.copyFrom(hash.digest())).build();
+      return reply(ByteString.copyFrom(hash.digest()));
     }
     while (unsent.size() < BLOB_BYTES && parts.hasNext()) {
       byte[] part = parts.next();
@@ -205,6 +206,14 @@ public final class EtcdSnapshotWriter implements Iterator<SnapshotResponse> {
     ByteString blob = unsent.substring(0, Math.min(BLOB_BYTES, unsent.size()));
     unsent = unsent.substring(blob.size());
     remainingBytes -= blob.size();
-    return SnapshotResponse.newBuilder().setRemainingBytes(remainingBytes).setBlob(blob).build();
+    return reply(blob);
+  }
+
+  private SnapshotResponse reply(ByteString blob) {
+    return SnapshotResponse.newBuilder()
+        .setRemainingBytes(remainingBytes)
+        .setBlob(blob)
+        .setVersion(EtcdVersions.STORAGE)
+        .build();
   }
 }

@@ -1,4 +1,7 @@
-/** Keys and permissions as etcd's messages: {@link conclave.etcd.values.WireValues}. */
+/**
+ * Keys and permissions as etcd's messages: {@link conclave.etcd.values.WireValues}. Also the
+ * reported versions of etcd.
+ */
 @NullMarked
 package conclave.etcd.values;
 

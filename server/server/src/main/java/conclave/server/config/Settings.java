@@ -24,6 +24,7 @@ import static conclave.server.config.SettingType.whole;
 import static conclave.server.config.SettingType.word;
 import static conclave.server.config.SettingType.yesNo;
 
+import conclave.etcd.values.EtcdVersions;
 import conclave.keyspace.Limits;
 import conclave.server.config.ServerConfig.ClientAuth;
 import conclave.server.config.ServerConfig.Compression;
@@ -154,6 +155,14 @@ public final class Settings {
       ALL.own("etcdProgressNotifyInterval", integer(600_000, 1, "ms"))
           .etcdFlag(DURATION, "watch-progress-notify-interval", "10m")
           .help("Idle watchers get a progress notification at this interval.");
+  public static final Setting<String> ETCD_STATUS_VERSION =
+      ALL.own(
+              "etcdStatusVersion",
+              word(
+                  EtcdVersions.API,
+                  "use " + EtcdVersions.API + " or " + EtcdVersions.SERVER,
+                  EtcdVersions.SERVER))
+          .help("etcd's `Status` reports this [version](../develop/etcd.md#reported-versions).");
   static final Setting<Integer> CLIENT_PORT_LISTEN_BACKLOG =
       ALL.inFile("clientPortListenBacklog", integer(-1, -1, "connections"))
           .help("This limits the accept queue. -1 is the system's default.");
