@@ -29,7 +29,10 @@ public interface ObjectStore extends AutoCloseable {
    */
   record Version(byte[] bytes, String tag) {}
 
-  /** Stores a copy of a local file. Repeating the call is harmless. */
+  /**
+   * Stores a copy of a local file. A name always gets the same content, so the call may be
+   * repeated.
+   */
   void put(String name, Path file) throws IOException;
 
   /** Opens a file at an offset; returns null if it is missing. */

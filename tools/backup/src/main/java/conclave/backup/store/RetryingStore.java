@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats calls while a store is unreachable, and resumes downloads. A file that keeps failing
- * while the store answers other calls is unreadable.
+ * Repeats calls while a store is unreachable, uploads large files in parts, and resumes downloads.
+ * A file that keeps failing while the store answers other calls is unreadable.
  */
 public final class RetryingStore implements ObjectStore {
   /** A store that has never answered probably has a wrong address. */
@@ -37,6 +37,10 @@ public final class RetryingStore implements ObjectStore {
 
   private interface Call<T> {
     T run() throws IOException;
+  }
+
+  private interface Write {
+    void run() throws IOException;
   }
 
   public RetryingStore(ObjectStore store, Retries retries) {
@@ -111,11 +115,34 @@ public final class RetryingStore implements ObjectStore {
 
   @Override
   public void put(String name, Path file) throws IOException {
+    long bytes = file.toFile().length();
+    if (store instanceof MultipartStore multipart && bytes > FilePart.USUAL_BYTES) {
+      putInParts(repeat(null, () -> multipart.beginUpload(name)), file, bytes);
+    } else {
+      repeatWrite(bytes, () -> store.put(name, file));
+    }
+  }
+
+  /** Each part has attempts of its own, so an upload continues for as long as it advances. */
+  private void putInParts(MultipartStore.Upload upload, Path file, long bytes) throws IOException {
+    List<FilePart> parts = FilePart.split(file, bytes);
+    try {
+      for (FilePart part : parts) {
+        repeatWrite(part.bytes(), () -> upload.send(part));
+      }
+      repeatWrite(FilePart.USUAL_BYTES, () -> upload.complete(parts));
+    } catch (IOException | RuntimeException e) {
+      upload.abort();
+      throw e;
+    }
+  }
+
+  private void repeatWrite(long bytes, Write write) throws IOException {
     repeat(
         null,
-        SILENCE.plusSeconds(file.toFile().length() >> 20),
+        SILENCE.plusSeconds(bytes >> 20),
         () -> {
-          store.put(name, file);
+          write.run();
           return true;
         });
   }
@@ -138,12 +165,7 @@ public final class RetryingStore implements ObjectStore {
 
   @Override
   public void delete(String name) throws IOException {
-    repeat(
-        null,
-        () -> {
-          store.delete(name);
-          return true;
-        });
+    repeatWrite(0, () -> store.delete(name));
   }
 
   @Override

@@ -17,7 +17,7 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int INSUFFICIENT_STORAGE = 507;
   private static final Set<String> PASSING_CODES =
-      Set.of("RequestTimeout", "IncompleteBody", "BadDigest");
+      Set.of("RequestTimeout", "IncompleteBody", "BadDigest", "InternalError", "SlowDown");
 
   static S3Failure of(RuntimeException e) {
     if (!(e instanceof S3Exception answer) || answer.awsErrorDetails() == null) {
@@ -37,6 +37,10 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
 
   boolean isMissingFile() {
     return code.equals("NoSuchKey");
+  }
+
+  boolean isMissingUpload() {
+    return code.equals("NoSuchUpload");
   }
 
   boolean isWrongRegion() {

@@ -3,7 +3,6 @@ package conclave.backup.store;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -38,10 +37,6 @@ public record S3Settings(
     @Nullable Path credentialsFile,
     @Nullable String serverSideEncryption,
     @Nullable String kmsKeyId) {
-  static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
-
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-
   /**
    * @throws IllegalArgumentException if a setting is unusable
    */
@@ -54,10 +49,10 @@ public record S3Settings(
             .defaultsMode(DefaultsMode.STANDARD)
             .httpClientBuilder(
                 UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT))
+                    .connectionTimeout(Timeouts.CONNECT)
+                    .socketTimeout(Timeouts.READ))
             // The SDK's own retries must not multiply a timeout. An upload sets a longer limit.
-            .overrideConfiguration(options -> options.apiCallTimeout(READ_TIMEOUT))
+            .overrideConfiguration(options -> options.apiCallTimeout(Timeouts.READ))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false));

@@ -1,5 +1,6 @@
 package conclave.backup.store;
 
+import conclave.http.Upload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
@@ -27,13 +29,10 @@ import software.amazon.awssdk.utils.Md5Utils;
  * A prefix in a bucket of S3 or of a compatible store. Uploads have a length and {@code
  * Content-MD5} instead of chunks and trailing checksums, which many such stores refuse.
  */
-public final class S3Store implements ObjectStore {
+public final class S3Store implements MultipartStore {
   public static final String SCHEME = "s3://";
 
   private static final Logger LOG = LoggerFactory.getLogger(S3Store.class);
-
-  /** Ends an upload that the store has stopped reading; sockets have no timeout for writes. */
-  private static final long SLOWEST_BYTES_PER_SECOND = 100_000;
 
   /** A well-formed tag that no object has. */
   private static final String WRONG_TAG = '"' + "0".repeat(32) + '"';
@@ -90,8 +89,26 @@ public final class S3Store implements ObjectStore {
     }
   }
 
+  @Override
+  public Upload beginUpload(String name) throws IOException {
+    CreateMultipartUploadRequest request =
+        CreateMultipartUploadRequest.builder()
+            .bucket(bucket)
+            .key(prefix + name)
+            .serverSideEncryption(settings.serverSideEncryption())
+            .ssekmsKeyId(settings.kmsKeyId())
+            .build();
+    try {
+      String id = clients.call(s3 -> s3.createMultipartUpload(request)).uploadId();
+      return new S3Upload(
+          clients, bucket, prefix + name, id, failure -> failure.ofWrite(this, name));
+    } catch (SdkException | UncheckedIOException e) {
+      throw S3Failure.of(e).ofWrite(this, name);
+    }
+  }
+
   private PutObjectRequest.Builder upload(String name, String md5, long bytes) {
-    Duration limit = S3Settings.READ_TIMEOUT.plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND);
+    Duration limit = Timeouts.ofTransfer(bytes);
     return PutObjectRequest.builder()
         .bucket(bucket)
         .key(prefix + name)
