@@ -103,6 +103,7 @@
     <snappy.version>1.1.10.12</snappy.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
+    <msal.version>1.26.1</msal.version>
     <tink.version>1.24.0</tink.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
@@ -219,6 +220,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version></dependency>
+      <dependency><groupId>com.microsoft.azure</groupId><artifactId>msal4j</artifactId><version>${msal.version}</version></dependency>
       <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version>
         <!-- Its streaming encryption needs only the JDK. -->
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

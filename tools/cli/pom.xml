@@ -79,7 +79,7 @@
                 <configuration>
                   <outputDirectory>${dist.directory}/lib</outputDirectory>
                   <includeScope>runtime</includeScope>
-                  <excludeGroupIds>org.bouncycastle</excludeGroupIds>
+                  <excludeGroupIds>org.bouncycastle,com.microsoft.azure,com.azure</excludeGroupIds>
                 </configuration>
               </execution>
               <!-- Netty would load Bouncy Castle if a server had it on its class path. -->
@@ -91,6 +91,16 @@
                   <outputDirectory>${dist.directory}/lib/certificates</outputDirectory>
                   <includeScope>runtime</includeScope>
                   <includeGroupIds>org.bouncycastle</includeGroupIds>
+                </configuration>
+              </execution>
+              <execution>
+                <id>azure</id>
+                <phase>package</phase>
+                <goals><goal>copy-dependencies</goal></goals>
+                <configuration>
+                  <outputDirectory>${dist.directory}/lib/azure</outputDirectory>
+                  <includeScope>runtime</includeScope>
+                  <includeGroupIds>com.microsoft.azure,com.azure</includeGroupIds>
                 </configuration>
               </execution>
               <!-- The temporary folder may be mounted with noexec; see bin/lib/flags.sh. -->

@@ -68,7 +68,11 @@
       <fileMode>0644</fileMode>
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
-      <excludes><exclude>org.bouncycastle:*</exclude></excludes>
+      <excludes>
+        <exclude>org.bouncycastle:*</exclude>
+        <exclude>com.microsoft.azure:*</exclude>
+        <exclude>com.azure:*</exclude>
+      </excludes>
     </dependencySet>
     <!-- Netty would load Bouncy Castle if a server had it on its class path. -->
     <dependencySet>
@@ -77,6 +81,13 @@
       <useProjectArtifact>false</useProjectArtifact>
       <scope>runtime</scope>
       <includes><include>org.bouncycastle:*</include></includes>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>lib/azure</outputDirectory>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes><include>com.microsoft.azure:*</include><include>com.azure:*</include></includes>
     </dependencySet>
     <!-- The temporary folder may be mounted with noexec; see bin/lib/flags.sh. -->
     <dependencySet>

@@ -26,10 +26,12 @@
   <work name="AWS SDK for Java" is="software.amazon.awssdk:*" license="Apache-2.0"
         copyright="Amazon.com, Inc. or its affiliates; 2006-2009 James Murty; 1998-2010 AOL Inc.; 2001-2020 The Apache Software Foundation"
         source="https://github.com/aws/aws-sdk-java-v2"/>
+  <work name="Azure JSON" is="com.azure:azure-json" license="MIT"
+        copyright="Microsoft Corporation" source="https://github.com/Azure/azure-sdk-for-java"/>
   <work name="Bouncy Castle" is="org.bouncycastle:*" license="MIT"
         copyright="The Legion of the Bouncy Castle Inc." source="https://github.com/bcgit/bc-java"/>
 
-  <work name="Jackson" is="com.fasterxml.jackson.core:jackson-core" in="software.amazon.awssdk:third-party-jackson-core"
+  <work name="Jackson" is="com.fasterxml.jackson.core:jackson-core" in="software.amazon.awssdk:third-party-jackson-core com.azure:azure-json"
         purl="pkg:maven/com.fasterxml.jackson.core/jackson-core" license="Apache-2.0"
         copyright="2007- Tatu Saloranta" source="https://github.com/FasterXML/jackson-core"/>
   <work name="FastDoubleParser" in="*:*jackson-core" license="MIT AND BSL-1.0 AND BSD-2-Clause"
@@ -47,6 +49,8 @@
   <work name="Logback" is="ch.qos.logback:*" license="EPL-2.0 OR LGPL-2.1-only"
         copyright="QOS.ch" source="https://github.com/qos-ch/logback"/>
 
+  <work name="Microsoft Authentication Library for Java" is="com.microsoft.azure:msal4j" license="MIT"
+        copyright="Microsoft Corporation" source="https://github.com/AzureAD/microsoft-authentication-library-for-java"/>
   <work name="Netty, with its native libraries" is="io.netty:*" license="Apache-2.0" text="netty.txt"
         copyright="The Netty Project; The Apache Software Foundation; Twitter, Inc." source="https://github.com/netty/netty"/>
   <work name="Webbit" in="io.netty:netty-codec-http" license="BSD-3-Clause"

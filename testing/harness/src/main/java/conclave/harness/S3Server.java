@@ -1,6 +1,7 @@
 package conclave.harness;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,12 +51,20 @@ public final class S3Server extends ChildProcess {
             .variable("MINIO_BROWSER", "off"));
   }
 
+  public URI endpoint() {
+    return URI.create("http://" + address);
+  }
+
+  public Path credentialsFile() {
+    return credentials;
+  }
+
   /** Returns the arguments for a repository. The client needs no other source of settings. */
   public List<String> repository() {
     return List.of(
         "s3://backups/zk",
         "--s3-endpoint",
-        "http://" + address,
+        endpoint().toString(),
         "--s3-region",
         "us-east-1",
         "--s3-credentials-file",

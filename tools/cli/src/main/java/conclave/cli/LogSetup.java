@@ -54,6 +54,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.addAppender(console);
     // Commands log only warnings by default, but an audit log must be complete.
     context.getLogger("conclave.console.audit").setLevel(Level.INFO);
+    // MSAL logs the token endpoint's answers unfiltered; the backup reports its failures.
+    context.getLogger("com.microsoft.aad").setLevel(Level.OFF);
     if (root.getLevel() == Level.WARN && System.getenv("CONCLAVE_LOG_LEVEL") == null) {
       REPORTED_BY_COMMANDS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
     }

@@ -197,6 +197,8 @@ class ArchitectureTest {
         .resideInAnyPackage(TOOLS)
         .and()
         .resideOutsideOfPackage("conclave.admin.connection")
+        .and()
+        .doNotHaveSimpleName("AzureClient")
         .should()
         .accessTargetWhere(describe("a connection is opened", ArchitectureTest::opensConnection))
         .check(classes);
@@ -256,6 +258,18 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("org.bouncycastle..")
+        .check(classes);
+  }
+
+  /** It is on the class path only in a pod with such an identity. */
+  @Test
+  void onlyTheWorkloadIdentityUsesMicrosoftsLibraries() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("WorkloadIdentity")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("com.microsoft..", "com.azure..")
         .check(classes);
   }
 

@@ -318,6 +318,9 @@ class BackupCommandTest {
     assertThat(run(1, "backup", "create", server.connectString(), repository))
         .contains("standalone", "dataDir");
     assertThat(run(2, "backup", "list", "gs://bucket")).contains("neither a directory");
+    assertThat(run(2, "backup", "list", "https://127.0.0.1/c?sig=secret"))
+        .contains("azure://")
+        .doesNotContain("secret");
     assertThat(run(2, "backup", "prune", repository, "--keep", "7")).contains("such as");
     assertThat(run(2, "backup", "prune", repository, "--keep", "3m")).contains("months");
   }

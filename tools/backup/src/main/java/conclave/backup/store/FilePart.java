@@ -4,6 +4,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,10 @@ record FilePart(Path file, int number, long offset, long bytes) {
   private static final int MOST_PARTS = 10_000;
 
   private static final int BUFFER_BYTES = 256 << 10;
+
+  static FilePart whole(Path file) throws IOException {
+    return new FilePart(file, 1, 0, Files.size(file));
+  }
 
   /** Divides a file. All parts but the last have the same size, which some stores demand. */
   static List<FilePart> split(Path file, long fileBytes) {

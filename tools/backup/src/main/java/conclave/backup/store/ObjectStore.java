@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named files in a directory or a bucket. A write is atomic, and durable when it returns. Names
- * have at most one slash. Thread-safe; {@code toString} returns the location.
+ * Named files in a directory, a bucket or a container. A write is atomic, and durable when it
+ * returns. Names have at most one slash. Thread-safe; {@code toString} returns the location.
  *
  * <p>Every call may throw an {@link UnreachableStoreException}, a read an {@link
  * UnreadableFileException}, and a write a {@link FullStoreException}. Only the reader of a file's

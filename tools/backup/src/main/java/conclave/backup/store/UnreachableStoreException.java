@@ -11,7 +11,11 @@ public final class UnreachableStoreException extends IOException {
   private final String reason;
 
   public UnreachableStoreException(ObjectStore store, String reason, @Nullable Throwable cause) {
-    super(store + " is unreachable: " + reason, cause);
+    this(store.toString(), reason, cause);
+  }
+
+  UnreachableStoreException(String location, String reason, @Nullable Throwable cause) {
+    super(location + " is unreachable: " + reason, cause);
     this.reason = reason;
   }
 

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
     name = "backup",
     header = "Back up an ensemble, once or continuously",
     description =
-        "A repository is a directory or s3://bucket/prefix. It gets all znodes and etcd's keys, from Conclave or ZooKeeper. "
+        "A repository is a directory, s3://bucket/prefix or azure://account/container/prefix. It gets all znodes and etcd's keys, from Conclave or ZooKeeper. "
             + "The commands restore, history and undo read it.",
     footer = {
       "  conclave backup follow zk1:2181 /backup/zk --keep 7d",
@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
       BackupReindexCommand.class
     })
 public final class BackupCommand implements Callable<Integer> {
-  static final String REPOSITORY = "A directory, or s3://bucket/prefix.";
+  static final String REPOSITORY =
+      "A directory, s3://bucket/prefix, or azure://account/container/prefix.";
 
   @Spec @Nullable CommandSpec spec;
 

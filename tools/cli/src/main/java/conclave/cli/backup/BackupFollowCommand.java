@@ -44,7 +44,7 @@ final class BackupFollowCommand implements Callable<Integer> {
       names = "--interval",
       paramLabel = "DURATION",
       converter = DurationOption.class,
-      description = "Time between uploads. Default: 1s, for S3 5s.")
+      description = "Time between uploads. Default: 1s, for S3 and Azure 5s.")
   @Nullable Duration interval;
 
   @Option(
@@ -89,7 +89,7 @@ final class BackupFollowCommand implements Callable<Integer> {
     }
     Duration pause =
         Objects.requireNonNullElse(
-            interval, Duration.ofSeconds(RepositoryOptions.isS3(capture.location()) ? 5 : 1));
+            interval, Duration.ofSeconds(RepositoryOptions.isRemote(capture.location()) ? 5 : 1));
     return new FollowOptions(
         BackupCommand.positive("--interval", pause),
         keep == null ? null : BackupCommand.retention(keep),

@@ -3,7 +3,10 @@ package conclave.cli.backup;
 import conclave.backup.repository.Encryption;
 import conclave.backup.repository.Failures;
 import conclave.backup.repository.Repository;
+import conclave.backup.store.AzureSettings;
+import conclave.backup.store.AzureStore;
 import conclave.backup.store.DirectoryStore;
+import conclave.backup.store.ObjectStore;
 import conclave.backup.store.Retries;
 import conclave.backup.store.S3Settings;
 import conclave.backup.store.S3Store;
@@ -12,6 +15,8 @@ import conclave.cli.common.ExitCode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -74,8 +79,23 @@ public final class RepositoryOptions {
       description = "The key for --s3-sse aws:kms. Default: the store's.")
   @Nullable String kmsKeyId;
 
-  static boolean isS3(String location) {
-    return location.startsWith(S3Store.SCHEME);
+  @Option(
+      names = "--azure-sas-file",
+      paramLabel = "FILE",
+      order = 68,
+      description =
+          "A file with a SAS token. Default: $AZURE_STORAGE_SAS_TOKEN, else the pod's workload identity.")
+  @Nullable Path sasFile;
+
+  @Option(
+      names = "--azure-endpoint",
+      paramLabel = "URL",
+      order = 69,
+      description = "The storage account's URL. Default: that in Azure's public cloud.")
+  @Nullable String azureEndpoint;
+
+  static boolean isRemote(String location) {
+    return location.startsWith(S3Store.SCHEME) || location.startsWith(AzureStore.SCHEME);
   }
 
   /** Whether a location is a URL, or a directory with files of a repository. */
@@ -90,31 +110,45 @@ public final class RepositoryOptions {
   }
 
   Repository open(String location, Retries retries) throws CommandFailure {
-    if (location.isBlank() || (!isS3(location) && location.matches("\\w{2,}:/.*"))) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "\"" + location + "\" is neither a directory nor s3://bucket/prefix.");
+    if (location.isBlank() || (!isRemote(location) && location.matches("\\w{2,}:/.*"))) {
+      throw misuse(
+          "\""
+              + location
+              + "\" is neither a directory nor s3://bucket/prefix nor azure://account/container/prefix");
     }
     try {
       Encryption encryption = keyFile == null ? Encryption.NONE : Encryption.withKeyIn(keyFile);
-      return new Repository(
-          isS3(location)
-              ? S3Store.at(
-                  location,
-                  new S3Settings(
-                      endpoint,
-                      usesHostStyle,
-                      region,
-                      profile,
-                      credentialsFile,
-                      serverSideEncryption,
-                      kmsKeyId))
-              : new DirectoryStore(Path.of(location)),
-          encryption,
-          retries);
+      return new Repository(store(location), encryption, retries);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, Failures.reason(e) + ".", e);
-    } catch (IllegalArgumentException e) {
-      throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
+      throw misuse(Failures.reason(e));
+    } catch (IllegalArgumentException | NoSuchAlgorithmException e) {
+      throw misuse(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The user may have typed a SAS in place of a location or a file. */
+  private static CommandFailure misuse(String reason) {
+    return new CommandFailure(ExitCode.USAGE, AzureSettings.withoutSecrets(reason) + ".");
+  }
+
+  private ObjectStore store(String location) throws IOException, NoSuchAlgorithmException {
+    if (location.startsWith(S3Store.SCHEME)) {
+      return S3Store.at(
+          location,
+          new S3Settings(
+              endpoint,
+              usesHostStyle,
+              region,
+              profile,
+              credentialsFile,
+              serverSideEncryption,
+              kmsKeyId));
+    }
+    if (location.startsWith(AzureStore.SCHEME)) {
+      return AzureStore.at(
+          location,
+          new AzureSettings(azureEndpoint, sasFile, System::getenv, SSLContext.getDefault()));
+    }
+    return new DirectoryStore(Path.of(location));
   }
 }

@@ -1,0 +1,114 @@
+package conclave.backup.store;
+
+import com.microsoft.aad.msal4j.ClientCredentialFactory;
+import com.microsoft.aad.msal4j.ClientCredentialParameters;
+import com.microsoft.aad.msal4j.ConfidentialClientApplication;
+import com.microsoft.aad.msal4j.IAuthenticationResult;
+import com.microsoft.aad.msal4j.MsalServiceException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges the token of a pod's service account for access tokens of Microsoft Entra ID. Only this
+ * class needs {@code lib/azure}.
+ */
+final class WorkloadIdentity implements AzureCredentials {
+  private static final Set<String> SCOPES = Set.of("https://storage.azure.com/.default");
+  private static final Duration RENEWAL_MARGIN = Duration.ofMinutes(5);
+
+  private final String authority;
+  private final ConfidentialClientApplication application;
+
+  /** MSAL's own cache doesn't find the tokens of every authority. */
+  private volatile @Nullable IAuthenticationResult cached;
+
+  /**
+   * Sends no request.
+   *
+   * @param tokenFile is read for each exchange, because the kubelet replaces it
+   */
+  WorkloadIdentity(String authority, String clientId, Path tokenFile, SSLContext tls)
+      throws IOException {
+    this.authority = authority;
+    if (Files.readString(tokenFile).isBlank()) {
+      throw new IOException(tokenFile + " has no token");
+    }
+    application =
+        ConfidentialClientApplication.builder(
+                clientId,
+                ClientCredentialFactory.createFromCallback(
+                    () -> Files.readString(tokenFile).strip()))
+            .authority(authority)
+            // Otherwise MSAL also asks Microsoft's public cloud, or the machine's metadata service.
+            .instanceDiscovery(false)
+            .validateAuthority(false)
+            .disableInternalRetries()
+            .sslSocketFactory(tls.getSocketFactory())
+            .connectTimeoutForDefaultHttpClient((int) Timeouts.CONNECT.toMillis())
+            .readTimeoutForDefaultHttpClient((int) Timeouts.READ.toMillis())
+            .build();
+  }
+
+  @Override
+  public HttpRequest.Builder request(String url) throws IOException {
+    return HttpRequest.newBuilder(URI.create(url)).header("Authorization", "Bearer " + token());
+  }
+
+  private String token() throws IOException {
+    IAuthenticationResult token = cached;
+    if (token == null
+        || token.expiresOnDate().toInstant().isBefore(Instant.now().plus(RENEWAL_MARGIN))) {
+      token = exchange();
+      cached = token;
+    }
+    return token.accessToken();
+  }
+
+  private IAuthenticationResult exchange() throws IOException {
+    var parameters = ClientCredentialParameters.builder(SCOPES).skipCache(true).build();
+    try {
+      return application.acquireToken(parameters).get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for a token");
+    } catch (ExecutionException e) {
+      throw explained(Objects.requireNonNullElse(e.getCause(), e));
+    }
+  }
+
+  /** The result has no cause, because that may quote a token. */
+  private IOException explained(Throwable failure) {
+    String reason =
+        AzureSettings.withoutSecrets(
+            String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));
+    return failure instanceof MsalServiceException answer
+            && answer.statusCode() != null
+            && !AzureClient.mayPass(answer.statusCode())
+        ? new IOException(authority + " refuses the pod's identity: " + reason)
+        : new UnreachableStoreException(authority, reason, null);
+  }
+
+  @Override
+  public boolean discard() {
+    cached = null;
+    return true;
+  }
+
+  @Override
+  public String advice() {
+    return "Check that the identity "
+        + application.clientId()
+        + " has the role Storage Blob Data Contributor";
+  }
+}
