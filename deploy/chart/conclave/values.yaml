@@ -147,12 +147,20 @@ membership:
 # Runs "conclave backup follow".
 backup:
   enabled: false
-  # s3://BUCKET/PREFIX, or a folder below /backup, where existingClaim is mounted.
+  # s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX, or a folder below /backup, where
+  # existingClaim is mounted.
   repository: ""
   existingClaim: ""
   keep: 7d
   # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
   credentialsSecret: ""
+  azure:
+    # A secret whose entry "sas" has a SAS token. A new token needs no restart.
+    sasSecret: ""
+    # Instead, use the identity of serviceAccountName.
+    workloadIdentity: false
+    # The storage account's URL, outside Azure's public cloud.
+    endpoint: ""
   # A secret whose entry "key" encrypts the repository.
   keySecret: ""
   extraArgs: []
@@ -165,7 +173,8 @@ backup:
 
 # If no pod has data, pod 0 restores this backup instead of founding an empty ensemble.
 restore:
-  # s3://BUCKET/PREFIX, or a repository or snapshot below /backup, where existingClaim is mounted.
+  # s3://BUCKET/PREFIX, azure://ACCOUNT/CONTAINER/PREFIX, or a repository or snapshot below /backup,
+  # where existingClaim is mounted.
   from: ""
   # A point in time, as for "conclave restore --to". Default: latest.
   to: ""
@@ -173,6 +182,10 @@ restore:
   existingClaim: ""
   # As for the backup.
   credentialsSecret: ""
+  azure:
+    sasSecret: ""
+    workloadIdentity: false
+    endpoint: ""
   keySecret: ""
   extraArgs: []
 

@@ -1,4 +1,4 @@
-# Every option, for tests, except "secure", which excludes tls.enabled.
+# Every option, for tests, except "secure", which excludes tls.enabled, and those for Azure.
 replicaCount: 5
 image: {repository: registry.example.com/conclave, tag: "1", pullPolicy: Always}
 imagePullSecrets: [{name: registry}]

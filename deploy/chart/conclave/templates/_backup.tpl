@@ -15,6 +15,7 @@
     secret:
       secretName: {{ . }}
   {{- end }}
+  {{- include "conclave.azureVolumes" $backup | nindent 2 }}
 containers:
   - name: backup
     {{- include "conclave.container" . | nindent 4 }}
@@ -25,6 +26,7 @@ containers:
       {{- if $backup.keySecret }}
       - {name: key, mountPath: /key, readOnly: true}
       {{- end }}
+      {{- include "conclave.azureMounts" $backup | nindent 6 }}
     envFrom:
       - configMapRef:
           name: {{ include "conclave.name" $ }}-members

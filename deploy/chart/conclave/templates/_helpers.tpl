@@ -104,7 +104,7 @@ labels:
 {{- define "conclave.podMetadata" -}}
 labels:
   {{- include "conclave.selector" . | nindent 2 }}
-  {{- with include "conclave.commonLabels" (first .) | fromYaml | merge (dict) (first .).Values.podLabels }}
+  {{- with include "conclave.commonLabels" (first .) | fromYaml | merge (include "conclave.azureLabels" . | fromYaml) (first .).Values.podLabels }}
   {{- toYaml . | nindent 2 }}
   {{- end }}
 annotations:

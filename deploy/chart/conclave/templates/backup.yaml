@@ -45,6 +45,7 @@ spec:
             {{- if $backup.keySecret }}
             - --key-file=/key/key
             {{- end }}
+            {{- include "conclave.azureArguments" $backup | nindent 12 }}
             {{- with $backup.extraArgs }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

@@ -38,6 +38,7 @@ spec:
         - name: restore-key
           secret: {secretName: {{ quote . }}, optional: true}
         {{- end }}
+        {{- include "conclave.azureVolumes" $restore | nindent 8 }}
       {{- with .Values.initContainers }}
       initContainers: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -72,6 +73,7 @@ spec:
             {{- if $restore.keySecret }}
             - {name: restore-key, mountPath: /key, readOnly: true}
             {{- end }}
+            {{- include "conclave.azureMounts" $restore | nindent 12 }}
           envFrom:
             - configMapRef:
                 name: {{ include "conclave.name" $ }}-members
@@ -81,7 +83,7 @@ spec:
           env:
             {{- include "conclave.settingsEnv" . | nindent 12 }}
             {{- with $restore.from }}
-            {{- $arguments := concat (list .) ($restore.extraArgs | default list) }}
+            {{- $arguments := concat (list .) (include "conclave.azureArguments" $restore | fromYamlArray) ($restore.extraArgs | default list) }}
             {{- with $restore.to }}
             {{- $arguments = print "--to=" . | append $arguments }}
             {{- end }}

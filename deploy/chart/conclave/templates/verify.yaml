@@ -36,10 +36,11 @@ spec:
                 {{- if $backup.keySecret }}
                 - --key-file=/key/key
                 {{- end }}
+                {{- include "conclave.azureArguments" $backup | nindent 16 }}
                 {{- /* The options that describe the repository, with their values. */}}
                 {{- $applies := false }}
                 {{- range $backup.extraArgs }}
-                {{- $applies = hasPrefix "-" . | ternary (regexMatch "^--(s3-|key-file)" .) $applies }}
+                {{- $applies = hasPrefix "-" . | ternary (regexMatch "^--(s3-|azure-|key-file)" .) $applies }}
                 {{- if $applies }}
                 - {{ quote . }}
                 {{- end }}

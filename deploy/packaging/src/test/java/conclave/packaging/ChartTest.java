@@ -73,6 +73,7 @@ class ChartTest {
     "secure.companyCa.existingSecret=a, secure.enabled",
     "'secure.enabled=true,secure.companyCa.administrator=a', its own existingSecret",
     "'secure.enabled=true,secure.companyCa.existingSecret=a', its members and its administrator",
+    "'restore.from=azure://acc/zks,restore.azure.workloadIdentity=true', needs serviceAccountName",
     "'secure.enabled=true,tls.enabled=true', its own certificates",
     "'secure.enabled=true,config.protect\\.keys=false', the chart depends on it",
     "restore.from=/backup/a, restore.existingClaim",
@@ -229,6 +230,49 @@ class ChartTest {
 
     assertThat(text(job, "spec.jobTemplate.spec.template.spec.containers.0.args"))
         .endsWith("s3://backups/conclave, --key-file=/key/key, --s3-region, eu]");
+  }
+
+  private static List<Object> podsWithAzure(String values) throws Exception {
+    RenderedChart chart =
+        RenderedChart.with(
+            "--set backup.enabled=true,backup.repository=azure://acc/zks,restore.from=azure://acc/zks"
+                + ",serviceAccountName=zk,"
+                + values.replace("@", "backup.")
+                + ","
+                + values.replace("@", "restore."));
+    return List.of(
+        chart.object("Deployment", "conclave-backup"),
+        chart.object("CronJob", "conclave-verify"),
+        chart.object("StatefulSet", "conclave"));
+  }
+
+  @Test
+  void aSasForAzureIsMountedWhereItIsNamed() throws Exception {
+    for (Object pod : podsWithAzure("@azure.sasSecret=blob,@azure.endpoint=https://blob.test")) {
+      assertThat(pod.toString())
+          .contains(
+              "secretName=blob",
+              "mountPath=/azure",
+              "--azure-sas-file=/azure/sas",
+              "--azure-endpoint=https://blob.test")
+          .doesNotContain("azure.workload.identity");
+    }
+  }
+
+  @Test
+  void thePodsThatUseAzureGetTheWorkloadIdentity() throws Exception {
+    for (Object pod :
+        podsWithAzure("@azure.workloadIdentity=true,@extraArgs={--azure-endpoint=x}")) {
+      assertThat(pod.toString())
+          .contains(
+              "azure.workload.identity/use=true", "serviceAccountName=zk", "--azure-endpoint=x")
+          .doesNotContain("azure-sas");
+    }
+    assertThat(
+            podsWithAzure("backup.azure.workloadIdentity=true,restore.azure=null")
+                .get(2)
+                .toString())
+        .doesNotContain("azure.workload.identity");
   }
 
   @Test
