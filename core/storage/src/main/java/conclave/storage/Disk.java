@@ -99,6 +99,11 @@ public interface Disk {
    */
   Lock lock(Path path) throws IOException;
 
+  /** The first position in an existing file that is locked, or {@link Long#MAX_VALUE}. */
+  default long firstLockedByte(Path path) throws IOException {
+    return Long.MAX_VALUE;
+  }
+
   /** A held lock. */
   interface Lock extends AutoCloseable {
     @Override

@@ -21,6 +21,7 @@ public final class FileNames {
    */
   public static final String LOCK = "conclave.lock";
 
+  public static final String READERS = "conclave.readers";
   public static final String SYNCED_MARK = "conclave.synced";
   public static final String COMMITTED = "conclave.committed";
   public static final String FEATURES = "conclave.features";

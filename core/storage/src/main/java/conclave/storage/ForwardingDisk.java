@@ -73,6 +73,11 @@ public abstract class ForwardingDisk implements Disk {
     return disk.lock(path);
   }
 
+  @Override
+  public long firstLockedByte(Path path) throws IOException {
+    return disk.firstLockedByte(path);
+  }
+
   /** Delegates everything to another file. */
   public abstract static class File implements DiskFile {
     private final DiskFile file;

@@ -165,6 +165,27 @@ public final class RealDisk implements Disk {
     return channel::close;
   }
 
+  /** Java can't ask for the locks of a file, so this searches for the longest free prefix. */
+  @Override
+  public long firstLockedByte(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
+      long free = 0;
+      for (long step = 1L << 62; step > 0; step >>= 1) {
+        free += isUnlocked(channel, free, step) ? step : 0;
+      }
+      return free;
+    }
+  }
+
+  private static boolean isUnlocked(FileChannel channel, long position, long length)
+      throws IOException {
+    try (FileLock lock = channel.tryLock(position, length, false)) {
+      return lock != null;
+    } catch (OverlappingFileLockException heldByThisProcess) {
+      return false;
+    }
+  }
+
   private record RealFile(FileChannel channel) implements DiskFile {
     @Override
     public long size() throws IOException {

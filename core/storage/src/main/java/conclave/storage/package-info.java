@@ -22,6 +22,7 @@
  *                   conclave.installing          see {@code Installation}
  *                   conclave.member              a member of an ensemble has run here
  *                   conclave.incomplete          that member has lost data
+ *                   conclave.readers             see {@code LogHold}
  *                   conclave.lock                locked while a server runs
  * dataDir/damaged-&lt;n&gt;, dataLogDir/damaged-&lt;n&gt;       damaged files of a member
  * </pre>

@@ -40,8 +40,17 @@ class SnapshotKeepingTest {
   }
 
   @Test
+  void filesWithinTheReserveWaitForTheInterval() throws Exception {
+    try (TestServer server =
+        start("autopurge.purgeInterval=1", "autopurge.reserveBytes=100000000")) {
+      takeSnapshots(server, 6);
+      assertThat(snapshots(server)).anyMatch(file -> file.endsWith("snapshot.0"));
+    }
+  }
+
+  @Test
   void snapshotsAreNotPurgedWithoutAnInterval() throws Exception {
-    try (TestServer server = start()) {
+    try (TestServer server = start("autopurge.reserveBytes=0")) {
       takeSnapshots(server, 6);
       int before = snapshots(server).size();
       server.restart();

@@ -258,7 +258,7 @@ public final class ConclaveServer implements AutoCloseable {
   }
 
   private void schedulePeriodicTasks(ServerConfig.Purge purge, SnapshotKeeper snapshots) {
-    // At startup and at fixed intervals, as in ZooKeeper, but not after each snapshot.
+    // At startup and at fixed intervals, as in ZooKeeper.
     if (purge.intervalHours() > 0) {
       loops.every(
           Duration.ofHours(purge.intervalHours()), "Purge of old snapshots", snapshots::purge);

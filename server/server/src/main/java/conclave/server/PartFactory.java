@@ -14,6 +14,7 @@ import conclave.server.config.AdmissionSettings;
 import conclave.server.config.HeapShares;
 import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.Settings;
 import conclave.server.loop.Clock;
 import conclave.server.loop.FatalErrorHandler;
 import conclave.server.loop.ReplicaLoop;
@@ -134,7 +135,13 @@ final class PartFactory {
   }
 
   SnapshotKeeper snapshotKeeper(SharedTree tree) {
-    return new SnapshotKeeper(tree, storage, ServerFiles.retainedSnapshots(config), metrics, clock);
+    return new SnapshotKeeper(
+        tree,
+        storage,
+        ServerFiles.retainedSnapshots(config),
+        config.find(Settings.AUTOPURGE_RESERVE_BYTES),
+        metrics,
+        clock);
   }
 
   /** Returns null for a standalone server. */

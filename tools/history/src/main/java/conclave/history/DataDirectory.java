@@ -14,6 +14,7 @@ import conclave.storage.log.LogTail;
 import conclave.storage.replay.Replayer;
 import conclave.storage.replay.TimeSearch;
 import conclave.storage.replay.Timeline;
+import conclave.storage.snapshot.LogHold;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -128,6 +129,11 @@ public final class DataDirectory implements Archive {
     return Files.exists(options.dataDir().resolve(VERSION).resolve("currentEpoch"));
   }
 
+  /** Adds a reader of this directory to a hold; the caller closes it. */
+  public LogHold.Reader newReader(LogHold hold) {
+    return hold.newReader(options);
+  }
+
   /** Returns a reader of the transactions after a zxid. */
   public LogTail tail(long afterZxid) {
     return new LogTail(new RealDisk(), options, afterZxid);
@@ -175,7 +181,7 @@ public final class DataDirectory implements Archive {
   public void replay(Listener listener) throws HistoryException {
     try {
       List<Long> snapshots = timeline.snapshotZxids();
-      DamagedException damage = null;
+      Exception damage = null;
       StateMachine previous = null;
       for (long snapshot : snapshots) {
         if (previous != null && snapshot < previous.lastAppliedZxid()) {
@@ -187,7 +193,8 @@ public final class DataDirectory implements Archive {
           listener.beginsAfter(state.lastAppliedZxid());
           timeline.readAfter(state.lastAppliedZxid(), txn -> listener.apply(txn, state));
           return;
-        } catch (DamagedException e) {
+        } catch (DamagedException | NoSuchFileException e) {
+          // A purge that overtakes this reader leaves a gap, too.
           damage = e;
         }
       }

@@ -28,6 +28,7 @@ public record DataFiles(Disk disk, StorageOptions options) {
   private static final Set<String> HARMLESS =
       Set.of(
           FileNames.LOCK,
+          FileNames.READERS,
           FileNames.INSTALLING_SNAPSHOT,
           FileNames.INSTALLING_KEYS,
           FileNames.INSTALLING + FileNames.UNFINISHED_SUFFIX);

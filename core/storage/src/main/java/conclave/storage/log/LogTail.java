@@ -36,6 +36,11 @@ public final class LogTail {
     this.lastZxid = afterZxid;
   }
 
+  /** The last transaction that was returned, or the one after which this reader has begun. */
+  public long lastZxid() {
+    return lastZxid;
+  }
+
   /** Whether the last call of {@link #next} found neither an entry nor a part of one. */
   public boolean isAtEnd() {
     return isAtEnd;

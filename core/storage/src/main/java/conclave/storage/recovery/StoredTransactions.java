@@ -4,6 +4,7 @@ import conclave.consensus.DiskLog;
 import conclave.consensus.Proposal;
 import conclave.storage.log.LogHistory;
 import conclave.storage.log.LogIndex;
+import conclave.storage.snapshot.KeptLog;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -23,7 +24,6 @@ public record StoredTransactions(
     LogIndex index,
     Consumer<String> warnings)
     implements DiskLog {
-  private static final long LEAST_KEPT_BYTES = 1L << 30;
 
   /**
    * @param pieceBytes how much one step of a search reads
@@ -89,14 +89,9 @@ public record StoredTransactions(
     storage.snapshots().keptLog().release(link);
   }
 
-  /**
-   * A learner that receives faster than clients write falls behind by less than one snapshot while
-   * it is sent one. The rest is for the time in which it loads that snapshot.
-   */
   @Override
   public long maxKeptBytes() {
-    return Math.min(
-        LEAST_KEPT_BYTES + 2 * limits.stateBytes().getAsLong(), limits.spareBytes().getAsLong());
+    return KeptLog.maxBytes(limits.stateBytes().getAsLong(), limits.spareBytes().getAsLong());
   }
 
   @Override

@@ -57,12 +57,14 @@ public final class Snapshots {
   private boolean ended;
 
   private final KeptLog keptLog = new KeptLog();
+  private final SparedFiles spared;
 
   public Snapshots(Disk disk, Path directory, Path logDirectory, StorageOptions options) {
     this.disk = disk;
     this.directory = directory;
     this.logDirectory = logDirectory;
     this.options = options;
+    this.spared = new SparedFiles(disk, directory, logDirectory);
   }
 
   /**
@@ -323,6 +325,14 @@ public final class Snapshots {
     return keptLog;
   }
 
+  /** Lets other processes take a {@link LogHold}. */
+  public void allowHolds() throws IOException {
+    Path file = directory.resolve(FileNames.READERS);
+    if (!disk.exists(file)) {
+      disk.create(file).close();
+    }
+  }
+
   /** The snapshots, newest first. */
   public static List<SnapshotName> list(Disk disk, Path directory) throws IOException {
     List<SnapshotName> names = new ArrayList<>();
@@ -368,11 +378,19 @@ public final class Snapshots {
    * @throws IOException if the disk reports an error, or the history was replaced meanwhile
    */
   public List<Path> purge(int retain) throws IOException {
+    return purge(retain, 0);
+  }
+
+  /** Like {@link #purge(int)}, but spares the newest of those files, up to a total size. */
+  public List<Path> purge(int retain, long reserveBytes) throws IOException {
     long oldestKept = oldestKept(Math.max(retain, FEWEST_KEPT));
     long oldestKeys = oldestKeptKeys(oldestKept);
+    long oldestSpared = spared.inReserve(oldestKept, reserveBytes);
     synchronized (names) {
       checkNotEnded();
-      return oldestKept < 0 ? List.of() : purgeBefore(oldestKept, oldestKeys);
+      return oldestKept < 0
+          ? List.of()
+          : purgeBefore(oldestSpared, Math.min(oldestKeys, oldestSpared));
     }
   }
 
@@ -425,10 +443,15 @@ public final class Snapshots {
     if (disk.usableBytes(directory) < Math.max(1, retain + 1L - all.size()) * checkpoint) {
       return Long.MAX_VALUE;
     }
-    // Two spare shares: a log file can span the oldest snapshot, and the log grows during the
-    // newest.
-    long share = disk.usableBytes(logDirectory) / (retain + 2L);
-    return Math.max(share, Math.max(LEAST_LOG_BYTES, checkpoint / LEAST_LOG_DIVISOR));
+    return Math.max(
+        logShareBytes(retain), Math.max(LEAST_LOG_BYTES, checkpoint / LEAST_LOG_DIVISOR));
+  }
+
+  /**
+   * Two spare shares: a log file can span the oldest snapshot, and the log grows during the newest.
+   */
+  private long logShareBytes(int retain) {
+    return disk.usableBytes(logDirectory) / (retain + 2L);
   }
 
   private long newestCheckpointBytes(List<SnapshotName> all) throws IOException {
@@ -470,11 +493,22 @@ public final class Snapshots {
     // A log file isn't needed if the next one begins at or before the first transaction after the
     // snapshot.
     // A learner's own last transaction is needed, too: it proves that none is missing.
-    long firstNeeded = Math.min(oldestKept + 1, keptLog.afterZxid());
+    long firstNeeded = Math.min(firstHeld(oldestKept), keptLog.afterZxid());
     for (int i = 0; i + 1 < logs.size() && logs.get(i + 1) <= firstNeeded; i++) {
       needless.add(logDirectory.resolve(FileNames.log(logs.get(i))));
     }
     return needless;
+  }
+
+  /** The first transaction for a snapshot and for holds. A stuck reader must not fill the disk. */
+  private long firstHeld(long oldestKept) throws IOException {
+    long heldZxid = spared.heldZxid();
+    if (heldZxid > oldestKept) {
+      return oldestKept + 1;
+    }
+    long maxBytes =
+        KeptLog.maxBytes(newestCheckpointBytes(list(disk, directory)), logShareBytes(FEWEST_KEPT));
+    return Math.max(heldZxid, spared.logWithin(oldestKept, maxBytes) + 1);
   }
 
   private List<Path> unneededKeys(long oldestKeys) throws IOException {

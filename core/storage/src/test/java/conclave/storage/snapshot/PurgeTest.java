@@ -7,7 +7,9 @@ import conclave.state.EventSink;
 import conclave.state.Notices;
 import conclave.state.StateMachine;
 import conclave.storage.Compression;
+import conclave.storage.Disk;
 import conclave.storage.FileNames;
+import conclave.storage.ForwardingDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.Workload;
 import conclave.storage.recovery.Storage;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -65,12 +68,18 @@ class PurgeTest {
   }
 
   private List<String> purge(int retain) throws IOException {
+    return purge(retain, 0);
+  }
+
+  private List<String> purge(int retain, long reserveBytes) throws IOException {
     SimulatedDisk disk = SimulatedDisk.of(files, Faults.NONE);
     List<String> deleted;
     try (Storage storage = Storage.open(OPTIONS, disk)) {
       storage.recover(Workload.CONFIG, Notices.NONE);
       deleted =
-          storage.snapshots().purge(retain).stream().map(p -> p.getFileName().toString()).toList();
+          storage.snapshots().purge(retain, reserveBytes).stream()
+              .map(p -> p.getFileName().toString())
+              .toList();
     }
     // The next start has all data, even from the oldest remaining snapshot.
     Map<Path, byte[]> left = disk.files();
@@ -97,6 +106,47 @@ class PurgeTest {
     assertThat(purge(4))
         .containsExactlyInAnyOrder(
             "snapshot.0", "snapshot.a", "snapshot.14", "log.1", "log.b", "log.15");
+  }
+
+  private long sizeOf(String... names) {
+    return Stream.of(names).mapToLong(name -> files.get(DIRECTORY.resolve(name)).length).sum();
+  }
+
+  @Test
+  void theReserveHasTheNewestOfTheOlderFiles() throws IOException {
+    long bytes = sizeOf("log.1f", "snapshot.1e");
+    assertThat(purge(3, bytes)).containsExactlyInAnyOrderElementsOf(purge(4));
+    assertThat(purge(3, bytes - 1)).contains("snapshot.1e", "log.15").doesNotContain("log.1f");
+    assertThat(purge(3, 1)).containsExactlyInAnyOrderElementsOf(purge(3));
+    assertThat(purge(3, Long.MAX_VALUE)).isEmpty();
+  }
+
+  @Test
+  void aHoldKeepsItsLogWithinAShareOfTheFreeSpace() throws IOException {
+    assertThat(purgeWithHold(20, Long.MAX_VALUE)).containsExactly(11L, 21L, 31L, 41L, 51L, 61L);
+    assertThat(purgeWithHold(21, Long.MAX_VALUE)).startsWith(21L);
+    assertThat(purgeWithHold(0, 5 * sizeOf("log.1f"))).startsWith(31L);
+    assertThat(purgeWithHold(0, 0)).startsWith(41L);
+  }
+
+  /** Returns the remaining logs. */
+  private List<Long> purgeWithHold(long zxid, long freeBytes) throws IOException {
+    Disk disk =
+        new ForwardingDisk(SimulatedDisk.of(files, Faults.NONE)) {
+          @Override
+          public long firstLockedByte(Path path) {
+            return zxid;
+          }
+
+          @Override
+          public long usableBytes(Path directory) {
+            return freeBytes;
+          }
+        };
+    Snapshots snapshots = new Snapshots(disk, DIRECTORY, DIRECTORY, OPTIONS);
+    snapshots.allowHolds();
+    snapshots.purge(3);
+    return Snapshots.listLogs(disk, DIRECTORY);
   }
 
   @Test

@@ -492,6 +492,10 @@ public final class Settings {
   public static final Setting<Integer> AUTOPURGE_SNAP_RETAIN_COUNT =
       ALL.inFile("autopurge.snapRetainCount", atLeast(3, 3, "snapshots"))
           .help("A purge keeps this many snapshots.");
+  public static final Setting<Long> AUTOPURGE_RESERVE_BYTES =
+      ALL.ownInFile("autopurge.reserveBytes", whole(0, 0, "bytes").noDefault("no limit"))
+          .help(
+              "With purging, each snapshot [deletes older files](../operate/large-trees.md#disk-space) beyond this total size.");
   static final Setting<Integer> COMMIT_LOG_COUNT =
       ALL.lenient("commitLogCount", atLeast(500, 500, "transactions"))
           .decimal()

@@ -48,6 +48,7 @@ public final class SnapshotKeeper {
   private volatile Snapshots snapshots;
 
   private final int retained;
+  private final @Nullable Long reserveBytes;
   private final Recorder recorder;
   private final Clock clock;
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -60,6 +61,7 @@ public final class SnapshotKeeper {
   /** Only a new snapshot makes files old, so a disk that stays short is purged once for each. */
   private volatile boolean hasSnapshotSincePurge;
 
+  private final AtomicBoolean mayExceedReserve = new AtomicBoolean(true);
   private volatile boolean stopping;
 
   private volatile long checkpointBytes;
@@ -74,12 +76,19 @@ public final class SnapshotKeeper {
 
   /**
    * @param retained how many snapshots a purge keeps; 0 if purging is off
+   * @param reserveBytes the size of older files that may wait for {@link #purge}; null for no limit
    */
   public SnapshotKeeper(
-      SharedTree tree, Storage storage, int retained, ServerMetrics metrics, Clock clock) {
+      SharedTree tree,
+      Storage storage,
+      int retained,
+      @Nullable Long reserveBytes,
+      ServerMetrics metrics,
+      Clock clock) {
     this.tree = tree;
     this.snapshots = storage.snapshots();
     this.retained = retained;
+    this.reserveBytes = reserveBytes;
     this.recorder = metrics.newRecorder();
     this.clock = clock;
     this.diskWait = new DiskWait(clock);
@@ -203,6 +212,7 @@ public final class SnapshotKeeper {
       try {
         Path file = target.name(written);
         hasSnapshotSincePurge = true;
+        mayExceedReserve.set(true);
         checkpointBytes = target.checkpointBytes(file);
         recorder.record(Summary.SNAPSHOTTIME, clock.monotonicMs() - beganMs);
         LOG.info("Snapshot written: {}", file);
@@ -243,7 +253,10 @@ public final class SnapshotKeeper {
     }
   }
 
-  /** Measures the free space in the background, and purges if it is short; any thread. */
+  /**
+   * Measures the free space in the background, and purges if it is short or the reserve is
+   * exceeded; any thread.
+   */
   public void checkSpace() {
     if (isSpaceCheckQueued.compareAndSet(false, true)) {
       betweenSnapshots(
@@ -262,6 +275,10 @@ public final class SnapshotKeeper {
       if (hasSnapshotSincePurge && snapshots.isSpaceShort()) {
         purgeNow();
       }
+      if (reserveBytes != null && mayExceedReserve.getAndSet(false)) {
+        purgeBeyond(reserveBytes);
+        snapshots.allowHolds();
+      }
       affordableLogBytes = snapshots.affordableLogBytes(retained);
     } catch (IOException e) {
       LOG.debug("Cannot check the free space", e);
@@ -270,9 +287,14 @@ public final class SnapshotKeeper {
 
   private void purgeNow() {
     hasSnapshotSincePurge = false;
+    purgeBeyond(0);
+  }
+
+  private void purgeBeyond(long sparedBytes) {
     Snapshots purged = snapshots;
     try {
-      List<Path> deleted = purged.purge(retained);
+      List<Path> deleted =
+          purged.mayHaveOldFiles(retained) ? purged.purge(retained, sparedBytes) : List.of();
       if (!deleted.isEmpty()) {
         LOG.info("Purged {} old snapshots and logs, up to {}", deleted.size(), deleted.get(0));
       }

@@ -48,7 +48,7 @@ public final class LoneReplica {
             Notices.NONE,
             true,
             new SnapshotCadence(Long.MAX_VALUE, 0, bound -> 0),
-            new SnapshotKeeper(tree, storage, 3, metrics, Clock.SYSTEM),
+            new SnapshotKeeper(tree, storage, 3, null, metrics, Clock.SYSTEM),
             peers,
             clients,
             new EpochFiles.Epochs(0, 0),

@@ -85,7 +85,7 @@ class SnapshotKeeperTest {
     try (Storage storage = Storage.open(StorageOptions.in(data), disk)) {
       SharedTree tree = new SharedTree(storage.recover(StateConfig.DEFAULT, Notices.NONE).state());
       SnapshotKeeper keeper =
-          new SnapshotKeeper(tree, storage, 3, new ServerMetrics(), Clock.SYSTEM);
+          new SnapshotKeeper(tree, storage, 3, null, new ServerMetrics(), Clock.SYSTEM);
       CompletableFuture<Path> abandoned = new CompletableFuture<>();
       keeper.begin(Runnable::run, abandoned);
       await(disk.reached);
@@ -130,7 +130,7 @@ class SnapshotKeeperTest {
           state.prepare(new Request.CreateSession(9000), new Caller(7, 0, List.of()), 5, 0),
           EventSink.NONE);
       SnapshotKeeper keeper =
-          new SnapshotKeeper(tree, storage, 3, new ServerMetrics(), Clock.SYSTEM);
+          new SnapshotKeeper(tree, storage, 3, null, new ServerMetrics(), Clock.SYSTEM);
       BlockingQueue<Runnable> log = new LinkedBlockingQueue<>();
       CompletableFuture<Path> done = new CompletableFuture<>();
       keeper.begin(log::add, done);
@@ -150,7 +150,7 @@ class SnapshotKeeperTest {
     try (Storage storage = Storage.open(StorageOptions.in(Path.of("/data")), disk)) {
       SharedTree tree = new SharedTree(storage.recover(StateConfig.DEFAULT, Notices.NONE).state());
       SnapshotKeeper keeper =
-          new SnapshotKeeper(tree, storage, 3, new ServerMetrics(), Clock.SYSTEM);
+          new SnapshotKeeper(tree, storage, 3, null, new ServerMetrics(), Clock.SYSTEM);
       CompletableFuture<Path> forTheDisk = new CompletableFuture<>();
       keeper.begin(Runnable::run, forTheDisk);
       await(disk.reached);

@@ -7,6 +7,7 @@ import conclave.protocol.MalformedRecordException;
 import conclave.state.StateMachine;
 import conclave.storage.DamagedException;
 import conclave.storage.log.LogTail;
+import conclave.storage.snapshot.LogHold;
 import conclave.storage.snapshot.SnapshotStreamWriter;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,17 +17,20 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The files of a standalone server, which may be running. A snapshot needs heap for the whole tree.
  */
-public record DirectorySource(DataDirectory files) implements Source {
+public record DirectorySource(DataDirectory files, LogHold hold) implements Source {
   private static final Duration POLL = Duration.ofMillis(200);
   private static final int PIECE_BYTES = 64 << 10;
 
   @Override
   public End read(long afterZxid, Receiver receiver) throws IOException {
-    try {
+    try (LogHold.Reader position = files.newReader(hold)) {
+      // It is unknown yet which snapshot is intact.
+      position.keepAfter(afterZxid == SNAPSHOT ? 0 : afterZxid);
       LogTail log =
           files.tail(afterZxid == SNAPSHOT ? send(files.newestSnapshot(), receiver) : afterZxid);
       boolean isUpToDate = false;
       while (receiver.tick()) {
+        position.keepAfter(log.lastZxid());
         long nowMs = System.currentTimeMillis();
         List<byte[]> entries = log.next();
         for (byte[] entry : entries) {
@@ -55,6 +59,11 @@ public record DirectorySource(DataDirectory files) implements Source {
       throw new RefusedBackupException(
           "A transaction in the log can't be decoded: " + e.getMessage() + ".");
     }
+  }
+
+  @Override
+  public void close() {
+    hold.close();
   }
 
   /** Sends a state as a snapshot, and returns its zxid. */

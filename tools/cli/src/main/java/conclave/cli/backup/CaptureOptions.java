@@ -26,6 +26,7 @@ import conclave.protocol.MembershipText;
 import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import conclave.storage.directory.ServerPaths;
+import conclave.storage.snapshot.LogHold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -87,6 +88,8 @@ final class CaptureOptions {
   @Mixin RepositoryOptions access = new RepositoryOptions();
   @Mixin TargetOptions connection = new TargetOptions();
 
+  private final LogHold hold = new LogHold();
+
   Repository repository(Retries retries) throws CommandFailure {
     return access.open(location(), retries);
   }
@@ -122,11 +125,19 @@ final class CaptureOptions {
         throw e;
       }
     }
-    return (afterZxid, receiver) -> {
-      try {
-        return directory(Path.of(first)).read(afterZxid, receiver);
-      } catch (CommandFailure e) {
-        throw new IOException(e.text(), e);
+    return new Source() {
+      @Override
+      public End read(long afterZxid, Receiver receiver) throws IOException {
+        try {
+          return directory(Path.of(first)).read(afterZxid, receiver);
+        } catch (CommandFailure e) {
+          throw new IOException(e.text(), e);
+        }
+      }
+
+      @Override
+      public void close() {
+        hold.close();
       }
     };
   }
@@ -163,7 +174,7 @@ final class CaptureOptions {
           dataDir
               + " belongs to a member of an ensemble, whose log may have uncommitted transactions. Name the ensemble's hosts, or add --standalone if the server now runs alone.");
     }
-    return new DirectorySource(files);
+    return new DirectorySource(files, hold);
   }
 
   private List<HostPort> quorumAddresses(Target target, List<HostPort> listed) throws IOException {

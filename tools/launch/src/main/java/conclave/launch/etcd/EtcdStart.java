@@ -67,7 +67,7 @@ public final class EtcdStart {
     requireOneOf("initial-cluster-state", Set.of("new", "existing"));
     settings.set(Settings.ETCD_NAME, arguments.text("name"), "name");
     directory.addTo(settings);
-    translation.addBasics();
+    translation.addBasics(configuration.environment());
     arguments.check();
   }
 

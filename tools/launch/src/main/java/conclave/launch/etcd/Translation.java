@@ -1,5 +1,6 @@
 package conclave.launch.etcd;
 
+import conclave.server.config.Environment;
 import conclave.server.config.EtcdFlag;
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.HeapShares;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Translation {
   private static final long DEFAULT_QUOTA_BYTES = 2L << 30;
 
+  private static final long PURGE_RESERVE_BYTES = 512L << 20;
   private static final int MAX_ELECTION_MS = 50_000;
   private static final int TICK_MS = 2000;
 
@@ -27,7 +29,7 @@ final class Translation {
   }
 
   /** Adds what a member needs before its first start, which translates all other flags. */
-  void addBasics() {
+  void addBasics(Environment environment) {
     settings.set(Settings.PATHS_RELATIVE_TO_FILE, true);
     settings.set(Settings.STANDALONE_ENABLED, false);
     settings.set(Settings.RECONFIG_ENABLED, true);
@@ -42,6 +44,10 @@ final class Translation {
     settings.set(Settings.ADMIN_ENABLE_SERVER, false);
     settings.set(Settings.FOUR_LETTER_WORDS, "srvr,mntr");
     settings.set(Settings.AUTOPURGE_PURGE_INTERVAL, 1);
+    // An operator who chooses the interval expects the files to stay for that long.
+    if (environment.setting(Settings.AUTOPURGE_PURGE_INTERVAL.name()) == null) {
+      settings.set(Settings.AUTOPURGE_RESERVE_BYTES, PURGE_RESERVE_BYTES);
+    }
     settings.set(Settings.ETCD_CLIENT_URLS, EtcdUrl.joined(clientUrls()), "listen-client-urls");
   }
 

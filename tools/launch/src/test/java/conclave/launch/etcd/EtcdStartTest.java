@@ -52,6 +52,13 @@ class EtcdStartTest {
   }
 
   @Test
+  void oldFilesAreLimitedUnlessTheOperatorHasChosenAnInterval() throws Exception {
+    assertThat(config("").lines()).contains("autopurge.reserveBytes=536870912");
+    assertThat(start("", Map.of("CONCLAVE_AUTOPURGE_PURGE_INTERVAL", "24")).configText())
+        .doesNotContain("autopurge.reserveBytes");
+  }
+
+  @Test
   void aStartWithoutTheLogIsRefusedBeforeItCountsAsALoss() throws Exception {
     start("--wal-dir DIR/wal", Map.of()).prepare();
     Files.createDirectories(dir.resolve("data/member/version-2"));
