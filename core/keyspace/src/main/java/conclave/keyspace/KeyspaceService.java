@@ -102,6 +102,11 @@ public interface KeyspaceService {
     return false;
   }
 
+  /** The quota for keys that this server applies while it leads. Other uses of memory lower it. */
+  default long quotaBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /** What the heap has room for beside the replicated state. */
   default long roomBytes() {
     return 0;
@@ -128,7 +133,6 @@ public interface KeyspaceService {
    * @param leader the id of the leader, or 0 if there is none
    * @param term the number of the leader's term
    * @param index the position of the last change in the log
-   * @param quotaBytes the quota for keys that this server applies while it leads
    */
-  record Status(long cluster, long member, long leader, long term, long index, long quotaBytes) {}
+  record Status(long cluster, long member, long leader, long term, long index) {}
 }

@@ -71,14 +71,14 @@ public record StateLimits(
   }
 
   /** The limit for znodes beside keys of this size. */
-  long treeBytesBeside(long keyBytes) {
+  public long treeBytesBeside(long keyBytes) {
     long commonBytes = maxStateBytes.getAsLong();
     return Math.min(
         maxTreeBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, commonBytes - keyBytes));
   }
 
   /** The quota for keys beside znodes of this size. Their history may take another eighth. */
-  long keyBytesBeside(long treeBytes) {
+  public long keyBytesBeside(long treeBytes) {
     long commonBytes = maxStateBytes.getAsLong();
     if (commonBytes == Long.MAX_VALUE) {
       return maxKeyBytes;

@@ -189,7 +189,7 @@ public final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
 
   @Override
   public Status status() {
-    return new Status(7, 1, leader, 1, keyspace.revision(), Long.MAX_VALUE);
+    return new Status(7, 1, leader, 1, keyspace.revision());
   }
 
   @Override

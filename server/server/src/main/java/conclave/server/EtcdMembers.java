@@ -219,6 +219,6 @@ final class EtcdMembers {
     long zxid = tree.lastAppliedZxid();
     // etcd's first term is 1.
     long term = Math.max(1, Math.max(role.epoch(), Zxid.epoch(zxid)));
-    return new KeyspaceService.Status(clusterId(), self, leader, term, zxid, config.quotaBytes());
+    return new KeyspaceService.Status(clusterId(), self, leader, term, zxid);
   }
 }

@@ -99,7 +99,8 @@ final class EtcdPort implements AutoCloseable {
                 : null,
             status);
     KeyspaceService keyspace =
-        new ReplicatedKeyspace(replica, tree, status.health(), members::all, members::status);
+        new ReplicatedKeyspace(
+            replica, tree, status.health(), members::all, members::status, status::keyLimitBytes);
 
     EtcdHostMetrics metrics = new EtcdHostMetrics(replica, status);
     boolean epoll = Epoll.isAvailable();

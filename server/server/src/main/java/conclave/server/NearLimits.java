@@ -39,13 +39,13 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
     check(
         Api.ZNODES,
         "maxTreeBytes",
-        limits.growth().treeBytes(),
+        view.treeLimitBytes(),
         view.treeBytes(),
         "znodes" + mostly(znodes));
     check(
         Api.KEYS,
         "etcdQuotaBackendBytes",
-        view.config().ports().etcd().quotaBytes(),
+        view.keyLimitBytes(),
         tree.keyspace().sizeBytes(),
         "keys" + mostly(sizes.getOrDefault(Api.KEYS, List.of())));
     check(

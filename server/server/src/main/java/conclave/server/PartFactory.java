@@ -39,6 +39,7 @@ import conclave.storage.replay.SnapshotCadence;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -255,12 +256,12 @@ final class PartFactory {
         config.ensemble().reconfigEnabled(),
         config.ensemble().isDistributed() && features.localSessionsEnabled(),
         new AuthSchemes(config.security().authSchemes(), config.security().letAnySaslUserDo()),
-        stateLimits(config, memory),
+        stateLimits(config, memory::stateLimitBytes),
         // Without the second rule, any client could add itself to the ACL of an open root.
         new TreeProtection(protection.root(), protection.coversSnapshots(), protection.subtrees()));
   }
 
-  private static StateLimits stateLimits(ServerConfig config, MemoryBudget memory) {
+  static StateLimits stateLimits(ServerConfig config, LongSupplier budgetBytes) {
     ServerConfig.Limits limits = config.limits();
     long ephemeralBytes = limits.growth().ephemeralBytes();
     long stateBytes =
@@ -272,7 +273,7 @@ final class PartFactory {
         limits.growth().aclEntries(),
         config.ports().etcd().quotaBytes(),
         limits.growth().treeBytes(),
-        () -> Math.min(stateBytes, memory.stateLimitBytes()),
+        () -> Math.min(stateBytes, budgetBytes.getAsLong()),
         config.ports().etcd().retention(),
         config.ports().etcd().requestLimits());
   }

@@ -38,6 +38,7 @@ import conclave.state.Lineage;
 import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.SessionExpiry;
+import conclave.state.StateLimits;
 import conclave.state.StateMachine;
 import conclave.state.Subtrees;
 import conclave.state.WatchTable;
@@ -82,6 +83,7 @@ final class ServerStatus implements ServerView {
 
   private final IoLoops loops;
   private final Admission admission;
+  private final StateLimits limits;
   private final Supervisor supervisor;
   private final JvmEnvironment environment = new JvmEnvironment();
   private final DiskForecast forecast = new DiskForecast();
@@ -114,6 +116,7 @@ final class ServerStatus implements ServerView {
     this.peers = peers;
     this.loops = loops;
     this.admission = admission;
+    this.limits = PartFactory.stateLimits(config, admission.memory()::peekStateLimitBytes);
     this.startedNanos = parts.clock().nanos();
   }
 
@@ -243,7 +246,7 @@ final class ServerStatus implements ServerView {
             port == null ? 0 : port.watcherCount(),
             keyspace.revision(),
             keyspace.sizeBytes(),
-            config.ports().etcd().quotaBytes(),
+            keyLimitBytes(),
             keyspace.hasSpaceAlarm());
   }
 
@@ -563,6 +566,16 @@ final class ServerStatus implements ServerView {
   @Override
   public long treeBytes() {
     return tree.look(StateMachine::treeBytes);
+  }
+
+  @Override
+  public long treeLimitBytes() {
+    return limits.treeBytesBeside(tree.keyspace().compactedBytes());
+  }
+
+  @Override
+  public long keyLimitBytes() {
+    return limits.keyBytesBeside(tree.treeBytes());
   }
 
   @Override

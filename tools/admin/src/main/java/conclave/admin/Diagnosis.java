@@ -48,7 +48,7 @@ final class Diagnosis {
               Kind.MEMORY,
               Figure.ETCD_USED_BYTES,
               Figure.ETCD_QUOTA_BYTES,
-              "etcdQuotaBackendBytes"),
+              "etcdQuotaBackendBytes, or of what the heap allows for keys"),
           new Limit(
               Kind.FILES,
               Figure.OPEN_FILE_DESCRIPTOR_COUNT,

@@ -53,8 +53,8 @@ public final class MemoryBudget {
   private final long maxBytes;
   private final AtomicReferenceArray<LongSupplier> meters = new AtomicReferenceArray<>(USES.size());
 
-  /** Only for the replica's thread. */
-  private long stateLimitBytes = Long.MAX_VALUE;
+  /** Written only by the replica's thread. */
+  private volatile long stateLimitBytes = Long.MAX_VALUE;
 
   public MemoryBudget(long maxBytes) {
     // Leaves room to add the reserves.
@@ -106,9 +106,18 @@ public final class MemoryBudget {
    * has admitted, so that a full tree keeps its reserve for locks and elections.
    */
   public long stateLimitBytes() {
-    stateLimitBytes =
-        Math.max(limitBytes(Use.STATE), Math.min(stateLimitBytes, bytesOf(Use.STATE)));
-    return stateLimitBytes;
+    long limit = peekStateLimitBytes();
+    if (limit != stateLimitBytes) {
+      stateLimitBytes = limit;
+    }
+    return limit;
+  }
+
+  /**
+   * Returns what {@link #stateLimitBytes} would, on any thread and without changing later limits.
+   */
+  public long peekStateLimitBytes() {
+    return Math.max(limitBytes(Use.STATE), Math.min(stateLimitBytes, bytesOf(Use.STATE)));
   }
 
   /**

@@ -81,7 +81,7 @@ public final class ServerMethods {
             .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
             .setDbSize(usedBytes + keyspace.historyBytes())
             .setDbSizeInUse(usedBytes)
-            .setDbSizeQuota(status.quotaBytes())
+            .setDbSizeQuota(service.quotaBytes())
             .setLeader(status.leader())
             .setRaftIndex(status.index())
             .setRaftAppliedIndex(status.index())

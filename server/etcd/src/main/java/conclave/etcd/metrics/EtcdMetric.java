@@ -8,7 +8,8 @@ public enum EtcdMetric implements Metric {
   ETCD_SERVER_ID("1, with this member's id as a label"),
   ETCD_SERVER_HAS_LEADER("1 while there is a leader"),
   ETCD_SERVER_IS_LEADER("1 on the leader"),
-  ETCD_SERVER_QUOTA_BACKEND_BYTES("this server's storage limit for keys"),
+  ETCD_SERVER_QUOTA_BACKEND_BYTES(
+      "the storage limit for keys that applies while this server leads"),
   ETCD_MVCC_DB_TOTAL_SIZE_IN_BYTES("memory for keys and their history"),
   ETCD_MVCC_DB_TOTAL_SIZE_IN_USE_IN_BYTES("memory for keys"),
   ETCD_DEBUGGING_MVCC_KEYS_TOTAL("keys"),

@@ -51,7 +51,7 @@ public final class PortMetrics {
     text.single(EtcdMetric.ETCD_SERVER_ID, 1, "server_id", id);
     text.single(EtcdMetric.ETCD_SERVER_HAS_LEADER, status.leader() == 0 ? 0 : 1);
     text.single(EtcdMetric.ETCD_SERVER_IS_LEADER, status.leader() == status.member() ? 1 : 0);
-    text.single(EtcdMetric.ETCD_SERVER_QUOTA_BACKEND_BYTES, status.quotaBytes());
+    text.single(EtcdMetric.ETCD_SERVER_QUOTA_BACKEND_BYTES, service.quotaBytes());
     text.single(EtcdMetric.ETCD_MVCC_DB_TOTAL_SIZE_IN_BYTES, used + keyspace.historyBytes());
     text.single(EtcdMetric.ETCD_MVCC_DB_TOTAL_SIZE_IN_USE_IN_BYTES, used);
     text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_KEYS_TOTAL, keyspace.keyCount());

@@ -288,7 +288,7 @@ class WatchStreamTest {
 
     @Override
     public Status status() {
-      return new Status(1, 1, 1, 1, 1, 1);
+      return new Status(1, 1, 1, 1, 1);
     }
 
     @Override

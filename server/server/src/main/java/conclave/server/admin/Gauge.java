@@ -173,8 +173,8 @@ public enum Gauge implements ServerMetric {
       server(ServerView::treeBytes)),
   MAX_TREE_BYTES(
       Topic.REQUESTS,
-      "the limit maxTreeBytes",
-      server(view -> view.config().limits().growth().treeBytes())),
+      "the limit maxTreeBytes, or what keys and other uses of memory leave of it",
+      server(ServerView::treeLimitBytes)),
   APPLIED_EPOCH(
       Topic.SERVER, "epoch of the last applied transaction", now -> Zxid.epoch(now.zxid())),
   APPLIED_COUNTER(
@@ -248,7 +248,10 @@ public enum Gauge implements ServerMetric {
   ETCD_WATCHERS(Topic.KEYS, "watchers on this server", keys(KeyView::watchers)),
   ETCD_REVISION(Topic.KEYS, "the last revision", keys(KeyView::revision)),
   ETCD_USED_BYTES(Topic.KEYS, "memory for keys", keys(KeyView::usedBytes)),
-  ETCD_QUOTA_BYTES(Topic.KEYS, "this server's storage limit for keys", keys(KeyView::quotaBytes)),
+  ETCD_QUOTA_BYTES(
+      Topic.KEYS,
+      "the storage limit for keys that applies while this server leads",
+      keys(KeyView::quotaBytes)),
   ETCD_SPACE_ALARM(
       Topic.KEYS, "1 while writes are refused", keys(keys -> keys.hasSpaceAlarm() ? 1 : 0)),
   QUOTA_COUNT_LIMIT_PER_NAMESPACE(Topic.NAMESPACES, "the quota of znodes", labelled()),

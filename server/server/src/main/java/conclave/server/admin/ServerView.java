@@ -287,6 +287,18 @@ public interface ServerView {
   /** The number of bytes that count towards {@code maxTreeBytes}. */
   long treeBytes();
 
+  /**
+   * The limit for znodes that applies: {@code maxTreeBytes}, or less beside other uses of memory.
+   */
+  default long treeLimitBytes() {
+    return config().limits().growth().treeBytes();
+  }
+
+  /** The same for keys and {@code etcdQuotaBackendBytes}. */
+  default long keyLimitBytes() {
+    return config().ports().etcd().quotaBytes();
+  }
+
   /** The number of bytes that count towards {@code maxRequestBytes}. */
   long requestBytes();
 

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Offers the replica's keyspace to the clients of the etcd API. */
@@ -36,21 +37,29 @@ public final class ReplicatedKeyspace implements KeyspaceService {
 
   private final Supplier<List<Member>> members;
   private final Supplier<Status> status;
+  private final LongSupplier quotaBytes;
 
   /**
-   * @param members see {@link #members()}; for any thread, like {@code status}
+   * @param members see {@link #members()}; for any thread, like the other suppliers
    */
   public ReplicatedKeyspace(
       ReplicaLoop replica,
       SharedTree tree,
       Health health,
       Supplier<List<Member>> members,
-      Supplier<Status> status) {
+      Supplier<Status> status,
+      LongSupplier quotaBytes) {
     this.replica = replica;
     this.tree = tree;
     this.health = health;
     this.members = members;
     this.status = status;
+    this.quotaBytes = quotaBytes;
+  }
+
+  @Override
+  public long quotaBytes() {
+    return quotaBytes.getAsLong();
   }
 
   @Override

@@ -191,6 +191,11 @@ public final class SharedTree {
     return state.sessionCount();
   }
 
+  /** The approximate memory of znodes. Any thread, without the lock. */
+  public long treeBytes() {
+    return state.treeBytes();
+  }
+
   /** The approximate memory of znodes and keys. Any thread, without the lock. */
   public long stateBytes() {
     return state.stateBytes();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 /** The keys of a standalone server, over its threads and its disk. */
 @Timeout(60)
 class ReplicatedKeyspaceTest {
-  private static final KeyspaceService.Status STATUS = new KeyspaceService.Status(1, 1, 1, 1, 1, 1);
+  private static final KeyspaceService.Status STATUS = new KeyspaceService.Status(1, 1, 1, 1, 1);
 
   /** A server's life. */
   private interface Life {
@@ -52,7 +52,12 @@ class ReplicatedKeyspaceTest {
       replica.start();
       life.live(
           new ReplicatedKeyspace(
-              replica, tree, check -> new CompletableFuture<>(), List::of, () -> STATUS));
+              replica,
+              tree,
+              check -> new CompletableFuture<>(),
+              List::of,
+              () -> STATUS,
+              () -> Long.MAX_VALUE));
       replica.stop();
       replica.close();
     }
