@@ -100,6 +100,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} will soon refuse puts of etcd's clients."
+      - alert: KeyHistoryTooShort
+        expr: etcd_history_too_short > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Watchers at {{ $labels.instance }} have lost their place, because the history of the keys lacks memory."
       - alert: KeysRefused
         expr: etcd_space_alarm > 0
         labels: { severity: critical }

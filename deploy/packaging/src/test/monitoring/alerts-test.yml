@@ -24,6 +24,8 @@ tests:
       - {series: 'high_sequence_counter{job="good", instance="1"}', values: 0+0x30}
       - {series: 'high_sequence_counter{job="weak", instance="1"}', values: 1073741824+1x30}
       - {series: 'high_sequence_counter{job="leaderless", instance="1"}', values: 2147483640+1x30}
+      - {series: 'etcd_history_too_short{job="good", instance="1"}', values: 0+0x30}
+      - {series: 'etcd_history_too_short{job="weak", instance="2"}', values: 1+0x30}
       - {series: 'cut_off{job="weak", instance="2"}', values: 1+0x30}
       - {series: 'dropped_log_lines{job="weak", instance="2"}', values: 0+1x30}
       - {series: 'log_dir_free_bytes{job="weak", instance="2"}', values: 5+0x30}
@@ -58,6 +60,7 @@ tests:
           - {labels: '{alertname="DiskNearlyFull", job="weak"}', value: 1}
           - {labels: '{alertname="SequenceCounterHigh", job="weak"}', value: 1}
           - {labels: '{alertname="SequenceCounterOverflow", job="leaderless"}', value: 1}
+          - {labels: '{alertname="KeyHistoryTooShort", job="weak"}', value: 1}
           - {labels: '{alertname="DiskHangs", job="weak"}', value: 1}
           - {labels: '{alertname="MemberCutOff", job="weak"}', value: 1}
           - {labels: '{alertname="LogBlocked", job="weak"}', value: 1}

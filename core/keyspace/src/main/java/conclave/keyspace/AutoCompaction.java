@@ -28,22 +28,11 @@ public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) 
    */
   public static AutoCompaction of(
       Keyspace keyspace, Limits limits, Retention retention, long clientCompactionMs, long nowMs) {
-    long maxBytes = limits.spareBytes(keyspace.sizeBytes());
-    long retained = 0;
-    if (retention instanceof Retention.Periodic periodic) {
-      // The revision that was current at the start of the period stays readable, as in etcd.
-      retained = keyspace.history().lastBefore(nowMs - periodic.periodMs());
-    } else if (retention instanceof Retention.Revisions revisions) {
-      retained =
-          Math.min(
-              keyspace.revision() - revisions.count(),
-              keyspace.history().lastBefore(nowMs - REVISION_PERIOD_MS));
-    } else if (retention instanceof Retention.UnlessClientsCompact standard
-        && clientCompactionMs < nowMs - CLIENT_PERIOD_MS
-        && keyspace.get(KUBERNETES_KEY) == null) {
-      maxBytes = limits.historyBytes(keyspace.sizeBytes());
-      retained = keyspace.compactionDue(nowMs - standard.periodMs(), Long.MAX_VALUE);
-    }
+    long maxBytes =
+        isLeftToServer(keyspace, retention, clientCompactionMs, nowMs)
+            ? limits.historyBytes(keyspace.sizeBytes())
+            : limits.spareBytes(keyspace.sizeBytes());
+    long retained = firstRetained(keyspace, retention, clientCompactionMs, nowMs);
     // With a margin, so that one compaction is enough for many revisions.
     long fitting =
         keyspace.historyBytes() > maxBytes
@@ -55,5 +44,34 @@ public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) 
     return revision > Math.max(0, keyspace.compactRevision())
         ? new AutoCompaction(revision, fitting > retained, maxBytes)
         : new AutoCompaction(0, false, maxBytes);
+  }
+
+  /**
+   * Returns the revision at which the retention alone compacts; 0 or less for none. The arguments
+   * are those of {@link #of}.
+   */
+  public static long firstRetained(
+      Keyspace keyspace, Retention retention, long clientCompactionMs, long nowMs) {
+    if (retention instanceof Retention.Periodic periodic) {
+      // The revision that was current at the start of the period stays readable, as in etcd.
+      return keyspace.history().lastBefore(nowMs - periodic.periodMs());
+    }
+    if (retention instanceof Retention.Revisions revisions) {
+      return Math.min(
+          keyspace.revision() - revisions.count(),
+          keyspace.history().lastBefore(nowMs - REVISION_PERIOD_MS));
+    }
+    return retention instanceof Retention.UnlessClientsCompact standard
+            && isLeftToServer(keyspace, retention, clientCompactionMs, nowMs)
+        ? keyspace.compactionDue(nowMs - standard.periodMs(), Long.MAX_VALUE)
+        : 0;
+  }
+
+  /** Whether neither the operator nor a client has chosen how much history stays. */
+  private static boolean isLeftToServer(
+      Keyspace keyspace, Retention retention, long clientCompactionMs, long nowMs) {
+    return retention instanceof Retention.UnlessClientsCompact
+        && clientCompactionMs < nowMs - CLIENT_PERIOD_MS
+        && keyspace.get(KUBERNETES_KEY) == null;
   }
 }

@@ -406,6 +406,13 @@ public final class Keyspace {
         + (staged == null ? 0 : staged.sizeBytes());
   }
 
+  /**
+   * The age of the oldest revision that can be watched, at a time since 1970; 0 if there is none.
+   */
+  public long historyAgeMs(long nowMs) {
+    return history.ageMs(nowMs);
+  }
+
   /** The estimated memory that only the history occupies. */
   public long historyBytes() {
     return history.sizeBytes();

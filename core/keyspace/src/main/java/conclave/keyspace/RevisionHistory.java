@@ -184,6 +184,10 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
     }
   }
 
+  long ageMs(long nowMs) {
+    return entries.size() == 0 ? 0 : Math.max(0, nowMs - entries.get(0).timeMs);
+  }
+
   long lastRevisionBytes() {
     return entries.size() == 0 ? 0 : totalBytes - entries.get(entries.size() - 1).bytesBefore;
   }

@@ -40,6 +40,15 @@ class AutoCompactionTest {
   }
 
   @Test
+  void theHistoryIsAsOldAsItsFirstRevision() {
+    assertThat(Keyspace.EMPTY.historyAgeMs(MINUTE_MS)).isZero();
+    assertThat(keyspace.historyAgeMs(30 * MINUTE_MS)).isEqualTo(28 * MINUTE_MS);
+    run(new Request.Compact(25), 30);
+    assertThat(keyspace.historyAgeMs(30 * MINUTE_MS)).isEqualTo(5 * MINUTE_MS);
+    assertThat(keyspace.historyAgeMs(0)).as("with a clock behind the leader's").isZero();
+  }
+
+  @Test
   void compactedRevisionIsNotDueAgain() {
     run(new Request.Compact(30), 30);
     assertThat(due(Retention.DEFAULT, NEVER, 100)).isZero();

@@ -53,6 +53,8 @@ public final class ReplicatedKeys {
    */
   private long clientCompactionMs = Long.MIN_VALUE;
 
+  private volatile boolean isCompactedForMemory;
+
   /** Adds header and digest to a transaction. */
   interface TxnLogger {
     LoggedTxn logged(Txn txn, Caller caller, long zxid, long timeMs);
@@ -172,6 +174,14 @@ public final class ReplicatedKeys {
         keyspace, limits(), stateLimits.retention(), clientCompactionMs, nowMs);
   }
 
+  /**
+   * Whether the leader has made the last compaction for lack of memory. The log has no reason, so
+   * each member compares the compaction with its own retention. Any thread, without a lock.
+   */
+  public boolean isCompactedForMemory() {
+    return isCompactedForMemory;
+  }
+
   /** Whether there is a change of keys, applied or in flight. */
   public boolean areUsed() {
     return !inFlight.isEmpty() || exist();
@@ -211,6 +221,7 @@ public final class ReplicatedKeys {
    * @throws conclave.keyspace.DivergedException if this replica has diverged
    */
   void apply(TxnHeader header, byte @Nullable [] data) {
+    Keyspace before = keyspace;
     InFlight first = inFlight.peekFirst();
     if (first != null && first.zxid == header.zxid()) {
       keyspace = inFlight.removeFirst().next;
@@ -220,6 +231,13 @@ public final class ReplicatedKeys {
       if (change.effect() instanceof Effect.Compact && header.clientId() != 0) {
         clientCompactionMs = header.timeMs();
       }
+    }
+    if (keyspace.compactRevision() > before.compactRevision()) {
+      isCompactedForMemory =
+          header.clientId() == 0
+              && keyspace.compactRevision()
+                  > AutoCompaction.firstRetained(
+                      before, stateLimits.retention(), clientCompactionMs, header.timeMs());
     }
     exist = true;
     zxid = Math.max(zxid, header.zxid());

@@ -2,6 +2,7 @@ package conclave.server;
 
 import conclave.etcd.host.CallObserver;
 import conclave.keyspace.KeyRange;
+import conclave.keyspace.Refusal;
 import conclave.server.activity.ActivityInbox;
 import conclave.server.activity.Api;
 import conclave.server.activity.Contact;
@@ -40,11 +41,13 @@ final class EtcdCallProbe implements CallObserver {
   private final Limit requestLimit;
   private final Limit watcherLimit;
 
+  private final LostWatchers lostWatchers;
   private final ActivityInbox inbox;
   private final FastThreadLocal<OfLoop> loops;
   private final LogRate limits = new LogRate(System::nanoTime);
 
-  EtcdCallProbe(ServerMetrics metrics, ServerConfig.Etcd settings) {
+  EtcdCallProbe(ServerMetrics metrics, ServerConfig.Etcd settings, LostWatchers lostWatchers) {
+    this.lostWatchers = lostWatchers;
     this.requestLimit = new Limit("etcdMaxRequestBytes", settings.maxRequestBytes());
     this.watcherLimit = new Limit("etcdMaxWatchers", settings.maxWatchers());
     this.inbox = metrics.activity();
@@ -95,6 +98,9 @@ final class EtcdCallProbe implements CallObserver {
   public void count(Client client, String operation, byte[] key, String result) {
     OfLoop loop = loops.get();
     countIfFailure(loop, result);
+    if (operation.equals("watch") && result.equals(Refusal.COMPACTED.text())) {
+      lostWatchers.add();
+    }
     loop.probe()
         .count(
             () -> originOf(client),

@@ -57,6 +57,8 @@ final class EtcdHostMetrics {
     text.single(EtcdMetric.ETCD_SERVER_LEADER_CHANGES_SEEN_TOTAL, metrics.terms().sum());
     text.single(EtcdMetric.ETCD_SERVER_PROPOSALS_COMMITTED_TOTAL, transactions);
     text.single(EtcdMetric.ETCD_SERVER_PROPOSALS_APPLIED_TOTAL, transactions);
+    text.single(EtcdMetric.ETCD_HISTORY_AGE_SECONDS, status.historyAgeSeconds());
+    text.single(EtcdMetric.ETCD_HISTORY_TOO_SHORT, status.isHistoryTooShort() ? 1 : 0);
     text.family(EtcdMetric.ETCD_DISK_WAL_FSYNC_DURATION_SECONDS);
     text.histogram(EtcdMetric.ETCD_DISK_WAL_FSYNC_DURATION_SECONDS, metrics.logSyncs());
     text.family(EtcdMetric.ETCD_DISK_BACKEND_COMMIT_DURATION_SECONDS);

@@ -132,7 +132,7 @@ final class EtcdPort implements AutoCloseable {
                   config.limits().clientMemory().requestBytes(),
                   security,
                   words::newHandler,
-                  new EtcdCallProbe(status.metrics(), settings),
+                  new EtcdCallProbe(status.metrics(), settings, status.lostWatchers()),
                   routes -> {
                     if (settings.member() != null) {
                       pages.addToEtcdPort(routes);

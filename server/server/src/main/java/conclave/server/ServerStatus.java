@@ -84,6 +84,7 @@ final class ServerStatus implements ServerView {
   private final IoLoops loops;
   private final Admission admission;
   private final StateLimits limits;
+  private final LostWatchers lostWatchers;
   private final Supervisor supervisor;
   private final JvmEnvironment environment = new JvmEnvironment();
   private final DiskForecast forecast = new DiskForecast();
@@ -116,6 +117,7 @@ final class ServerStatus implements ServerView {
     this.peers = peers;
     this.loops = loops;
     this.admission = admission;
+    this.lostWatchers = new LostWatchers(tree::isCompactedForMemory, parts.clock()::monotonicMs);
     this.limits = PartFactory.stateLimits(config, admission.memory()::peekStateLimitBytes);
     this.startedNanos = parts.clock().nanos();
   }
@@ -248,6 +250,20 @@ final class ServerStatus implements ServerView {
             keyspace.sizeBytes(),
             keyLimitBytes(),
             keyspace.hasSpaceAlarm());
+  }
+
+  LostWatchers lostWatchers() {
+    return lostWatchers;
+  }
+
+  @Override
+  public long historyAgeSeconds() {
+    return tree.keyspace().historyAgeMs(parts.clock().wallMs()) / 1000;
+  }
+
+  @Override
+  public boolean isHistoryTooShort() {
+    return lostWatchers.hasRecent();
   }
 
   @Override

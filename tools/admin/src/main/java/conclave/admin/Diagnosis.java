@@ -81,6 +81,7 @@ final class Diagnosis {
       checkDisk(server, Figure.LOG_DIR_FREE_BYTES, Figure.LOG_DIR_TOTAL_BYTES, "dataLogDir");
       checkPurging(server);
       checkLimits(server);
+      checkHistory(server);
       checkCertificate(server);
       server
           .state()
@@ -275,6 +276,17 @@ final class Diagnosis {
             server,
             "uses %d %% of %s".formatted((long) percent, limit.name()));
       }
+    }
+  }
+
+  private void checkHistory(MemberStatus server) {
+    if (server.figure(Figure.ETCD_HISTORY_TOO_SHORT) > 0) {
+      add(
+          Level.WARNING,
+          Kind.MEMORY,
+          server,
+          "watchers have lost their place, because the history of the keys lacks memory and reaches back only %d s; the leader's log names the settings"
+              .formatted(server.figure(Figure.ETCD_HISTORY_AGE_SECONDS)));
     }
   }
 

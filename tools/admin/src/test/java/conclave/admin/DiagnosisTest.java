@@ -59,6 +59,7 @@ class DiagnosisTest {
     "audit_queue_full=1, CRITICAL, MEMBER",
     "tree_bytes=81, WARNING, MEMORY",
     "memory_bytes=100, CRITICAL, MEMORY",
+    "etcd_history_too_short=1, WARNING, MEMORY",
     "etcd_space_alarm=1, CRITICAL, MEMORY",
     "digest_mismatches_count=1, CRITICAL, DIVERGENCE",
     "certificate_expiry_timestamp_seconds=2000000, WARNING, CERTIFICATE",

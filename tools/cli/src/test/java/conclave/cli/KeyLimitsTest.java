@@ -1,13 +1,18 @@
 package conclave.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
+import conclave.harness.Await;
 import conclave.harness.Http;
 import conclave.harness.RawClient;
 import conclave.protocol.Request;
+import conclave.testkit.TestEnsemble;
 import conclave.testkit.TestServer;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.util.Base64;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +51,46 @@ class KeyLimitsTest {
       assertThat(status(server.connectString()))
           .as("beside the keys")
           .contains("% of maxTreeBytes");
+    }
+  }
+
+  @Test
+  void aFollowerWarnsOnlyOfWatchersThatALackOfMemoryHasCancelled() throws Exception {
+    try (TestEnsemble ensemble = TestEnsemble.start(2, WORDS, "etcdQuotaBackendBytes=1000000")) {
+      long beganMs = System.currentTimeMillis();
+      ensemble.etcdEndpoints();
+      Http etcd = Http.at(ensemble.etcdEndpoint(ensemble.followers().get(0)));
+      String hosts = ensemble.connectString();
+      Await.until("a put", () -> put(etcd, 0));
+      Await.until("another put", () -> put(etcd, 0));
+      call(etcd, "kv/compaction", "{'revision':3}");
+      watchUntilCancelled(etcd, 2);
+      assertThat(status(hosts))
+          .as("after a client's compaction")
+          .doesNotContain("lost their place");
+
+      Await.until(
+          "a compaction for lack of memory",
+          () -> put(etcd, 0) && metric(etcd, "etcd_debugging_mvcc_compact_revision") > 4);
+      assertThat(status(hosts)).as("without a watcher").doesNotContain("lost their place");
+
+      watchUntilCancelled(etcd, 4);
+      assertThat(status(hosts)).contains("Verdict: warning").containsOnlyOnce("lost their place");
+      assertThat(metric(etcd, "etcd_history_too_short")).isOne();
+      Await.until("the history ages", () -> metric(etcd, "etcd_history_age_seconds") > 0);
+      assertThat(metric(etcd, "etcd_history_age_seconds"))
+          .isLessThanOrEqualTo((System.currentTimeMillis() - beganMs) / 1e3);
+    }
+  }
+
+  private static void watchUntilCancelled(Http etcd, int revision) throws IOException {
+    String json =
+        "{\"create_request\":{\"key\":\"0000\",\"start_revision\":%d}}".formatted(revision);
+    try (BufferedReader replies =
+        new BufferedReader(
+            new InputStreamReader(etcd.stream("POST", "/v3/watch", json).body(), UTF_8))) {
+      assertThat(replies.readLine()).contains("created");
+      assertThat(replies.readLine()).contains("compact_revision");
     }
   }
 

@@ -16,6 +16,9 @@ public enum EtcdMetric implements Metric {
   ETCD_DEBUGGING_MVCC_CURRENT_REVISION("the last revision"),
   ETCD_DEBUGGING_MVCC_COMPACT_REVISION("the revision of the last compaction"),
   ETCD_DEBUGGING_MVCC_WATCHER_TOTAL("watchers on this server"),
+  ETCD_HISTORY_AGE_SECONDS("age of the oldest revision that can be watched"),
+  ETCD_HISTORY_TOO_SHORT(
+      "1 for ten minutes after a compaction for lack of memory has cancelled a watcher"),
   ETCD_SERVER_IS_LEARNER("1 on an observer"),
   ETCD_SERVER_LEADER_CHANGES_SEEN_TOTAL(Type.COUNTER, "leaders' terms that this server has joined"),
   ETCD_SERVER_PROPOSALS_COMMITTED_TOTAL("transactions committed since the start, also of znodes"),

@@ -71,6 +71,16 @@ public interface ServerView {
       long quotaBytes,
       boolean hasSpaceAlarm) {}
 
+  /** The age of the oldest revision of the keys that can be watched. */
+  default long historyAgeSeconds() {
+    return 0;
+  }
+
+  /** Whether a compaction for lack of memory has recently cancelled a watcher on this server. */
+  default boolean isHistoryTooShort() {
+    return false;
+  }
+
   /** The id in the tree; 0 if it has none. */
   long ensembleId();
 

@@ -186,6 +186,13 @@ public final class SharedTree {
     return keyspace;
   }
 
+  /**
+   * Whether a lack of memory has caused the keys' last compaction. Any thread, without the lock.
+   */
+  public boolean isCompactedForMemory() {
+    return state.keys().isCompactedForMemory();
+  }
+
   /** The approximate number of sessions in the tree. Any thread, without the lock. */
   public int sessionCount() {
     return state.sessionCount();
