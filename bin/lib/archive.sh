@@ -5,14 +5,9 @@
 #   NAME.sum      its checksum, because a JVM crashes on a damaged archive
 #   NAME.checked  the id of the boot in which the checksum was last right
 
-# Without machine code in an AOT cache, which would crash the JVM on another type of processor (JDK-8388703).
-aot_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
-
-# Whether the AOT cache has profiles; see docs/internals/decisions/compilers.md. Other versions of Java use them by other
-# rules, which haven't been measured.
-has_profiles() {
-  ((java_major == 25))
-}
+# Without machine code in an AOT cache, which would crash the JVM on another type of processor (JDK-8388703). Without
+# profiles, by which the JVM would hardly optimize methods that were cold in the rehearsal.
+aot_flags=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining -XX:-AOTReplayTraining)
 
 # Sets `name` to the file name of the archive of the kind $1, "jsa" or "aot". An archive is valid only for one JVM
 # version and one build. The name contains the build's name from the package's file "built", because after an upgrade
@@ -73,16 +68,6 @@ find_archive() {
   done
 }
 
-add_aot_flags() {
-  defaults+=("-XX:AOTCache=$archive" "${aot_flags[@]}" -Xlog:aot=off -Xlog:cds=off)
-  if is_server && has_profiles; then
-    # A method that was cold in the rehearsal would stay in the interpreter 100 times as long.
-    by_default -XX:Tier0ProfileDelayFactor=1
-  else
-    defaults+=(-XX:-AOTReplayTraining)
-  fi
-}
-
 add_archive_flags() {
   local archive='' unarchived unlinked
   [ "${CONCLAVE_ARCHIVE:-on}" != off ] || return 0
@@ -93,7 +78,7 @@ add_archive_flags() {
   unlinked=' --|-javaagent|-agentlib|-Xbootclasspath|com[.]sun[.]management|FlightRecord|Compressed'
   if ((java_major >= 25)) && ! [[ "$asked ${flags[*]:-}" =~ $unlinked ]]; then
     find_archive aot
-    [ ! -s "$archive" ] || add_aot_flags
+    [ ! -s "$archive" ] || defaults+=("-XX:AOTCache=$archive" "${aot_flags[@]}" -Xlog:aot=off -Xlog:cds=off)
   else
     find_archive jsa
     # Ignores the archive without a message if it doesn't match these flags.

@@ -44,7 +44,7 @@ make_in_background() {
 # Creates the archive $1 in the directory of its lock, so that other processes never find an incomplete one. Runs the
 # JVM through the command $2, if there is one. Needs a subshell.
 make_archive() {
-  local new asked='' defaults=() holder records=classes
+  local new asked='' defaults=() holder
   work=$1.lock
   new=$work/archive
   holder=$(exec sh -c 'echo $PPID')
@@ -57,22 +57,12 @@ make_archive() {
     *.aot) defaults+=("-XX:AOTCacheOutput=$new" "${aot_flags[@]}") ;;
     *) defaults+=("-XX:ArchiveClassesAtExit=$new") ;;
   esac
-  if [[ $1 == *.aot ]] && has_profiles; then
-    # Level 3 collects profiles. A server would never optimize a method that ended at level 1 here, and would at once
-    # optimize one that reached level 4.
-    records=profiles
-    defaults+=(-XX:TieredStopAtLevel=3 -XX:Tier3InvocationThreshold=60 -XX:Tier0InvokeNotifyFreqLog=6)
-  else
-    defaults+=(-XX:TieredStopAtLevel=1)
-    [[ $1 != *.aot ]] || defaults+=(-XX:-AOTRecordTraining)
-  fi
   # Without the operator's flags, which may select another garbage collector, and without settings, which may name real
   # data or systemd's socket.
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS "${!CONCLAVE_@}" NOTIFY_SOCKET ZOOPIDFILE
   mkdir "$work/tmp"
-  if ${2:-} "$java_home/bin/java" "${defaults[@]}" -XX:+UseSerialGC -XX:+ErrorFileToStderr \
-    "-Djava.io.tmpdir=$work/tmp" -cp "$class_path" conclave.cli.Warmup "$records" >"$work/log" 2>&1 &&
-    [ -s "$new" ]; then
+  if ${2:-} "$java_home/bin/java" "${defaults[@]}" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+ErrorFileToStderr \
+    "-Djava.io.tmpdir=$work/tmp" -cp "$class_path" conclave.cli.Warmup >"$work/log" 2>&1 && [ -s "$new" ]; then
     checksum "$new" >"$new.sum"
     # The clock may be behind the package's date.
     [ ! "$dist/built" -nt "$new" ] || touch -r "$dist/built" "$new"

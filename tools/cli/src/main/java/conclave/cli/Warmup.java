@@ -12,8 +12,7 @@ import java.util.stream.Stream;
 /**
  * Records the classes that a start loads. {@code bin/conclave} runs this program once, to create a
  * class-data archive for servers and client commands. It starts servers in a temporary directory on
- * free loopback ports, and runs commands against them. With the argument {@code profiles}, it
- * repeats the requests until the JVM has compiled their code.
+ * free loopback ports, and runs commands against them.
  */
 final class Warmup {
   private static final List<String> COMMANDS =
@@ -28,28 +27,25 @@ final class Warmup {
           "delete /a/b0000000000",
           "delete /a");
 
-  private static final int PROFILED_ROUNDS = 100;
-
   private Warmup() {}
 
   public static void main(String[] args)
       throws IOException, InterruptedException, ReflectiveOperationException {
     NameCache.shorten();
-    WarmupLoad load = new WarmupLoad(List.of(args).contains("profiles") ? PROFILED_ROUNDS : 1);
     Path directory = Files.createTempDirectory("conclave-warmup");
     try {
       // First, because a server that a signal has stopped ends the process two seconds later.
-      WarmupEnsemble.run(directory, load);
+      WarmupEnsemble.run(directory);
       // The second start recovers existing files, which needs other classes than the first.
       for (int round = 0; round < 2; round++) {
-        run(directory, load);
+        run(directory);
       }
     } finally {
       delete(directory);
     }
   }
 
-  private static void run(Path directory, WarmupLoad load)
+  private static void run(Path directory)
       throws IOException, InterruptedException, ReflectiveOperationException {
     int port;
     int adminPort;
@@ -79,7 +75,7 @@ final class Warmup {
     Main.execute("shell", "-waitforconnection", "127.0.0.1:" + port, "ls", "/");
     Main.execute("health", "127.0.0.1:" + adminPort);
     Main.execute("--version");
-    load.run(port, etcdPort);
+    WarmupLoad.run(port, etcdPort);
     // Stop the server with a signal, as users do. Every JDK has this class, but "--release" hides
     // it from the compiler.
     Class<?> signal = Class.forName("sun.misc.Signal");

@@ -24,7 +24,7 @@ final class WarmupEnsemble {
   private WarmupEnsemble() {}
 
   /** A failure is only reported, because the archive is useful without these classes. */
-  static void run(Path directory, WarmupLoad load) {
+  static void run(Path directory) {
     List<ConclaveServer> members = new ArrayList<>();
     try {
       List<Integer> ports = freePorts();
@@ -33,7 +33,7 @@ final class WarmupEnsemble {
       }
       if (write(members)) {
         for (ConclaveServer member : members) {
-          load.run(member.clientPort(), member.etcdClientPort());
+          WarmupLoad.run(member.clientPort(), member.etcdClientPort());
         }
         for (ConclaveServer member : members) {
           if (member.role().role() == RoleView.Kind.LEADING) {

@@ -11,34 +11,34 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 
 /** The part of {@link Warmup} that makes the usual requests of both APIs. */
-record WarmupLoad(int rounds) {
+final class WarmupLoad {
+  private WarmupLoad() {}
+
   /** A failure is only reported, because the archive is useful without this load. */
-  void run(int clientPort, int etcdClientPort) {
+  static void run(int clientPort, int etcdClientPort) {
     try (ConclaveClient client = Target.of("127.0.0.1:" + clientPort).connect().join()) {
       useZnodes(client.blocking());
-      MixedKeyLoad.run(new InetSocketAddress("127.0.0.1", etcdClientPort), rounds);
+      MixedKeyLoad.run(new InetSocketAddress("127.0.0.1", etcdClientPort));
     } catch (IOException | RuntimeException e) {
       System.err.println("The load has failed: " + e);
     }
   }
 
-  private void useZnodes(BlockingClient client) {
+  private static void useZnodes(BlockingClient client) {
     byte[] data = new byte[100];
     String parent = client.create("/load", data, CreateMode.PERSISTENT_SEQUENTIAL).path();
     client.addWatch(parent, WatchMode.PERSISTENT_RECURSIVE, event -> {});
-    for (int round = 0; round < rounds; round++) {
-      String path = client.create(parent + "/", data, CreateMode.EPHEMERAL_SEQUENTIAL).path();
-      ConclaveClient async = client.async();
-      client.await(
-          CompletableFuture.allOf(
-              async.getDataAndWatch(path),
-              async.getChildrenAndWatch(parent),
-              async.setData(path, data, 0),
-              async.exists(path),
-              async.transaction().check(path, 1).setData(path, data, 1).commit()));
-      client.getData(path);
-      client.sync(path);
-      client.delete(path);
-    }
+    String path = client.create(parent + "/", data, CreateMode.EPHEMERAL_SEQUENTIAL).path();
+    ConclaveClient async = client.async();
+    client.await(
+        CompletableFuture.allOf(
+            async.getDataAndWatch(path),
+            async.getChildrenAndWatch(parent),
+            async.setData(path, data, 0),
+            async.exists(path),
+            async.transaction().check(path, 1).setData(path, data, 1).commit()));
+    client.getData(path);
+    client.sync(path);
+    client.delete(path);
   }
 }

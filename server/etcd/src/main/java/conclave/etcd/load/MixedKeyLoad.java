@@ -18,78 +18,53 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The usual calls of etcd's clients, for a JVM that records which code a server runs. */
+/** The usual calls of etcd's clients, for a JVM that records which classes a server loads. */
 public final class MixedKeyLoad {
-  private static final String PREFIX = "/rehearsal/";
-  private static final ByteString FIRST = ByteString.copyFromUtf8(PREFIX);
+  private static final ByteString FIRST = ByteString.copyFromUtf8("/rehearsal/");
   private static final ByteString END = ByteString.copyFromUtf8("/rehearsal0");
-  private static final int KEYS_PER_ROUND = 6;
+  private static final long LEASE = 1;
+
+  /** Enough for a list whose reply is encoded in pieces. */
+  private static final int KEYS = 20;
+
+  private static final int VALUE_BYTES = 5_000;
 
   private final InetSocketAddress server;
   private final GrpcChannels channels;
   private final Map<String, GrpcChannel> byMethod = new HashMap<>();
-  private int awaitedReplies;
+  private boolean isAnswered;
 
   private MixedKeyLoad(InetSocketAddress server, GrpcChannels channels) {
     this.server = server;
     this.channels = channels;
   }
 
-  /** Makes each kind of call in each round, and leaves some keys. */
-  public static void run(InetSocketAddress server, int rounds) throws IOException {
+  /** Makes each kind of call, and leaves some keys. */
+  public static void run(InetSocketAddress server) throws IOException {
     try (GrpcChannels channels = new GrpcChannels()) {
-      MixedKeyLoad load = new MixedKeyLoad(server, channels);
-      GrpcChannel watchers = channels.open(server, "Watch/Watch", (from, events) -> {});
-      watchers.stream(
-          watch(WatchCreateRequest.newBuilder().setKey(FIRST).setRangeEnd(END).setPrevKv(true)));
-      for (int round = 1; round <= rounds; round++) {
-        watchers.stream(
-            watch(WatchCreateRequest.newBuilder().setKey(key(round, 0)).setStartRevision(round)));
-        load.runRound(round);
-      }
+      WatchCreateRequest.Builder watcher =
+          WatchCreateRequest.newBuilder().setKey(FIRST).setRangeEnd(END).setStartRevision(1);
+      channels.open(server, "Watch/Watch", (from, events) -> {}).stream(
+          WatchRequest.newBuilder().setCreateRequest(watcher).build());
+      new MixedKeyLoad(server, channels).makeCalls();
     }
   }
 
-  private static WatchRequest watch(WatchCreateRequest.Builder watcher) {
-    return WatchRequest.newBuilder().setCreateRequest(watcher).build();
-  }
-
-  private static ByteString key(int round, int number) {
-    return ByteString.copyFromUtf8(PREFIX + number + "/" + round);
-  }
-
-  private void runRound(int round) throws IOException {
-    ByteString key = key(round, 0);
-    PutRequest put =
-        PutRequest.newBuilder()
-            .setKey(key)
-            .setValue(ByteString.copyFrom(new byte[round % 4 == 0 ? 5_000 : 100]))
-            .build();
-    RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
-    DeleteRangeRequest delete = DeleteRangeRequest.newBuilder().setKey(key(round, 1)).build();
-    call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(round).setTTL(60).build());
-    await();
-    call("KV/Put", put.toBuilder().setLease(round).build());
-    channel("Lease/LeaseKeepAlive").stream(LeaseKeepAliveRequest.newBuilder().setID(round).build());
-    awaitedReplies++;
-    await();
-    for (int number = 1; number < KEYS_PER_ROUND; number++) {
-      call(
-          "KV/Txn",
-          ifPresent(
-              get,
-              RequestOp.newBuilder().setRequestPut(put.toBuilder().setKey(key(round, number)))));
+  private void makeCalls() throws IOException {
+    RangeRequest get = RangeRequest.newBuilder().setKey(FIRST).build();
+    call("Lease/LeaseGrant", LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(60).build());
+    call("Lease/LeaseKeepAlive", LeaseKeepAliveRequest.newBuilder().setID(LEASE).build());
+    call("KV/Put", PutRequest.newBuilder().setKey(FIRST).setLease(LEASE).build());
+    PutRequest.Builder put =
+        PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[VALUE_BYTES]));
+    for (int number = 0; number < KEYS; number++) {
+      put.setKey(FIRST.concat(ByteString.copyFromUtf8(Integer.toString(number))));
+      call("KV/Txn", ifPresent(get, RequestOp.newBuilder().setRequestPut(put)));
     }
-    call("KV/Txn", ifPresent(get, RequestOp.newBuilder().setRequestDeleteRange(delete)));
     call("KV/Range", get);
-    call("KV/Range", get.toBuilder().setSerializable(true).build());
-    call(
-        "KV/Range",
-        RangeRequest.newBuilder().setKey(FIRST).setRangeEnd(END).setLimit(round).build());
-    await();
-    call("KV/DeleteRange", delete.toBuilder().setKey(key(round, 2)).build());
-    call("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(round).build());
-    await();
+    call("KV/Range", get.toBuilder().setRangeEnd(END).setLimit(KEYS).build());
+    call("KV/DeleteRange", DeleteRangeRequest.newBuilder().setKey(put.getKey()).build());
+    call("Lease/LeaseRevoke", LeaseRevokeRequest.newBuilder().setID(LEASE).build());
   }
 
   /** Returns a write in kube-apiserver's form, which reads the key if its condition fails. */
@@ -107,20 +82,13 @@ public final class MixedKeyLoad {
   }
 
   private void call(String method, MessageLite request) throws IOException {
-    channel(method).call(request);
-    awaitedReplies++;
-  }
-
-  private GrpcChannel channel(String method) throws IOException {
     GrpcChannel channel = byMethod.get(method);
     if (channel == null) {
-      channel = channels.open(server, method, (from, reply) -> awaitedReplies--);
+      channel = channels.open(server, method, (from, reply) -> isAnswered = true);
       byMethod.put(method, channel);
     }
-    return channel;
-  }
-
-  private void await() throws IOException {
-    channels.runUntil(() -> awaitedReplies == 0);
+    isAnswered = false;
+    channel.call(request);
+    channels.runUntil(() -> isAnswered);
   }
 }
