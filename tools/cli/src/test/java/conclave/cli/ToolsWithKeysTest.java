@@ -21,6 +21,7 @@ import conclave.storage.recovery.Storage;
 import conclave.storage.snapshot.Snapshots;
 import conclave.testkit.TestServer;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The tools on a server with znodes and keys of the etcd API. Odd transactions create a znode, and
@@ -135,6 +138,27 @@ class ToolsWithKeysTest {
     assertThat(captured.err()).isEmpty();
     run(0, "snapshot", "verify", file("snapshot.8"));
     assertThat(captured.err()).contains("/commands/restore refuses it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"snapshot, snapshot.0, snapshot.2 keys.2, keys.8", "log, log.1, log.3, log.9"})
+  void verifyContinuesAfterAPurge(String command, String first, String purged, String last)
+      throws IOException {
+    byte[] damaged = Files.readAllBytes(file(first));
+    damaged[40] ^= 1;
+    Files.write(file(first), damaged);
+    System.setErr(
+        new PrintStream(System.err, true, UTF_8) {
+          @Override
+          public void println(String warning) {
+            Stream.of(purged.split(" ")).forEach(name -> file(name).toFile().delete());
+            super.println(warning);
+          }
+        });
+
+    assertThat(run(ExitCode.REFUSED, command, "verify", data)).contains(last);
+    assertThat(captured.err().lines().filter(line -> line.contains(data.toString())))
+        .allMatch(line -> line.contains(first) || line.contains("purged"));
   }
 
   @Test

@@ -98,7 +98,7 @@ public final class KeyFiles {
    *
    * @throws IOException if it can't be read or is damaged
    */
-  static void verify(Disk disk, Path path) throws IOException {
+  public static void verify(Disk disk, Path path) throws IOException {
     read(disk, path, KeyStreamDecoder.verifier());
   }
 

@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /** A command that reads files of a server. */
@@ -55,6 +58,15 @@ abstract class FileCommand implements Callable<Integer> {
     progress.clear();
     out.flush();
     System.err.println(VisibleText.of(line));
+  }
+
+  /** Reports a listed file as skipped if a running server has deleted it; returns whether so. */
+  final boolean skipIfPurged(Path file) {
+    boolean isPurged = Files.notExists(file, LinkOption.NOFOLLOW_LINKS);
+    if (isPurged) {
+      warn(file + " was purged meanwhile, and is skipped.");
+    }
+    return isPurged;
   }
 
   /** Whether the reader of standard output has exited, such as {@code head}. */

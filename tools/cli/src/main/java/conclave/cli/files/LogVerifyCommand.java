@@ -7,6 +7,7 @@ import conclave.recipes.json.Json;
 import conclave.storage.log.LogFile;
 import conclave.storage.log.LogItem;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,11 @@ final class LogVerifyCommand extends FileCommand {
     for (int i = 0; i < all.size(); i++) {
       try (LogFile log = LogFile.open(disk(), all.get(i))) {
         verify(all.get(i), log, i == all.size() - 1);
+      } catch (NoSuchFileException e) {
+        if (files.contains(all.get(i)) || !skipIfPurged(all.get(i))) {
+          throw e;
+        }
+        lastZxid = -1;
       }
     }
     if (!problems.isEmpty()) {

@@ -17,6 +17,7 @@ import conclave.storage.snapshot.KeyFiles;
 import conclave.storage.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +52,13 @@ final class SnapshotVerifyCommand extends FileCommand {
     int bad = 0;
     for (Path argument : files) {
       for (Path file : Files.isDirectory(argument) ? in(argument) : List.of(argument)) {
-        bad += isGood(file, file.equals(argument)) ? 0 : 1;
+        try {
+          bad += isGood(file, file.equals(argument)) ? 0 : 1;
+        } catch (NoSuchFileException e) {
+          if (file.equals(argument) || !skipIfPurged(file)) {
+            throw e;
+          }
+        }
       }
     }
     return bad == 0 ? ExitCode.DONE : ExitCode.REFUSED;
@@ -70,21 +77,26 @@ final class SnapshotVerifyCommand extends FileCommand {
     return Math.max(SnapshotFile.zxidInName(file), KeyFiles.zxidInName(file));
   }
 
-  private boolean areGoodKeys(Path file) {
+  private boolean areGoodKeys(Path file, boolean isArgument) {
     try {
+      if (!checkHeapFor(file, Files.size(file))) {
+        KeyFiles.verify(disk(), file);
+        return intact(file, "keys", Json.object("keys", null, "revision", null));
+      }
       Keyspace keyspace = KeyFiles.read(disk(), file);
       return intact(
           file,
           Texts.count(keyspace.keyCount(), "key") + ", revision " + keyspace.revision(),
           Json.object("keys", keyspace.keyCount(), "revision", keyspace.revision()));
     } catch (IOException e) {
-      return damaged(file, e.getMessage() + ". Servers skip it and start with an older file.");
+      return (!isArgument && skipIfPurged(file))
+          || damaged(file, e.getMessage() + ". Servers skip it and start with an older file.");
     }
   }
 
   private boolean isGood(Path file, boolean isArgument) throws IOException {
     if (KeyFiles.zxidInName(file) >= 0) {
-      return areGoodKeys(file);
+      return areGoodKeys(file, isArgument);
     }
     Counts counts = new Counts();
     Backup backup;
@@ -141,11 +153,18 @@ final class SnapshotVerifyCommand extends FileCommand {
   /** Loads the tree as a restore does, if it fits into this command's heap. */
   private Restore restoreFor(Path file, Counts counts) {
     StateConfig config = StateConfig.DEFAULT.withExtendedTypes(true);
-    if (counts.heapBytes < Runtime.getRuntime().maxMemory() / 2) {
-      return StateMachine.restore(config, Notices.NONE);
+    return checkHeapFor(file, counts.heapBytes)
+        ? StateMachine.restore(config, Notices.NONE)
+        : Restore.outline(config);
+  }
+
+  /** Returns whether a file can be loaded, and warns if not. */
+  private boolean checkHeapFor(Path file, long bytes) {
+    boolean fits = bytes < Runtime.getRuntime().maxMemory() / 2;
+    if (!fits) {
+      warn(file + " is too large to load into this command's heap; its checksums are verified.");
     }
-    warn(file + " is too large to load into this command's heap; its checksums are verified.");
-    return Restore.outline(config);
+    return fits;
   }
 
   private static boolean isBesideKeys(Path file) throws IOException {
