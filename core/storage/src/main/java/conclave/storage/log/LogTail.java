@@ -26,6 +26,9 @@ public final class LogTail {
   private @Nullable Cursor cursor;
   private boolean isAtEnd;
   private boolean isBehind;
+  private @Nullable Position firstEnd;
+
+  private record Position(long log, long offset) {}
 
   /** The last entry that was read. Finding it again proves that the file wasn't replaced. */
   private record Cursor(long log, long offset, long zxid, long timeMs) {}
@@ -51,6 +54,15 @@ public final class LogTail {
     return isBehind;
   }
 
+  /** Whether everything was returned that the log had at the first call of {@link #next}. */
+  public boolean hasPassedFirstEnd() {
+    return cursor != null
+        && firstEnd != null
+        && (cursor.log() == firstEnd.log()
+            ? cursor.offset() >= firstEnd.offset()
+            : cursor.log() > firstEnd.log());
+  }
+
   /**
    * Returns the next transactions, as logged; none if there are no more yet.
    *
@@ -59,6 +71,12 @@ public final class LogTail {
   public List<byte[]> next() throws IOException {
     var snapshots = Snapshots.list(disk, options.snapshotDirectory());
     List<Long> logs = Snapshots.listLogs(disk, options.logDirectory());
+    if (firstEnd == null && !logs.isEmpty()) {
+      long newest = logs.get(logs.size() - 1);
+      try (DiskFile file = disk.openForRead(options.logFile(newest))) {
+        firstEnd = new Position(newest, file.size());
+      }
+    }
     long first =
         cursor != null
             ? cursor.log()

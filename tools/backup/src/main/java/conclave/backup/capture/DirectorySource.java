@@ -42,6 +42,10 @@ public record DirectorySource(DataDirectory files, LogHold hold) implements Sour
           }
           isUpToDate = true;
           receiver.upToDate();
+        } else if (!isUpToDate && log.hasPassedFirstEnd()) {
+          // A server that writes faster than this reads would never be reached.
+          isUpToDate = true;
+          receiver.exactButBehind();
         } else if (log.isAtEnd()) {
           receiver.completeAt(nowMs);
         }

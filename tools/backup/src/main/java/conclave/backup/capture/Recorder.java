@@ -195,6 +195,15 @@ final class Recorder implements Source.Receiver {
 
   @Override
   public void upToDate() throws IOException {
+    exactAt(Math.max(lastTimeMs, clock.wallMs()));
+  }
+
+  @Override
+  public void exactButBehind() throws IOException {
+    exactAt(lastTimeMs);
+  }
+
+  private void exactAt(long timeMs) throws IOException {
     if (awaitedFingerprint != 0) {
       end = Source.End.DIVERGED;
     }
@@ -206,7 +215,7 @@ final class Recorder implements Source.Receiver {
         throw new IOException("the leader sent no snapshot");
       }
       branch = placement.of(history.head(), history.lineage());
-      finish(BackupFile.COPY, Math.max(lastTimeMs, clock.wallMs()));
+      finish(BackupFile.COPY, timeMs);
     }
     isUpToDate = true;
     finishLog();

@@ -32,6 +32,9 @@ public interface Source extends AutoCloseable {
     /** The data so far is exact and committed, and so is every further transaction. */
     void upToDate() throws IOException;
 
+    /** Like {@link #upToDate}, but the source already has further transactions. */
+    void exactButBehind() throws IOException;
+
     /** The source had no further transaction at this time. */
     void completeAt(long timeMs);
 

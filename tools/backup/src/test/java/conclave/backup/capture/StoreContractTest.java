@@ -214,6 +214,16 @@ class StoreContractTest extends FollowFixture {
   }
 
   @Test
+  void aTokenIsUsedUntilItExpiresIfItsRenewalFails() throws Exception {
+    connect(Kind.AZURITE_WITH_IDENTITY);
+    tokens.announce(Duration.ofMinutes(4));
+    put("a/file", DATA);
+    tokens.refuseWith(503);
+
+    assertContent("a/file", DATA, 0);
+  }
+
+  @Test
   void anOutageOfTheTokenEndpointIsRetried() throws Exception {
     connect(Kind.AZURITE_WITH_IDENTITY);
     tokens.refuseWith(503);
