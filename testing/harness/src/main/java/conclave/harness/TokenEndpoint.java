@@ -25,7 +25,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * Plays Microsoft Entra ID on loopback: exchanges the token of a pod's service account for access
- * tokens that {@link Azurite} accepts. It announces an hour for each, whatever its real lifetime.
+ * tokens that {@link Azurite} accepts. The announced lifetime can differ from the real one.
  */
 public final class TokenEndpoint implements AutoCloseable {
   private final HttpsServer server;
@@ -33,6 +33,7 @@ public final class TokenEndpoint implements AutoCloseable {
   private final AtomicInteger requests = new AtomicInteger();
   private volatile String podToken = "";
   private volatile Duration lifetime = Duration.ofHours(1);
+  private volatile Duration announced = Duration.ofHours(1);
   private volatile int refusal = 401;
 
   public TokenEndpoint(Path home, Path keyStore) throws IOException, GeneralSecurityException {
@@ -70,6 +71,11 @@ public final class TokenEndpoint implements AutoCloseable {
     lifetime = next;
   }
 
+  /** Sets the lifetime that further answers state. */
+  public void announce(Duration next) {
+    announced = next;
+  }
+
   /** Answers with this status, and quotes the request, until the pod's token is renewed. */
   public void refuseWith(int status) {
     refusal = status;
@@ -96,7 +102,9 @@ public final class TokenEndpoint implements AutoCloseable {
             .allMatch(form::contains);
     String json =
         isValid
-            ? "{\"token_type\":\"Bearer\",\"expires_in\":3600,\"access_token\":\""
+            ? "{\"token_type\":\"Bearer\",\"expires_in\":"
+                + announced.toSeconds()
+                + ",\"access_token\":\""
                 + accessToken()
                 + "\"}"
             : "{\"error\":\"invalid_client\",\"error_description\":\"Refused: " + form + "\"}";

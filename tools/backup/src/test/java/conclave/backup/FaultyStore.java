@@ -57,6 +57,7 @@ public final class FaultyStore implements ObjectStore {
 
   private final Path root;
   private final ObjectStore real;
+  private volatile String protectedName;
   private final List<Planned> planned = new ArrayList<>();
   private final Map<String, Version> previous = new HashMap<>();
   private final Map<Thread, String> lastWronglyRead = new HashMap<>();
@@ -249,8 +250,16 @@ public final class FaultyStore implements ObjectStore {
     return isReplaced;
   }
 
+  /** Refuses to delete this file. */
+  public void protect(String name) {
+    protectedName = name;
+  }
+
   @Override
   public void delete(String name) throws IOException {
+    if (name.equals(protectedName)) {
+      throw new IOException(name + " is protected");
+    }
     begin(name);
     real.delete(name);
     endWrite(name);

@@ -53,6 +53,7 @@ final class Uploader {
 
   private boolean isRestorable;
   private boolean isFailing;
+  private long partsAtFailure;
   private boolean isEnding;
   private int refusals;
 
@@ -131,7 +132,8 @@ final class Uploader {
    * followed.
    */
   synchronized boolean exceeds(long limitBytes) {
-    return (isFailing ? queuedBytes : queuedLogBytes) > limitBytes;
+    boolean isStuck = isFailing && repository.sentParts() == partsAtFailure;
+    return (isStuck ? queuedBytes : queuedLogBytes) > limitBytes;
   }
 
   /** Returns the time since the repository last had every transaction. */
@@ -171,6 +173,7 @@ final class Uploader {
   /** Returns whether to give up. */
   private synchronized boolean pauseAfter(IOException e) throws InterruptedException {
     isFailing = true;
+    partsAtFailure = repository.sentParts();
     boolean wasEnding = isEnding;
     long deadline = System.nanoTime() + outage.failed(e, retryStep).toNanos();
     while (!isEnding && deadline - System.nanoTime() > 0) {

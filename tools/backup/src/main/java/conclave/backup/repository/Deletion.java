@@ -1,8 +1,10 @@
 package conclave.backup.repository;
 
 import conclave.backup.store.FullStoreException;
+import conclave.backup.store.UnreachableStoreException;
 import conclave.backup.store.UnreadableFileException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -17,6 +19,7 @@ final class Deletion {
   private final List<BackupFile> expired;
   private final List<BackupFile> intactBases = new ArrayList<>();
   private @Nullable IOException failureOfBase;
+  private @Nullable IOException refusal;
 
   Deletion(Repository repository, Pruning.Plan plan) {
     this.repository = repository;
@@ -37,11 +40,14 @@ final class Deletion {
             .toList();
     if (!isDryRun) {
       for (String name : leftovers) {
-        repository.store().delete(name);
+        delete(name);
       }
       if (!expired.isEmpty()) {
         deleteExpired();
       }
+    }
+    if (refusal != null) {
+      throw refusal;
     }
     return new Pruning.Result(new Pruning.Plan(expired, intactBases, leftovers), failureOfBase);
   }
@@ -85,11 +91,22 @@ final class Deletion {
         if (!files.hasNext()) {
           throw e;
         }
-        repository.store().delete(files.next().name());
+        delete(files.next().name());
       }
     }
     while (files.hasNext()) {
-      repository.store().delete(files.next().name());
+      delete(files.next().name());
+    }
+  }
+
+  /** A file that the store protects, as by a snapshot or a legal hold, must not keep the others. */
+  private void delete(String name) throws IOException {
+    try {
+      repository.store().delete(name);
+    } catch (UnreachableStoreException | InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      refusal = refusal == null ? e : refusal;
     }
   }
 

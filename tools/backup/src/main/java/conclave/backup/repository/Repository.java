@@ -30,7 +30,7 @@ public final class Repository implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Repository.class);
   private static final int UPDATE_ATTEMPTS = 50;
 
-  private final ObjectStore store;
+  private final RetryingStore store;
   private final Encryption encryption;
   private final Retries retries;
 
@@ -110,6 +110,11 @@ public final class Repository implements AutoCloseable {
 
   ObjectStore store() {
     return store;
+  }
+
+  /** A number that grows while the upload of a large file advances. */
+  public long sentParts() {
+    return store.sentParts();
   }
 
   private StoredIndex decode(ObjectStore.@Nullable Version stored) throws IOException {

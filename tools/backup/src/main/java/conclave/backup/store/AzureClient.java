@@ -138,7 +138,11 @@ final class AzureClient {
    */
   void check(Answer answer, String action) throws IOException {
     if (mayPass(answer.status()) || answer.code().equals("Md5Mismatch")) {
-      throw new UnreachableStoreException(location, answer.reason(), null);
+      throw new UnreachableStoreException(
+          location,
+          answer.reason(),
+          null,
+          answer.status() == TOO_MANY_REQUESTS || answer.code().equals("ServerBusy"));
     }
     if (!answer.isSuccess()) {
       String advice =

@@ -46,6 +46,9 @@ public record AzureSettings(
   AzureCredentials credentials() throws IOException {
     Path file = sasFile;
     if (file != null) {
+      if (Files.isDirectory(file)) {
+        throw new IOException(file + " is a directory; name the file with the SAS");
+      }
       return new SharedAccessSignature(
           file.toString(), () -> FileText.decode(Files.readAllBytes(file)));
     }

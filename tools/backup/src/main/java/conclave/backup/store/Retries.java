@@ -14,6 +14,11 @@ public record Retries(int attempts, Duration firstPause) {
   /** Outlasts the restart of a store: the pauses add up to 51 seconds. */
   public static final Retries PATIENT = new Retries(9, Duration.ofMillis(200));
 
+  /** Returns the retries of a call whose failure discards much work. */
+  Retries prolonged() {
+    return firstPause.isZero() ? new Retries(PATIENT.attempts, firstPause) : PATIENT;
+  }
+
   /** Waits before the next attempt. */
   public void pauseAfter(int failures) throws InterruptedIOException {
     try {

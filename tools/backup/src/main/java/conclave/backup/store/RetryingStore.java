@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ public final class RetryingStore implements ObjectStore {
 
   private final ObjectStore store;
   private final Retries retries;
+  private final AtomicLong sentParts = new AtomicLong();
   private volatile boolean hasAnswered;
 
   private interface Call<T> {
@@ -85,7 +87,7 @@ public final class RetryingStore implements ObjectStore {
       } catch (UnreachableStoreException e) {
         beganNanos = attempt == 1 ? System.nanoTime() : beganNanos;
         if (readName != null && attempt > 1) {
-          failuresOfFile = answersBeside(readName) ? failuresOfFile + 1 : 0;
+          failuresOfFile = !e.isThrottled() && answersBeside(readName) ? failuresOfFile + 1 : 0;
           if (failuresOfFile == FAILURES_OF_UNREADABLE_FILE) {
             throw new UnreadableFileException(readName, e.reason(), e);
           }
@@ -126,15 +128,23 @@ public final class RetryingStore implements ObjectStore {
   /** Each part has attempts of its own, so an upload continues for as long as it advances. */
   private void putInParts(MultipartStore.Upload upload, Path file, long bytes) throws IOException {
     List<FilePart> parts = FilePart.split(file, bytes);
+    RetryingStore patient = new RetryingStore(store, retries.prolonged());
+    patient.hasAnswered = true;
     try {
       for (FilePart part : parts) {
-        repeatWrite(part.bytes(), () -> upload.send(part));
+        patient.repeatWrite(part.bytes(), () -> upload.send(part));
+        sentParts.incrementAndGet();
       }
-      repeatWrite(FilePart.USUAL_BYTES, () -> upload.complete(parts));
+      patient.repeatWrite(FilePart.USUAL_BYTES, () -> upload.complete(parts));
     } catch (IOException | RuntimeException e) {
       upload.abort();
       throw e;
     }
+  }
+
+  /** Counts the uploaded parts of all large files. */
+  public long sentParts() {
+    return sentParts.get();
   }
 
   private void repeatWrite(long bytes, Write write) throws IOException {

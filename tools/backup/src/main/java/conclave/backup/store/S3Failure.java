@@ -92,7 +92,8 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
    */
   IOException of(ObjectStore store, String action) {
     return mayPass()
-        ? new UnreachableStoreException(store, reason, cause)
+        ? new UnreachableStoreException(
+            store.toString(), reason, cause, status == TOO_MANY_REQUESTS || code.equals("SlowDown"))
         : new IOException(store + " refuses to " + action + ": " + reason, cause);
   }
 }

@@ -81,7 +81,11 @@ final class S3Upload implements MultipartStore.Upload {
             .overrideConfiguration(options -> options.apiCallTimeout(COMPLETION_LIMIT))
             .build();
     try {
-      clients.call(s3 -> s3.completeMultipartUpload(request));
+      // The status 200 is sent before the parts are joined, so only the body proves a success.
+      String tag = clients.call(s3 -> s3.completeMultipartUpload(request)).eTag();
+      if (tag == null && !isStored(parts)) {
+        throw SdkException.create("the completion of an upload has an empty answer", null);
+      }
     } catch (SdkException | UncheckedIOException e) {
       S3Failure failure = S3Failure.of(e);
       if ((failure.isFailedCondition() || failure.isMissingUpload()) && isStored(parts)) {
@@ -111,7 +115,7 @@ final class S3Upload implements MultipartStore.Upload {
 
   @Override
   public void abort() {
-    // A stop interrupts the thread, and the SDK then sends no request.
+    // The SDK sends no request on an interrupted thread.
     boolean wasInterrupted = Thread.interrupted();
     try {
       clients.call(

@@ -9,14 +9,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnreachableStoreException extends IOException {
   private final String reason;
+  private final boolean isThrottled;
 
   public UnreachableStoreException(ObjectStore store, String reason, @Nullable Throwable cause) {
     this(store.toString(), reason, cause);
   }
 
   UnreachableStoreException(String location, String reason, @Nullable Throwable cause) {
+    this(location, reason, cause, false);
+  }
+
+  UnreachableStoreException(
+      String location, String reason, @Nullable Throwable cause, boolean isThrottled) {
     super(location + " is unreachable: " + reason, cause);
     this.reason = reason;
+    this.isThrottled = isThrottled;
+  }
+
+  /** Whether the store has asked for fewer requests. Such a limit may apply to a single file. */
+  boolean isThrottled() {
+    return isThrottled;
   }
 
   String reason() {

@@ -69,8 +69,14 @@ final class WorkloadIdentity implements AzureCredentials {
     IAuthenticationResult token = cached;
     if (token == null
         || token.expiresOnDate().toInstant().isBefore(Instant.now().plus(RENEWAL_MARGIN))) {
-      token = exchange();
-      cached = token;
+      try {
+        token = exchange();
+        cached = token;
+      } catch (UnreachableStoreException e) {
+        if (token == null || token.expiresOnDate().toInstant().isBefore(Instant.now())) {
+          throw e;
+        }
+      }
     }
     return token.accessToken();
   }

@@ -162,6 +162,16 @@ class FailingStoreTest extends RepositoryFixture {
   }
 
   @Test
+  void aProtectedFileKeepsNoOtherFromBeingPruned() throws Exception {
+    store.protect(names.get(0));
+
+    assertThatThrownBy(() -> prune(8)).hasMessageContaining("is protected");
+
+    assertThat(storedNames()).contains(names.get(0)).doesNotContain(names.get(1));
+    assertRestores(5, 9);
+  }
+
+  @Test
   void pruningFreesAFullStore() throws Exception {
     store.fill();
     prune(8);

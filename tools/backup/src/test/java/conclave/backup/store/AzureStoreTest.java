@@ -11,15 +11,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,6 +129,39 @@ class AzureStoreTest {
         .matches(e -> e.getClass().getSimpleName().equals(type), type);
     assertThatThrownBy(() -> store.replace("index", null, new byte[1])).hasMessageContaining(code);
     assertThatThrownBy(() -> store.delete("file")).hasMessageContaining(code);
+  }
+
+  @Test
+  void aThrottledBlobIsNotUnreadable() throws Exception {
+    AtomicInteger refusals = new AtomicInteger();
+    answer =
+        exchange -> {
+          boolean isRefused =
+              !exchange.getRequestURI().getQuery().contains("comp=list")
+                  && refusals.incrementAndGet() < 5;
+          exchange.getResponseHeaders().set("x-ms-error-code", isRefused ? "ServerBusy" : "");
+          send(exchange, isRefused ? 503 : 200, "<EnumerationResults/>");
+        };
+    ObjectStore store = new RetryingStore(store(), Retries.IMMEDIATE);
+    store.list("");
+
+    assertThat(store.read("index")).isNotNull();
+  }
+
+  @Test
+  void aPartGetsMoreAttemptsThanOtherCalls(@TempDir Path directory) throws Exception {
+    int lastRefused = 1 + Retries.IMMEDIATE.attempts();
+    answer =
+        exchange ->
+            exchange.sendResponseHeaders(
+                queries.size() > 1 && queries.size() <= lastRefused ? 503 : 201, -1);
+    RetryingStore store = new RetryingStore(store(), Retries.IMMEDIATE);
+
+    store.put(
+        "file", Files.write(directory.resolve("file"), new byte[(int) FilePart.USUAL_BYTES + 1]));
+
+    assertThat(queries).hasSize(lastRefused + 2);
+    assertThat(store.sentParts()).isEqualTo(2);
   }
 
   @Test

@@ -93,8 +93,8 @@ class S3UploadTest {
     } else {
       String xml =
           refusal == null
-              ? "<Result><UploadId>id</UploadId></Result>"
-              : "<Error><Code>" + refusal.code() + "</Code></Error>";
+              ? "<Result><UploadId>id</UploadId><ETag>tag</ETag></Result>"
+              : refusal.code() == null ? "" : "<Error><Code>" + refusal.code() + "</Code></Error>";
       exchange.sendResponseHeaders(status, xml.length());
       exchange.getResponseBody().write(xml.getBytes(UTF_8));
     }
@@ -125,13 +125,24 @@ class S3UploadTest {
     "404, NoSuchUpload, size abort",
     "412, PreconditionFailed, size abort",
     "501, NotImplemented, overwrite",
-    "200, InternalError, complete"
+    "200, InternalError, complete",
+    "200, , size"
   })
   void aRefusedCompletionIsCheckedOrRepeated(int status, String code, String next)
       throws IOException {
     refusals.add(new Refusal("complete", status, code));
     upload();
     assertThat(String.join(" ", requests)).isEqualTo("begin part1 part2 complete " + next);
+  }
+
+  @Test
+  void anEmptyAnswerDoesNotProveACompletion() throws IOException {
+    refusals.add(new Refusal("complete", 200, null));
+    refusals.add(new Refusal("size", 404, ""));
+
+    upload();
+
+    assertThat(requests).endsWith("complete", "size", "complete");
   }
 
   @Test
