@@ -18,6 +18,11 @@ public record LargeStoreScenario(boolean isQuick) implements OneByOne {
   private static final int NODES = 5_000;
   private static final int UPDATES = 50_000;
   private static final int MISSED_REVISIONS = 20_000;
+  private static final int POLL_MS = 300;
+  private static final int MOST_POLLS = 100;
+
+  /** A tenth of a core between two polls. */
+  private static final int IDLE_MICROS = POLL_MS * 100;
 
   /** What the scenario records, in this order. */
   public enum Figure implements Quantity {
@@ -77,7 +82,7 @@ public record LargeStoreScenario(boolean isQuick) implements OneByOne {
       server.stop();
       server.startAgain();
       servers.awaitServing();
-      bench.record(Figure.LARGE_RESTART_CPU, server.cpuMicros() / 1e3);
+      bench.record(Figure.LARGE_RESTART_CPU, cpuMicrosWhenIdle(server) / 1e3);
       bench.record(
           Figure.LARGE_RESUME_CPU, cpuMs(server, () -> load.watchNodes(firstMissed).close()));
     }
@@ -89,8 +94,26 @@ public record LargeStoreScenario(boolean isQuick) implements OneByOne {
 
   private static double cpuMs(ServerProcess server, Bench.Step step)
       throws IOException, InterruptedException {
-    long beforeMicros = server.cpuMicros();
+    long beforeMicros = cpuMicrosWhenIdle(server);
     step.run();
-    return (server.cpuMicros() - beforeMicros) / 1e3;
+    return (cpuMicrosWhenIdle(server) - beforeMicros) / 1e3;
+  }
+
+  /**
+   * Waits for compilers, collectors and checkpoints, so that they count for the step that caused
+   * them.
+   */
+  private static long cpuMicrosWhenIdle(ServerProcess server)
+      throws IOException, InterruptedException {
+    long micros = server.cpuMicros();
+    for (int poll = 0; poll < MOST_POLLS; poll++) {
+      long beforeMicros = micros;
+      Thread.sleep(POLL_MS);
+      micros = server.cpuMicros();
+      if (micros - beforeMicros <= IDLE_MICROS) {
+        break;
+      }
+    }
+    return micros;
   }
 }
