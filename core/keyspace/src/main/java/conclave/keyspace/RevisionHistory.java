@@ -144,7 +144,7 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
       int searchEvents = 0;
       if (index != null) {
         searchEvents = index.isBuilt() ? BlockIndex.SEARCH_EVENTS : BlockIndex.EVENTS;
-        int start = startOfBlock(entries, block);
+        int start = seen > 0 ? next : startOfBlock(entries, block);
         BitSet offsets = index.find(range, entries.list(start, end));
         candidates = new ArrayList<>();
         for (int at = offsets.nextSetBit(next - start); at >= 0; at = offsets.nextSetBit(at + 1)) {

@@ -21,11 +21,11 @@ import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.keyspace.UnavailableException;
 import conclave.replica.admission.CallTicket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports one call to the {@link CallObserver}. Belongs to the call's event loop. */
@@ -174,7 +174,8 @@ final class CallProbe implements CallObserver.Ended {
 
   @Override
   public List<Access> accesses() {
-    List<Access> accesses = request == null ? List.of() : accessesOf(request).toList();
+    List<Access> accesses = new ArrayList<>();
+    addAccesses(request, accesses);
     return accesses.isEmpty()
         ? List.of(new Access(method(), isWrite, lockName().toByteArray()))
         : accesses;
@@ -210,24 +211,30 @@ final class CallProbe implements CallObserver.Ended {
   }
 
   /** Of a transaction, the branch for success stands for both. */
-  private static Stream<Access> accessesOf(Message message) {
+  private static void addAccesses(@Nullable Message message, List<Access> accesses) {
     if (message instanceof RangeRequest range) {
-      return Stream.of(
-          new Access(
-              range.getRangeEnd().isEmpty() ? "get" : "range",
-              false,
-              range.getKey().toByteArray()));
+      String operation = range.getRangeEnd().isEmpty() ? "get" : "range";
+      accesses.add(new Access(operation, false, range.getKey().toByteArray()));
     } else if (message instanceof PutRequest put) {
-      return Stream.of(new Access("put", true, put.getKey().toByteArray()));
+      accesses.add(new Access("put", true, put.getKey().toByteArray()));
     } else if (message instanceof DeleteRangeRequest delete) {
-      return Stream.of(new Access("deleteRange", true, delete.getKey().toByteArray()));
+      accesses.add(new Access("deleteRange", true, delete.getKey().toByteArray()));
     } else if (message instanceof TxnRequest txn) {
-      return (txn.getSuccessCount() > 0 ? txn.getSuccessList() : txn.getFailureList())
-          .stream().flatMap(CallProbe::accessesOf);
-    } else if (message instanceof RequestOp operation) {
-      return operation.getAllFields().values().stream().flatMap(each -> accessesOf((Message) each));
+      for (RequestOp operation :
+          txn.getSuccessCount() > 0 ? txn.getSuccessList() : txn.getFailureList()) {
+        addAccesses(requestIn(operation), accesses);
+      }
     }
-    return Stream.empty();
+  }
+
+  private static @Nullable Message requestIn(RequestOp operation) {
+    return switch (operation.getRequestCase()) {
+      case REQUEST_RANGE -> operation.getRequestRange();
+      case REQUEST_PUT -> operation.getRequestPut();
+      case REQUEST_DELETE_RANGE -> operation.getRequestDeleteRange();
+      case REQUEST_TXN -> operation.getRequestTxn();
+      case REQUEST_NOT_SET -> null;
+    };
   }
 
   @Override
