@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
 import conclave.cli.common.ExitCode;
+import conclave.history.Archive;
+import conclave.history.DataDirectory;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.LoggedTxn;
@@ -20,11 +22,13 @@ import conclave.storage.StorageOptions;
 import conclave.storage.recovery.Storage;
 import conclave.storage.snapshot.Snapshots;
 import conclave.testkit.TestServer;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -159,6 +163,30 @@ class ToolsWithKeysTest {
     assertThat(run(ExitCode.REFUSED, command, "verify", data)).contains(last);
     assertThat(captured.err().lines().filter(line -> line.contains(data.toString())))
         .allMatch(line -> line.contains(first) || line.contains("purged"));
+  }
+
+  @Test
+  void aReplayThatAPurgeOvertakesContinuesWithALaterSnapshot() throws Exception {
+    Path later = Files.move(file("snapshot.8"), backups.resolve("later"));
+    List<Long> zxids = new ArrayList<>();
+
+    DataDirectory.open(data, data)
+        .replay(
+            new Archive.Listener() {
+              @Override
+              public void beginsAfter(long zxid) {}
+
+              @Override
+              public void apply(LoggedTxn txn, StateMachine state) {
+                state.apply(txn, EventSink.NONE);
+                zxids.add(txn.zxid());
+                later.toFile().renameTo(file("snapshot.8").toFile());
+                Stream.of(file("").toFile().listFiles((in, name) -> name.matches(".*\\.[0-7]")))
+                    .forEach(File::delete);
+              }
+            });
+
+    assertThat(zxids).containsExactly(1L, 2L, 9L, 10L);
   }
 
   @Test

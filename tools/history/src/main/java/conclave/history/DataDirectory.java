@@ -22,7 +22,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 
 /** The files of a server of Conclave or ZooKeeper, which may be running. Only reads. */
 public final class DataDirectory implements Archive {
@@ -180,10 +182,12 @@ public final class DataDirectory implements Archive {
   @Override
   public void replay(Listener listener) throws HistoryException {
     try {
-      List<Long> snapshots = timeline.snapshotZxids();
+      NavigableSet<Long> snapshots = new TreeSet<>(timeline.snapshotZxids());
       Exception damage = null;
       StateMachine previous = null;
-      for (long snapshot : snapshots) {
+      for (Long snapshot = snapshots.pollFirst();
+          snapshot != null;
+          snapshot = snapshots.higher(snapshot)) {
         if (previous != null && snapshot < previous.lastAppliedZxid()) {
           continue;
         }
@@ -196,6 +200,7 @@ public final class DataDirectory implements Archive {
         } catch (DamagedException | NoSuchFileException e) {
           // A purge that overtakes this reader leaves a gap, too.
           damage = e;
+          snapshots.addAll(timeline.snapshotZxids());
         }
       }
       throw failure(damage == null ? new NoSuchFileException("snapshot.*") : damage);
