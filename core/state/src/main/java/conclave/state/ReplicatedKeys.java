@@ -235,6 +235,7 @@ public final class ReplicatedKeys {
     if (keyspace.compactRevision() > before.compactRevision()) {
       isCompactedForMemory =
           header.clientId() == 0
+              && before.historyBytes() > stateLimits.leastHistoryBytes()
               && keyspace.compactRevision()
                   > AutoCompaction.firstRetained(
                       before, stateLimits.retention(), clientCompactionMs, header.timeMs());

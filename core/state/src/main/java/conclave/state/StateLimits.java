@@ -87,6 +87,11 @@ public record StateLimits(
     return Math.min(maxKeyBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, leftBytes));
   }
 
+  /** A history of this size always fits, whatever the znodes use. */
+  long leastHistoryBytes() {
+    return Math.min(8 << 20, maxKeyBytes / LEAST_SHARE_DIVISOR / 8);
+  }
+
   /** The limits for ZooKeeper's default {@code jute.maxbuffer}. */
   public static final StateLimits DEFAULT = of(2 * 0xfffff);
 

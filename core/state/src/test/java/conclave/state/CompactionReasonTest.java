@@ -17,12 +17,19 @@ class CompactionReasonTest {
   @Test
   void onlyTheServersCompactionWithinTheRetentionIsForMemory() {
     for (int minute = 2; minute <= 30; minute++) {
-      run(Request.Put.of(new byte[1], new byte[1]), CLIENT, minute);
+      run(Request.Put.of(new byte[1], new byte[1 << 20]), CLIENT, minute);
     }
     assertThat(run(new Request.Compact(20), SERVER, 30)).containsOnly(false);
     assertThat(run(new Request.Compact(21), SERVER, 30)).containsOnly(true);
     assertThat(run(new Request.Compact(5), CLIENT, 30)).as("refused").containsOnly(true);
     assertThat(run(new Request.Compact(25), CLIENT, 30)).containsOnly(false);
+  }
+
+  @Test
+  void aTinyHistoryWasCompactedByAnotherRetention() {
+    run(Request.Put.of(new byte[1], new byte[1]), CLIENT, 1);
+
+    assertThat(run(new Request.Compact(2), SERVER, 1)).containsOnly(false);
   }
 
   /** Returns for each member whether the last compaction was for memory. */
