@@ -58,7 +58,8 @@ class PageExamplesTest {
         String[] parts = Files.readString(page).split("(?m)^ *```.*\\n");
         for (int i = 1; i < parts.length; i += 2) {
           if (parts[i].matches("([\\w.-]+=.*\\n)+")
-              && !parts[i].matches("(?s)(zookeeper\\.|session=|ip=|user=|server=|cacert=).*")) {
+              && !parts[i].matches(
+                  "(?s)([A-Z_]+=|zookeeper\\.|session=|ip=|user=|server=|cacert=).*")) {
             examples.add(parts[i]);
           }
         }
