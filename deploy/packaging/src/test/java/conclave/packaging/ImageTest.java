@@ -241,7 +241,10 @@ class ImageTest {
 
     assertThat(filler.awaitEnd()).as(filler::log).isZero();
     server.await("/ready");
-    assertThat(server.log()).contains("maxMemoryBytes=").doesNotContain("OutOfMemory");
+    // The log omits most refusals, so it depends on their order which kind names the budget.
+    assertThat(server.log())
+        .containsAnyOf("maxMemoryBytes=", "within maxMemoryBytes")
+        .doesNotContain("OutOfMemory");
     server
         .log()
         .lines()
