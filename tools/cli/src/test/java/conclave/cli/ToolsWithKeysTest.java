@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
 import conclave.cli.common.ExitCode;
+import conclave.harness.Command;
+import conclave.harness.Jvm;
 import conclave.history.Archive;
 import conclave.history.DataDirectory;
+import conclave.keyspace.Keyspace;
+import conclave.keyspace.Limits;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.LoggedTxn;
@@ -20,6 +24,7 @@ import conclave.state.StateMachine;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.recovery.Storage;
+import conclave.storage.snapshot.KeyFiles;
 import conclave.storage.snapshot.Snapshots;
 import conclave.testkit.TestServer;
 import java.io.File;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -187,6 +193,23 @@ class ToolsWithKeysTest {
             });
 
     assertThat(zxids).containsExactly(1L, 2L, 9L, 10L);
+  }
+
+  @Test
+  @Tag("full")
+  void keysBeyondTheHeapAreVerifiedByTheirChecksums() throws Exception {
+    Keyspace keys = Keyspace.EMPTY;
+    for (int i = 0; i < 100_000; i++) {
+      byte[] key = ("k" + i).getBytes(UTF_8);
+      keys = keys.evaluate(conclave.keyspace.Request.Put.of(key, key), Limits.DEFAULT, 0).next();
+    }
+    Path file = backups.resolve("keys.1");
+    KeyFiles.write(new RealDisk(), file, keys, 1);
+
+    String output =
+        Command.of(Jvm.conclave("-Xmx24m"), "snapshot", "verify", file).runMerged().out();
+
+    assertThat(output).contains("too large to load", "intact");
   }
 
   @Test

@@ -45,7 +45,7 @@ final class LogVerifyCommand extends FileCommand {
       try (LogFile log = LogFile.open(disk(), all.get(i))) {
         verify(all.get(i), log, i == all.size() - 1);
       } catch (NoSuchFileException e) {
-        if (files.contains(all.get(i)) || !skipIfPurged(all.get(i))) {
+        if (i == all.size() - 1 || files.contains(all.get(i)) || !skipIfPurged(all.get(i))) {
           throw e;
         }
         lastZxid = -1;

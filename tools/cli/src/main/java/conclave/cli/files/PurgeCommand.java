@@ -7,7 +7,7 @@ import conclave.recipes.json.Json;
 import conclave.storage.directory.ServerPaths;
 import conclave.storage.snapshot.Snapshots;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class PurgeCommand extends FileCommand {
   private static final int FEWEST = 3;
+  private static final int ATTEMPTS = 10;
 
   @Parameters(
       index = "0",
@@ -64,16 +65,16 @@ public final class PurgeCommand extends FileCommand {
     Snapshots found =
         Snapshots.at(
             disk(), ServerPaths.dataDirectory(snapshotDirectory), ServerPaths.dataDirectory(logs));
-    List<Path> files = found.purgeable(count);
+    List<Path> files = besideServer(() -> found.purgeable(count));
     long bytes = 0;
     for (Path file : files) {
-      bytes += Files.size(file);
+      bytes += file.toFile().length();
       if (!json) {
         print((dryRun ? "would delete " : "deleting ") + file);
       }
     }
     if (!dryRun && !files.isEmpty()) {
-      found.purge(count);
+      besideServer(() -> found.purge(count));
     }
     if (json) {
       List<String> names = files.stream().map(Path::toString).toList();
@@ -88,5 +89,22 @@ public final class PurgeCommand extends FileCommand {
                 + Sizes.text(bytes)
                 + (dryRun ? " would be deleted." : " deleted."));
     return ExitCode.DONE;
+  }
+
+  private interface Pass {
+    List<Path> run() throws IOException;
+  }
+
+  /** Repeats a pass if the server's own purge has deleted one of its files. */
+  private static List<Path> besideServer(Pass pass) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return pass.run();
+      } catch (NoSuchFileException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
   }
 }

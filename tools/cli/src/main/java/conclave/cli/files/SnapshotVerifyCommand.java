@@ -51,11 +51,14 @@ final class SnapshotVerifyCommand extends FileCommand {
   int run() throws IOException {
     int bad = 0;
     for (Path argument : files) {
-      for (Path file : Files.isDirectory(argument) ? in(argument) : List.of(argument)) {
+      List<Path> listed = Files.isDirectory(argument) ? in(argument) : List.of(argument);
+      for (Path file : listed) {
         try {
           bad += isGood(file, file.equals(argument)) ? 0 : 1;
         } catch (NoSuchFileException e) {
-          if (file.equals(argument) || !skipIfPurged(file)) {
+          // Without the newest checkpoint, a success would say nothing.
+          if (zxidInName(file) == zxidInName(listed.get(listed.size() - 1))
+              || !skipIfPurged(file)) {
             throw e;
           }
         }
@@ -77,20 +80,32 @@ final class SnapshotVerifyCommand extends FileCommand {
     return Math.max(SnapshotFile.zxidInName(file), KeyFiles.zxidInName(file));
   }
 
-  private boolean areGoodKeys(Path file, boolean isArgument) {
+  private boolean areGoodKeys(Path file, boolean isArgument) throws NoSuchFileException {
     try {
-      if (!checkHeapFor(file, Files.size(file))) {
+      Keyspace keyspace = loadIfItFits(file);
+      if (keyspace == null) {
+        warnOfHeap(file);
         KeyFiles.verify(disk(), file);
         return intact(file, "keys", Json.object("keys", null, "revision", null));
       }
-      Keyspace keyspace = KeyFiles.read(disk(), file);
       return intact(
           file,
           Texts.count(keyspace.keyCount(), "key") + ", revision " + keyspace.revision(),
           Json.object("keys", keyspace.keyCount(), "revision", keyspace.revision()));
     } catch (IOException e) {
-      return (!isArgument && skipIfPurged(file))
-          || damaged(file, e.getMessage() + ". Servers skip it and start with an older file.");
+      if (e instanceof NoSuchFileException purged && !isArgument) {
+        throw purged;
+      }
+      return damaged(file, e.getMessage() + ". Servers skip it and start with an older file.");
+    }
+  }
+
+  private @Nullable Keyspace loadIfItFits(Path file) throws IOException {
+    try {
+      return fitsIntoHeap(Files.size(file)) ? KeyFiles.read(disk(), file) : null;
+    } catch (OutOfMemoryError e) {
+      // Small keys and their history take many times the size of their file.
+      return null;
     }
   }
 
@@ -153,18 +168,19 @@ final class SnapshotVerifyCommand extends FileCommand {
   /** Loads the tree as a restore does, if it fits into this command's heap. */
   private Restore restoreFor(Path file, Counts counts) {
     StateConfig config = StateConfig.DEFAULT.withExtendedTypes(true);
-    return checkHeapFor(file, counts.heapBytes)
-        ? StateMachine.restore(config, Notices.NONE)
-        : Restore.outline(config);
+    if (fitsIntoHeap(counts.heapBytes)) {
+      return StateMachine.restore(config, Notices.NONE);
+    }
+    warnOfHeap(file);
+    return Restore.outline(config);
   }
 
-  /** Returns whether a file can be loaded, and warns if not. */
-  private boolean checkHeapFor(Path file, long bytes) {
-    boolean fits = bytes < Runtime.getRuntime().maxMemory() / 2;
-    if (!fits) {
-      warn(file + " is too large to load into this command's heap; its checksums are verified.");
-    }
-    return fits;
+  private static boolean fitsIntoHeap(long bytes) {
+    return bytes < Runtime.getRuntime().maxMemory() / 2;
+  }
+
+  private void warnOfHeap(Path file) {
+    warn(file + " is too large to load into this command's heap; its checksums are verified.");
   }
 
   private static boolean isBesideKeys(Path file) throws IOException {
