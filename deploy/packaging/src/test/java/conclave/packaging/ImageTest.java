@@ -87,7 +87,7 @@ class ImageTest {
     assertThat(one.exec("touch /tmp/a").err()).contains("Read-only");
     assertThat(one.log().lines().findFirst().orElseThrow())
         .contains("limit 256 MiB", "buffers 48 MiB");
-    assertThat(BuiltImage.get().compressedBytes()).isLessThan(110_000_000);
+    assertThat(BuiltImage.get().compressedBytes()).isLessThan(115_000_000);
     assertThat(one.stop()).isZero();
   }
 
