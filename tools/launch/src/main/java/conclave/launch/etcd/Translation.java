@@ -44,7 +44,7 @@ final class Translation {
     settings.set(Settings.ADMIN_ENABLE_SERVER, false);
     settings.set(Settings.FOUR_LETTER_WORDS, "srvr,mntr");
     settings.set(Settings.AUTOPURGE_PURGE_INTERVAL, 1);
-    // An operator who chooses the interval expects the files to stay for that long.
+    // With an explicit purge interval, the files stay for that whole interval.
     if (environment.setting(Settings.AUTOPURGE_PURGE_INTERVAL.name()) == null) {
       settings.set(Settings.AUTOPURGE_RESERVE_BYTES, PURGE_RESERVE_BYTES);
     }
