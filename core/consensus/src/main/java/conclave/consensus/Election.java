@@ -1,20 +1,12 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+import static conclave.consensus.VoteSender.NEVER;
+
 import conclave.consensus.Ballots.Ballot;
 import conclave.protocol.HistoryEnd;
 import conclave.protocol.Notification;
-import conclave.protocol.QuorumFeatures;
 import conclave.protocol.ServerState;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One server's part in the election of a leader, by the rules of ZooKeeper's FastLeaderElection,
@@ -28,153 +20,71 @@ import org.jspecify.annotations.Nullable;
  * that are looking.
  *
  * <p>An election is a guess. If servers elect different leaders, those that find no quorum look
- * again. So these differences from ZooKeeper are safe, and they save time:
+ * again. So the differences from ZooKeeper in docs/internals/protocol.md are safe.
  *
- * <ul>
- *   <li>There is no final wait if all other voters have voted or are disconnected.
- *   <li>A server that sends a worse vote is answered at once. It may not have been looking yet when
- *       it was sent this vote.
- *   <li>Votes are resent at growing intervals, and soon after a new connection or an insufficient
- *       answer, not only after a time without any message.
- *   <li>Servers without a vote are sent the proposal, not the lost leader.
- *   <li>A server follows a leader whose quorum it would complete.
- *   <li>With an {@link Oracle}, a server follows an existing leader even if it may lead alone.
- * </ul>
+ * <p>This class counts the votes. {@link Eligibility} decides which servers may be elected, {@link
+ * VoterTracker} which votes are awaited, and {@link ExistingLeader} when to join a leader.
  *
  * <p>Times are those of a monotonic clock. Any method may change {@link #nextWakeMs}. Not
  * thread-safe.
  */
 public final class Election {
-  private static final long NEVER = VoteSender.NEVER;
-
-  /** ZooKeeper's value for the id, zxid and epoch in the vote of a server without a vote. */
-  private static final long NONE = Long.MIN_VALUE;
-
-  /** The zxid of a server with incomplete data, which must neither lead nor elect. */
-  private static final long NO_DATABASE = -1;
-
-  /** How long a server with an oracle waits for a leader that has reported itself. */
-  private static final int SOLE_LEADER_MS = 1000;
-
-  /** How long a leader that this server has left must report itself, to be followed again. */
-  private static final int FORMER_LEADER_MS = 1000;
-
-  /** How long a server that stands back waits for another candidate. */
-  private static final int STAND_BACK_MS = 500;
-
-  /**
-   * The final wait if the quorum needs a dropout. Voters give a failed candidate another chance
-   * within this time.
-   */
-  private static final int DROPOUT_WAIT_MS = 1500;
-
   private final long self;
-  private final ElectionSettings settings;
   private final Oracle oracle;
   private final ElectionPort port;
+  private final ReportedConfigurations configurations;
+  private final Eligibility eligibility;
+  private final VoterTracker voters;
   private final VoteSender sender;
-  private final ReportedConfigurations reported;
-
-  private ServerState state = ServerState.LOOKING;
-
-  /** The logical clock. It can go back to &minus;1: see {@link #designated}. */
-  private long round;
-
-  private boolean isStarted;
-
-  /** The vote of this server for itself. */
-  private Vote own = new Vote(NONE, NONE, NONE);
-
-  /** The proposal while looking, and the result afterwards. */
-  private Vote vote = own;
-
-  /** The round of {@link #vote}. Differs from {@link #round} after joining an earlier election. */
-  private long voteRound;
-
-  /** This server abstains while its proposal has an earlier history. */
-  private HistoryEnd least = HistoryEnd.EMPTY;
+  private final ExistingLeader existing;
 
   /** The votes of this round. */
   private final Ballots votes = new Ballots();
 
-  /** The results of servers that aren't looking, of any round. */
-  private final Ballots results = new Ballots();
+  private ServerState state = ServerState.LOOKING;
 
-  /** The results of servers that miss their leader. It may only lack a quorum. */
-  private final Ballots doubts = new Ballots();
+  /** The logical clock. It goes back when this server joins the leader of an earlier round. */
+  private long round;
 
-  /** The voters that proposed the elected leader. */
-  private Set<Long> electors = Set.of();
+  /** The proposal while looking, and the result afterwards. */
+  private Vote vote = Vote.EMPTY;
 
-  /** Whether the connection to a server is up. Servers that were never connected are missing. */
-  private final Map<Long, Boolean> links = new HashMap<>();
-
-  /** The candidates whose handshake has shown that this server can't follow them. */
-  private final Set<Long> refused = new HashSet<>();
-
-  /** The refused candidates that have failed to lead. They may stand again in the next election. */
-  private final Set<Long> failed = new HashSet<>();
-
-  /** The former leader or candidate that has become silent, so its vote isn't awaited. */
-  private long silent = NONE;
-
-  /** Whether this server proposes itself only if no other one can lead. */
-  private boolean isLastResort;
-
-  /** Whether this server was elected and couldn't lead; reset when a leader is established. */
-  private boolean hasFailedToLead;
-
-  /**
-   * The last two results since a leader was established. After one, voters wait for better votes: a
-   * server that only some of them hear could spoil each hasty result.
-   */
-  private final List<Long> fruitless = new ArrayList<>();
-
-  /**
-   * The voters that have elected a candidate and then disconnected, since a leader was established.
-   * A server with a full disk does that after each restart.
-   */
-  private final Set<Long> dropouts = new HashSet<>();
-
-  private boolean isStandingBack;
-
-  /** Counts from the first vote of another server. */
-  private long standsBackUntilMs = NEVER;
-
-  private long questions;
-
-  /** The voters that propose a refused candidate in this round, so they won't lead themselves. */
-  private final Set<Long> withdrawn = new HashSet<>();
-
-  /** When each server first reported in this round that it leads, without a quorum's word. */
-  private final Map<Long, Long> leadsSinceMs = new HashMap<>();
-
+  /** The end of the final wait for a better vote, while a quorum agrees with the proposal. */
   private long finalizeAtMs = NEVER;
 
   /** The election starts with {@link #lookForLeader}. */
   public Election(
-      long self,
-      Membership membership,
-      ElectionSettings settings,
-      Oracle oracle,
-      ElectionPort port) {
+      long self, Membership members, ElectionSettings settings, Oracle oracle, ElectionPort port) {
     this.self = self;
-    this.reported = new ReportedConfigurations(membership);
-    this.settings = settings;
     this.oracle = oracle;
     this.port = port;
-    this.sender = new VoteSender(settings, port);
+    this.configurations = new ReportedConfigurations(members);
+    this.eligibility = new Eligibility(self, configurations, oracle);
+    this.voters = new VoterTracker(self, settings.finalizeWaitMs(), configurations, eligibility);
+    this.sender = new VoteSender(self, settings, configurations, this::notification, port);
+    this.existing = new ExistingLeader(self, configurations, eligibility, oracle, sender);
   }
 
-  // --- views
+  // --- parts and views
+
+  public Eligibility eligibility() {
+    return eligibility;
+  }
+
+  public VoterTracker voters() {
+    return voters;
+  }
+
+  public VoteSender sender() {
+    return sender;
+  }
+
+  public ReportedConfigurations configurations() {
+    return configurations;
+  }
 
   public ServerState state() {
     return state;
-  }
-
-  /** The logical clock. */
-  public long round() {
-    return round;
   }
 
   /** The proposal while looking, and the result afterwards. */
@@ -187,14 +97,9 @@ public final class Election {
     return state == ServerState.LOOKING && finalizeAtMs == NEVER;
   }
 
-  /** Whether that server has proposed the elected leader. */
-  public boolean hasElected(long server) {
-    return electors.contains(server);
-  }
-
-  /** Whether the connection to that server has ended or was refused. */
-  public boolean isDisconnected(long server) {
-    return Boolean.FALSE.equals(links.get(server));
+  /** Whether this server withholds its vote. It still follows a leader that others have elected. */
+  public boolean abstains() {
+    return state == ServerState.LOOKING && !eligibility.mayVoteFor(vote);
   }
 
   /**
@@ -203,21 +108,14 @@ public final class Election {
    */
   public boolean isVoteForResult(Notification looking) {
     return state != ServerState.LOOKING
-        && looking.electionEpoch() == voteRound
+        && looking.electionEpoch() == round
         && looking.leader() == vote.leader()
         && looking.zxid() == vote.zxid();
   }
 
-  /** The other voters without an election connection, in ascending order. */
-  public List<Long> disconnectedVoters() {
-    return membership().voters().stream()
-        .filter(voter -> voter != self && !Boolean.TRUE.equals(links.get(voter)))
-        .toList();
-  }
-
   /** The time of the next {@link #tick}, or {@link Long#MAX_VALUE}. */
   public long nextWakeMs() {
-    return Math.min(Math.min(finalizeAtMs, standsBackUntilMs), sender.resendAtMs());
+    return Math.min(Math.min(finalizeAtMs, eligibility.standsBackUntilMs()), sender.resendAtMs());
   }
 
   // --- begin and end
@@ -228,52 +126,36 @@ public final class Election {
    */
   public void pause() {
     state = ServerState.LOOKING;
-    isStarted = false;
+    sender.isPaused = true;
   }
 
   /**
    * Begins a new round.
    *
-   * @param lastLoggedZxid &minus;1 for a server with incomplete data
+   * @param lastLoggedZxid {@link Vote#NO_DATABASE} for a server with incomplete data
    */
   public void lookForLeader(long lastLoggedZxid, long currentEpoch, long nowMs) {
-    isStarted = true;
+    sender.isPaused = false;
     state = ServerState.LOOKING;
     round++;
     votes.clear();
-    withdrawn.clear();
-    results.clear();
-    doubts.clear();
-    leadsSinceMs.clear();
-    isStandingBack =
-        (isLastResort || hasFailedToLead)
-            && !membership().quorum().isQuorum(voter -> voter == self);
-    standsBackUntilMs = NEVER;
-    own = ownVote(lastLoggedZxid, currentEpoch);
+    existing.electionBegins();
+    eligibility.electionBegins(lastLoggedZxid, currentEpoch);
     sender.start(nowMs);
-    propose(own);
+    propose(eligibility.ownVote());
     finishIfQuorum(nowMs);
     finishIfAlone();
-  }
-
-  /** An observer's vote is worse than all others, so it takes the first one that it hears. */
-  private Vote ownVote(long lastLoggedZxid, long currentEpoch) {
-    if (membership().isObserver(self)) {
-      return new Vote(NONE, NONE, NONE);
-    }
-    boolean mayLead = membership().mayLead(self) && reported.canAllFollow(self) && !isStandingBack;
-    return new Vote(mayLead ? self : NONE, lastLoggedZxid, currentEpoch);
   }
 
   /** A reconfiguration or a hand-over has designated the next leader, which saves an election. */
   public void designated(long leader, long lastLoggedZxid, long currentEpoch) {
     state = ServerState.LOOKING;
-    isStarted = true;
-    finish(new Vote(leader, lastLoggedZxid, currentEpoch), round);
-    electors = Set.copyOf(membership().voters());
+    sender.isPaused = false;
+    finish(new Vote(leader, lastLoggedZxid, currentEpoch));
+    voters.electedBy(voter -> true);
     // A voter that reconnects gets the last notification again. It must not name a former leader.
     if (state != ServerState.LOOKING) {
-      sendToVoters();
+      sender.sendToVoters();
     }
   }
 
@@ -283,43 +165,26 @@ public final class Election {
    * (ZOOKEEPER-1732).
    */
   public void established(long epoch) {
-    if (state == ServerState.LOOKING) {
-      throw new IllegalStateException("established while looking: epoch=" + epoch + " " + this);
-    }
+    check(state != ServerState.LOOKING, "an epoch begins only after an election", epoch, this);
     vote = new Vote(vote.leader(), vote.zxid(), epoch);
-    reported.established(vote.leader());
-    refused.removeAll(failed);
-    failed.clear();
-    hasFailedToLead = false;
-    fruitless.clear();
-    dropouts.clear();
-    silent = NONE;
+    configurations.established(vote.leader());
+    eligibility.leaderEstablished();
+    voters.leaderEstablished();
   }
 
-  /**
-   * The leader has made this observer a follower, so voters that look for it may count this one.
-   */
+  /** The leader has made this observer a follower, so its answers count for that leader. */
   public void promoted() {
     state = state == ServerState.OBSERVING ? ServerState.FOLLOWING : state;
   }
 
-  private void finish(Vote result, long roundOfResult) {
-    Ballot elected = new Ballot(ServerState.LOOKING, result, roundOfResult, 0);
-    electors =
-        membership().voters().stream()
-            .filter(voter -> votes.agrees(voter, elected))
-            .collect(Collectors.toUnmodifiableSet());
-    if (fruitless.size() == 2) {
-      fruitless.remove(0);
-    }
-    fruitless.add(result.leader());
+  private void finish(Vote result) {
+    check(state == ServerState.LOOKING, "an election has one result", result.leader(), this);
     vote = result;
-    voteRound = roundOfResult;
+    voters.electedBy(this::agrees);
+    eligibility.elected(result.leader());
     finalizeAtMs = NEVER;
-    standsBackUntilMs = NEVER;
     sender.stop();
     votes.clear();
-    results.clear();
     state =
         result.leader() == self
             ? ServerState.LEADING
@@ -327,12 +192,12 @@ public final class Election {
     port.decided(state, result.leader(), result);
   }
 
-  // --- abstention
+  // --- events
 
   /** From now on, this server votes only for candidates with at least that history. */
   public void requireAtLeast(HistoryEnd history, long nowMs) {
     boolean abstained = abstains();
-    least = history;
+    eligibility.requireAtLeast(history);
     if (isLooking() && abstains() != abstained) {
       propose(vote);
       sender.resendSoon(nowMs);
@@ -341,198 +206,33 @@ public final class Election {
     }
   }
 
-  /** Whether this server withholds its vote. It still follows a leader that others have elected. */
-  public boolean abstains() {
-    return state == ServerState.LOOKING && !mayVoteFor(vote);
-  }
-
-  private boolean mayVoteFor(Vote candidate) {
-    return own.zxid() != NO_DATABASE
-        && (membership().isObserver(self) || !least.isLaterThan(candidate.end()));
-  }
-
-  // --- candidates that this server can't follow
-
-  /** Ignores the votes for that server until it connects anew, or {@link #forgetRefusals}. */
-  public void refuse(long candidate) {
-    refused.add(candidate);
-  }
-
-  /** As {@link #refuse}, and only until there is a leader. */
-  public void refuseForNow(long candidate) {
-    refuse(candidate);
-    failed.add(candidate);
-    skip(candidate);
-  }
-
-  /** Whether the last two elections have chosen that server, and neither has begun a term. */
-  public boolean isElectedAgain(long candidate) {
-    return fruitless.equals(List.of(candidate, candidate)) && !refused.contains(candidate);
-  }
-
-  /** Doesn't wait for the vote of that server, until it sends one. */
-  public void skip(long server) {
-    silent = server;
-  }
-
-  /** From now on, this server proposes itself only if no other one has its history. */
-  public void beLastResort() {
-    isLastResort = true;
-  }
-
-  /** As {@link #beLastResort}, and only until there is a leader. */
-  public void standBack() {
-    hasFailedToLead = true;
-  }
-
-  private void limitStandingBack(long nowMs) {
-    standsBackUntilMs = isStandingBack ? Math.min(standsBackUntilMs, nowMs + STAND_BACK_MS) : NEVER;
-  }
-
-  private void stopStandingBack(long nowMs) {
-    isStandingBack = false;
-    standsBackUntilMs = NEVER;
-    reportedHasChanged(nowMs);
-  }
-
-  /** Asks the voters for their state, except the leader. Their answers are notifications. */
-  public void askVoters() {
-    ask(membership().voters().stream().filter(voter -> voter != vote.leader()).toList());
-  }
-
-  /** Asks these servers for their state. They forget this server's vote. */
-  public void ask(Collection<Long> servers) {
-    Notification question = notification().asQuestion(++questions);
-    servers.stream()
-        .filter(server -> isStarted && server != self)
-        .forEach(server -> port.send(server, question));
-  }
-
-  /** Sends this server's state without being asked. */
-  public void announce(long server) {
-    if (isStarted && server != self) {
-      port.send(server, notification());
-    }
-  }
-
-  public boolean hasRefused() {
-    return !refused.isEmpty();
-  }
-
-  /** The candidates that are ignored because of {@link #refuseForNow}. */
-  public List<Long> refusedForNow() {
-    return refused.stream().filter(failed::contains).toList();
-  }
-
-  /** Asks a voter about a failed candidate, as a follower that misses it would, and votes again. */
-  public void warn(long voter, long candidate) {
-    Notification missed =
-        new Notification(
-            state,
-            candidate,
-            vote.zxid(),
-            voteRound,
-            vote.peerEpoch(),
-            Notification.VERSION,
-            membership().text());
-    port.send(
-        voter, missed.asQuestion(++questions).from(new Notification.Sender(0, false, 0, true)));
-    port.send(voter, notification());
-  }
-
-  /** Whether all refused candidates have only failed to lead, which may have been temporary. */
-  public boolean hasRefusedOnlyForNow() {
-    return failed.containsAll(refused);
-  }
-
-  /** Voters that haven't met a refused candidate keep voting for it, and may be needed. */
-  public void forgetRefusals() {
-    refused.clear();
-    withdrawn.clear();
-  }
-
-  /** Answers a server whose vote doesn't count, so that it learns the reason. */
-  public void answer(long from, Notification notification, long nowMs) {
-    if (isStarted) {
-      sender.answer(from, notification, notification(), nowMs);
-    }
-  }
-
-  // --- configurations
-
-  /** Changes the configuration. Votes are counted by it from the next round on. */
-  public void membership(Membership newer) {
-    reported.configure(newer);
-  }
-
-  /** The connected voters that report other voters than this server's configuration. */
-  public SortedSet<Long> differentlyConfigured() {
-    return reported.differing();
-  }
-
-  /** Whether an election requires quorums of other configurations, too. */
-  public boolean needsOtherQuorums() {
-    return reported.areNeeded();
-  }
-
-  /** The configuration that decides. */
-  private Membership membership() {
-    return reported.electorate();
-  }
-
-  private void reportedHasChanged(long nowMs) {
-    if (isLooking()) {
-      own = ownVote(own.zxid(), own.peerEpoch());
-      proposeBest(nowMs);
-    }
-  }
-
-  private void proposeBest(long nowMs) {
-    Vote best = own;
-    for (Vote heard : votes.proposals()) {
-      best = !withdrawn.contains(heard.leader()) && beats(heard, best) ? heard : best;
-    }
-    propose(best);
-    finishIfQuorum(nowMs);
-  }
-
-  // --- events
-
   /** The election connection to a server is usable. */
   public void linkUp(long server, long nowMs) {
-    links.put(server, true);
-    if (refused.remove(server)) {
-      // The voters that propose this candidate, itself among them, are usable again.
-      withdrawn.clear();
-    }
+    voters.linkUp(server);
+    eligibility.connected(server);
     if (isLooking() && membership().isVoter(server) && server != self) {
-      port.send(server, notification());
+      sender.announce(server);
       sender.resendSoon(nowMs);
     }
   }
 
   /** The connection has ended or was refused, and no other one replaces it. */
   public void linkDown(long server, long nowMs) {
-    links.put(server, false);
-    if (!fruitless.isEmpty() && hasElected(server)) {
-      dropouts.add(server);
-    }
+    voters.linkDown(server);
     sender.disconnected(server);
-    if (reported.lost(server)) {
-      reportedHasChanged(nowMs);
+    if (configurations.lost(server)) {
+      reconsider(nowMs);
     }
-    if (finalizeAtMs != NEVER) {
-      finishIfQuorum(nowMs);
-    }
+    recount(nowMs);
     finishIfAlone();
   }
 
   /** The oracle was read. */
   public void oracleSaid(long nowMs) {
     if (isLooking() && oracle.permitsSoleVoter(membership())) {
-      limitStandingBack(nowMs);
+      eligibility.limitStandingBack(nowMs);
     }
-    if (isLooking() && isSoleVoter()) {
+    if (isLooking() && eligibility.mayElectItselfAlone()) {
       sender.resendSoon(nowMs);
       finishIfAlone();
     }
@@ -540,58 +240,47 @@ public final class Election {
 
   public void tick(long nowMs) {
     if (nowMs >= finalizeAtMs) {
-      finish(vote, round);
-    } else if (nowMs >= standsBackUntilMs) {
-      stopStandingBack(nowMs);
+      finish(vote);
+    } else if (nowMs >= eligibility.standsBackUntilMs()) {
+      eligibility.stopStandingBack();
+      reconsider(nowMs);
     } else if (nowMs >= sender.resendAtMs()) {
-      boolean otherMayLead =
-          leadsSinceMs.values().stream().anyMatch(sinceMs -> nowMs - sinceMs < SOLE_LEADER_MS);
-      if (isSoleVoter() && !otherMayLead) {
+      if (eligibility.mayElectItselfAlone() && !existing.mayExist(nowMs)) {
         // The other voter had time to answer, and doesn't agree.
-        finish(own, round);
+        finish(eligibility.ownVote());
       } else {
-        sendToVoters();
-        sender.resent(nowMs);
+        sender.resend(nowMs);
       }
     }
   }
 
   public void received(long from, Notification notification, long nowMs) {
-    if (!isStarted || from == self) {
+    if (sender.isPaused || from == self) {
       return;
     }
-    if (reported.heard(from, notification.config())) {
-      reportedHasChanged(nowMs);
+    if (configurations.heard(from, notification.config())) {
+      reconsider(nowMs);
     }
     boolean senderIsLooking = notification.state() == ServerState.LOOKING;
     if (!membership().isVoter(from) || state != ServerState.LOOKING) {
       if (senderIsLooking) {
-        sender.answer(from, notification, notification(), nowMs);
+        sender.answer(from, notification, nowMs);
       }
       return;
     }
-    doubts.remove(from);
-    if (notification.missesLeader() && !senderIsLooking) {
-      // That server may be about to leave its leader.
-      doubts.put(from, Ballot.of(notification));
+    if (!existing.admit(from, notification)) {
       return;
     }
     if (senderIsLooking) {
-      results.remove(from);
-      silent = from == silent && !notification.isQuestion() ? NONE : silent;
-      limitStandingBack(nowMs);
+      eligibility.heardLooking(from, notification, nowMs);
       if (notification.electionEpoch() < round) {
-        sender.answer(from, notification, notification(), nowMs);
+        sender.answer(from, notification, nowMs);
       }
     }
-    boolean isRefused =
-        refused.contains(notification.leader())
-            || senderIsLooking
-                && notification.electionEpoch() == round
-                && withdrawn.contains(notification.leader());
+    boolean isRefused = eligibility.refuses(notification, round);
     if (isRefused || !membership().canFollow(notification.leader())) {
       if (senderIsLooking
-          && (isRefused || membership().isChanging() || notification.leader() == NONE)) {
+          && (isRefused || membership().isChanging() || notification.leader() == Vote.NONE)) {
         receivedUnusableVote(from, notification, nowMs);
       }
       return;
@@ -612,10 +301,10 @@ public final class Election {
    */
   private void receivedUnusableVote(long from, Notification notification, long nowMs) {
     if (notification.electionEpoch() > round) {
-      enterRound(notification.electionEpoch(), own);
+      enterRound(notification.electionEpoch(), eligibility.ownVote());
       finishIfQuorum(nowMs);
     } else {
-      sender.answer(from, notification, notification(), nowMs);
+      sender.answer(from, notification, nowMs);
     }
     if (isLooking() && notification.electionEpoch() == round && votes.of(from) != null) {
       // That voter has changed its vote, and wouldn't follow the server that it proposed before.
@@ -624,8 +313,7 @@ public final class Election {
     }
     if (isLooking()
         && notification.electionEpoch() == round
-        && refused.contains(notification.leader())
-        && withdrawn.add(from)
+        && eligibility.withdraw(from, notification.leader())
         && vote.leader() == from) {
       proposeBest(nowMs);
     }
@@ -634,46 +322,44 @@ public final class Election {
   private void enterRound(long later, Vote proposal) {
     round = later;
     votes.clear();
-    withdrawn.clear();
+    eligibility.roundBegins();
     propose(proposal);
   }
 
   private void receivedVote(long from, Notification notification, long nowMs) {
     Ballot ballot = Ballot.of(notification);
+    Vote own = eligibility.ownVote();
     if (!membership().isVoter(self) || abstains()) {
       // Servers without a vote aren't told the result unless they ask.
       sender.resendWithinASecond(nowMs);
     }
     if (ballot.round() < round
         && !notification.isQuestion()
-        && ballot.vote().zxid() != NO_DATABASE
+        && ballot.vote().hasData()
         && abstains()
-        && mayVoteFor(ballot.vote())
-        && beats(ballot.vote(), vote)) {
+        && eligibility.mayVoteFor(ballot.vote())
+        && eligibility.beats(ballot.vote(), vote)) {
       // The sender enters this round only for a vote.
       propose(ballot.vote());
     }
-    if (own.zxid() == NO_DATABASE
-        || ballot.vote().zxid() == NO_DATABASE
-        || ballot.round() < round) {
+    if (!own.hasData() || !ballot.vote().hasData() || ballot.round() < round) {
       // An earlier vote of this server in this round is void, because it has restarted.
       votes.remove(from);
-      if (finalizeAtMs != NEVER) {
-        finishIfQuorum(nowMs);
-      }
+      recount(nowMs);
       return;
     }
     if (ballot.round() > round) {
-      enterRound(ballot.round(), beats(ballot.vote(), own) ? ballot.vote() : own);
-    } else if (beats(ballot.vote(), vote)) {
+      enterRound(ballot.round(), eligibility.beats(ballot.vote(), own) ? ballot.vote() : own);
+    } else if (eligibility.beats(ballot.vote(), vote)) {
       propose(ballot.vote());
-    } else if (beats(vote, ballot.vote())) {
-      sender.answer(from, notification, notification(), nowMs);
+    } else if (eligibility.beats(vote, ballot.vote())) {
+      sender.answer(from, notification, nowMs);
     }
     votes.put(from, ballot);
-    if (isStandingBack && vote.leader() == NONE) {
+    if (eligibility.awaitsCandidate(vote)) {
       // That voter lacks transactions that this server has.
-      stopStandingBack(nowMs);
+      eligibility.stopStandingBack();
+      reconsider(nowMs);
     } else {
       finishIfQuorum(nowMs);
     }
@@ -684,179 +370,96 @@ public final class Election {
     if (ballot.round() == round) {
       // ZooKeeper ignores the format's version here.
       votes.put(from, ballot.withoutVersion());
-      if (isElected(votes, ballot)) {
-        finish(ballot.vote(), ballot.round());
-        return;
-      }
     }
-    results.put(from, ballot);
-    if (isElected(results, ballot) || isConfirmedByLeader(from, notification, nowMs)) {
+    if (ballot.round() == round && existing.isElected(votes, ballot, round)
+        || existing.count(from, notification, round, nowMs)) {
       round = ballot.round();
-      finish(ballot.vote(), ballot.round());
+      finish(ballot.vote());
       return;
     }
     sender.resendWithinASecond(nowMs);
-    if (finalizeAtMs != NEVER) {
-      // The sender may have supported this server's proposal before.
-      finishIfQuorum(nowMs);
-    }
+    // The sender may have supported this server's proposal before.
+    recount(nowMs);
   }
 
   // --- counting
 
-  /**
-   * Whether a quorum has elected a leader that confirms it. Without the confirmation, servers could
-   * send each other to a lost leader for ever. This server accepts its own election only in a round
-   * in which it took part, and with complete data: the votes may be from before its data was lost.
-   */
-  private boolean isElected(Ballots ballots, Ballot ballot) {
-    long leader = ballot.vote().leader();
-    if (!membership().isEnoughToJoin(voter -> ballots.agrees(voter, ballot))) {
-      return false;
-    }
-    if (leader == self) {
-      return ballot.round() == round && mayVoteFor(own);
-    }
-    Ballot ofLeader = ballots.of(leader);
-    return ofLeader != null && ofLeader.state() == ServerState.LEADING;
-  }
-
-  /**
-   * Whether to follow a leader that no quorum confirms: it leads alone by an oracle, or it has a
-   * quorum with this server, which may not reach its other followers. The leader has to report
-   * itself twice, because it may have just lost its followers, and be stepping down.
-   */
-  private boolean isConfirmedByLeader(long from, Notification notification, long nowMs) {
-    Ballot ballot = Ballot.of(notification);
-    boolean hasOracle = oracle.isFor(membership());
-    if (ballot.state() != ServerState.LEADING
-        || ballot.vote().leader() != from
-        || !hasOracle && !completesQuorum(ballot, notification.sender())) {
-      return false;
-    }
-    if (leadsSinceMs.putIfAbsent(from, nowMs) == null) {
-      sender.resendSoon(nowMs);
-    }
-    long waitMs = from == silent && !hasOracle ? FORMER_LEADER_MS : VoteSender.SAME_ANSWER_MS;
-    return nowMs - leadsSinceMs.getOrDefault(from, nowMs) >= waitMs;
-  }
-
-  /** Only a leader with heartbeats can be left soon, if it turns out to have no quorum. */
-  private boolean completesQuorum(Ballot ofLeader, Notification.@Nullable Sender leader) {
-    return leader != null
-        && (leader.features() & QuorumFeatures.HEARTBEATS) != 0
-        && own.zxid() != NO_DATABASE
-        && least.equals(HistoryEnd.EMPTY)
-        && membership()
-            .quorum()
-            .isQuorum(
-                voter ->
-                    voter == self
-                        || results.agrees(voter, ofLeader)
-                        || doubts.agrees(voter, ofLeader));
-  }
-
-  /** Whether an oracle permits this voter to lead without the other one. */
-  public boolean mayLeadAlone() {
-    return membership().isVoter(self) && oracle.permitsSoleVoter(membership());
-  }
-
-  /** Whether the oracle permits this server to lead without the other voter. */
-  private boolean isSoleVoter() {
-    return mayLeadAlone() && mayVoteFor(own) && !isStandingBack;
-  }
-
-  private void finishIfAlone() {
-    if (isLooking()
-        && isSoleVoter()
-        && membership().voters().stream()
-            .allMatch(voter -> voter == self || isDisconnected(voter))) {
-      finish(own, round);
-    }
-  }
-
-  private boolean beats(Vote one, Vote other) {
-    return membership().quorum().weight(one.leader()) != 0
-        && reported.canAllFollow(one.leader())
-        && one.beats(other);
-  }
-
-  /** Finishes, or begins the final wait for a better vote, if a quorum agrees with this server. */
-  private void finishIfQuorum(long nowMs) {
-    Ballot proposal = proposal();
-    if (isStandingBack && vote.leader() == NONE
-        || abstains()
-        || !membership().quorum().isQuorum(voter -> votes.agrees(voter, proposal))) {
-      finalizeAtMs = NEVER;
-    } else if (noVoteIsMissing(proposal)) {
-      finish(vote, round);
-    } else {
-      int leastMs = needsAvoidableDropout(proposal) ? DROPOUT_WAIT_MS : 0;
-      finalizeAtMs = Math.min(finalizeAtMs, nowMs + Math.max(settings.finalizeWaitMs(), leastMs));
-    }
-  }
-
-  /** Whether the quorum depends on a dropout, although the connected voters are one without it. */
-  private boolean needsAvoidableDropout(Ballot proposal) {
-    Quorum quorum = membership().quorum();
-    return !quorum.isQuorum(voter -> !dropouts.contains(voter) && votes.agrees(voter, proposal))
-        && quorum.isQuorum(
-            voter -> !dropouts.contains(voter) && voter != silent && !isDisconnected(voter));
-  }
-
-  /**
-   * Whether all other voters agree or are disconnected. A server that was never connected may still
-   * bring a better vote. If the proposed leader is disconnected, waiting is useful, too.
-   */
-  private boolean noVoteIsMissing(Ballot proposal) {
-    for (long voter : membership().voters()) {
-      boolean isLost = isDisconnected(voter) || voter == silent;
-      boolean isAwaited = voter == vote.leader() || !fruitless.isEmpty();
-      if (voter != self && (isLost ? isAwaited : !votes.agrees(voter, proposal))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean isLooking() {
-    return isStarted && state == ServerState.LOOKING;
-  }
-
-  // --- sending
-
   /** Changes the vote and sends it to all voters. */
   private void propose(Vote proposal) {
+    check(isLooking(), "only a looking server changes its vote", this);
     vote = proposal;
-    voteRound = round;
+    boolean isBehind = eligibility.ownVote().end().isLaterThan(vote.end());
+    check(!isBehind, "a server proposes no earlier history than its own", this);
     finalizeAtMs = NEVER;
     if (membership().isVoter(self) && !abstains()) {
       votes.put(self, proposal());
     } else {
       votes.remove(self);
     }
-    sendToVoters();
+    sender.sendToVoters();
+  }
+
+  /** Votes again, because this server may have become a candidate, or stopped being one. */
+  private void reconsider(long nowMs) {
+    if (isLooking()) {
+      eligibility.reviewOwnVote();
+      proposeBest(nowMs);
+    }
+  }
+
+  private void proposeBest(long nowMs) {
+    propose(eligibility.best(votes.proposals()));
+    finishIfQuorum(nowMs);
+  }
+
+  /** Finishes, or begins the final wait for a better vote, if a quorum agrees with this server. */
+  private void finishIfQuorum(long nowMs) {
+    if (eligibility.awaitsCandidate(vote)
+        || abstains()
+        || !membership().quorum().isQuorum(this::agrees)) {
+      finalizeAtMs = NEVER;
+    } else if (voters.isVoteMissing(vote.leader(), this::agrees)) {
+      finalizeAtMs = Math.min(finalizeAtMs, nowMs + voters.finalWaitMs(this::agrees));
+    } else {
+      finish(vote);
+    }
+  }
+
+  /** Counts again during the final wait, because a voter or its vote is lost. */
+  private void recount(long nowMs) {
+    if (finalizeAtMs != NEVER) {
+      finishIfQuorum(nowMs);
+    }
+  }
+
+  private void finishIfAlone() {
+    if (isLooking() && eligibility.mayElectItselfAlone() && voters.areAllDisconnected()) {
+      finish(eligibility.ownVote());
+    }
+  }
+
+  private boolean agrees(long voter) {
+    return votes.agrees(voter, proposal());
   }
 
   private Ballot proposal() {
     return new Ballot(ServerState.LOOKING, vote, round, 0);
   }
 
-  private void sendToVoters() {
-    Notification notification = notification();
-    for (long voter : membership().voters()) {
-      if (voter != self) {
-        port.send(voter, notification);
-      }
-    }
+  private boolean isLooking() {
+    return !sender.isPaused && state == ServerState.LOOKING;
   }
 
-  private Notification notification() {
+  private Membership membership() {
+    return configurations.electorate();
+  }
+
+  Notification notification() {
     return new Notification(
         state,
         vote.leader(),
-        abstains() ? NO_DATABASE : vote.zxid(),
-        voteRound,
+        abstains() ? Vote.NO_DATABASE : vote.zxid(),
+        round,
         vote.peerEpoch(),
         Notification.VERSION,
         membership().text());

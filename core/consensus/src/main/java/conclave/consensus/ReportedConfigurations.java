@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * others once it is stopped. Only the configuration of the last leader counts until the next
  * leader, because it decided about the last writes.
  */
-final class ReportedConfigurations {
+public final class ReportedConfigurations {
   private final Map<Long, Membership> byVoter = new HashMap<>();
   private @Nullable Membership ofLastLeader;
   private Membership own;
@@ -33,8 +33,8 @@ final class ReportedConfigurations {
     this.electorate = own;
   }
 
-  /** Changes this server's configuration. */
-  void configure(Membership newer) {
+  /** Changes this server's configuration. Votes are counted by it from the next round on. */
+  public void configure(Membership newer) {
     own = newer;
     if (Zxid.counter(own.version()) != 0) {
       // After a committed reconfiguration, the servers' files don't matter.
@@ -58,7 +58,7 @@ final class ReportedConfigurations {
   }
 
   /** Whether an election requires quorums of reported configurations, too. */
-  boolean areNeeded() {
+  public boolean areNeeded() {
     return electorate != own;
   }
 
@@ -108,7 +108,7 @@ final class ReportedConfigurations {
   }
 
   /** The connected voters with other voters in their configuration. */
-  SortedSet<Long> differing() {
+  public SortedSet<Long> differing() {
     return new TreeSet<>(byVoter.keySet());
   }
 

@@ -10,6 +10,17 @@ import conclave.protocol.HistoryEnd;
  * @param peerEpoch its current epoch
  */
 public record Vote(long leader, long zxid, long peerEpoch) {
+  /** The zxid of a server that abstains, or has incomplete data. No server counts such a vote. */
+  public static final long NO_DATABASE = -1;
+
+  /** ZooKeeper's value for the id, zxid and epoch in the vote of a server without a vote. */
+  static final long NONE = Long.MIN_VALUE;
+
+  static final Vote EMPTY = new Vote(NONE, NONE, NONE);
+
+  boolean hasData() {
+    return zxid != NO_DATABASE;
+  }
 
   /** Where the proposed server's history ends. */
   HistoryEnd end() {

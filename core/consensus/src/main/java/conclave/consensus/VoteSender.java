@@ -1,11 +1,14 @@
 package conclave.consensus;
 
 import conclave.protocol.Notification;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
-/** Sends this server's vote: to all voters at growing intervals, and in answer to other votes. */
-final class VoteSender {
+/** Sends this server's vote: to all voters at growing intervals, as an answer, or as a question. */
+public final class VoteSender {
   static final long NEVER = Long.MAX_VALUE;
 
   /** An answer isn't repeated within this time. Servers resend their votes less often. */
@@ -13,15 +16,70 @@ final class VoteSender {
 
   private record Answered(Notification asked, Notification answer, long atMs) {}
 
+  private final long self;
   private final ElectionSettings settings;
+  private final ReportedConfigurations configurations;
+  private final Supplier<Notification> vote;
   private final ElectionPort port;
   private final Map<Long, Answered> answers = new HashMap<>();
   private long resendAtMs = NEVER;
   private long intervalMs;
+  private long questions;
 
-  VoteSender(ElectionSettings settings, ElectionPort port) {
+  /** See {@link Election#pause}. */
+  boolean isPaused = true;
+
+  VoteSender(
+      long self,
+      ElectionSettings settings,
+      ReportedConfigurations configurations,
+      Supplier<Notification> vote,
+      ElectionPort port) {
+    this.self = self;
     this.settings = settings;
+    this.configurations = configurations;
+    this.vote = vote;
     this.port = port;
+  }
+
+  void sendToVoters() {
+    send(configurations.electorate().voters(), vote.get());
+  }
+
+  /** Sends this server's state without being asked. */
+  public void announce(long server) {
+    if (!isPaused) {
+      send(List.of(server), vote.get());
+    }
+  }
+
+  /** Asks the voters for their state, except the leader. Their answers are notifications. */
+  public void askVoters() {
+    long leader = vote.get().leader();
+    ask(configurations.electorate().voters().stream().filter(voter -> voter != leader).toList());
+  }
+
+  /** Asks these servers for their state. They forget this server's vote. */
+  public void ask(Collection<Long> servers) {
+    Notification question = vote.get().asQuestion(++questions);
+    if (!isPaused) {
+      send(servers, question);
+    }
+  }
+
+  /** Asks a voter about a failed candidate, as a follower that misses it would, and votes again. */
+  public void warn(long voter, long candidate, long zxid) {
+    Notification own = vote.get();
+    Notification missed =
+        new Notification(
+            own.state(), candidate, zxid, 0, own.peerEpoch(), own.version(), own.config());
+    port.send(
+        voter, missed.asQuestion(++questions).from(new Notification.Sender(0, false, 0, true)));
+    port.send(voter, own);
+  }
+
+  private void send(Collection<Long> servers, Notification notification) {
+    servers.stream().filter(sid -> sid != self).forEach(sid -> port.send(sid, notification));
   }
 
   void start(long nowMs) {
@@ -37,8 +95,9 @@ final class VoteSender {
     return resendAtMs;
   }
 
-  /** Doubles the interval after a vote was sent again. */
-  void resent(long nowMs) {
+  /** Sends the vote again, and doubles the interval. */
+  void resend(long nowMs) {
+    sendToVoters();
     intervalMs = Math.min(2 * intervalMs, settings.maxNotificationIntervalMs());
     resendAtMs = nowMs + intervalMs;
   }
@@ -59,10 +118,14 @@ final class VoteSender {
   }
 
   /**
-   * Two servers that disagree on the voters could answer each other for ever, so the same answer is
-   * not repeated at once.
+   * Answers a notification. Two servers that disagree on the voters could answer each other for
+   * ever, so the same answer is not repeated at once.
    */
-  void answer(long to, Notification asked, Notification answer, long nowMs) {
+  public void answer(long to, Notification asked, long nowMs) {
+    if (isPaused) {
+      return;
+    }
+    Notification answer = vote.get();
     Answered last = answers.get(to);
     if (last == null
         || nowMs - last.atMs >= SAME_ANSWER_MS

@@ -99,7 +99,7 @@ class ElectionTest {
   @Test
   void candidateThatVotesForARefusedOneIsGivenUp() {
     Election election = election(2, FIVE);
-    election.refuse(4);
+    election.eligibility().refuse(4);
     election.lookForLeader(5, 1, 0);
     election.received(3, said(LOOKING, 3, 9, 1, 2), 10);
     election.received(1, said(LOOKING, 3, 9, 1, 2), 10);
@@ -157,8 +157,8 @@ class ElectionTest {
     election.received(2, said(LOOKING, 3, 5, 1, 1), 10);
     election.tick(210);
     assertThat(did()).contains("decided LEADING 3");
-    assertThat(election.hasElected(1)).isTrue();
-    assertThat(election.hasElected(4)).isFalse();
+    assertThat(election.voters().hasElected(1)).isTrue();
+    assertThat(election.voters().hasElected(4)).isFalse();
   }
 
   @Test
@@ -251,7 +251,7 @@ class ElectionTest {
     Election election = looking(2, FIVE);
     election.received(1, said(LOOKING, 2, 5, 1, 1), 10);
     election.received(4, said(LOOKING, 1, 4, 7, 1), 10);
-    assertThat(election.round()).isEqualTo(7);
+    assertThat(election.notification().electionEpoch()).isEqualTo(7);
     assertThat(did()).hasSize(4).allMatch(what -> what.endsWith("LOOKING 2@5 round 7 epoch 1"));
     // The vote of server 1 was for the other round: two of five are no quorum.
     election.received(4, said(LOOKING, 2, 5, 7, 1), 20);
@@ -293,7 +293,7 @@ class ElectionTest {
     empty.received(1, said(LOOKING, 1, 5, 7, 1), 10);
     empty.received(3, said(LOOKING, 1, 5, 7, 1), 10);
     assertThat(did()).isEmpty();
-    assertThat(empty.round()).isEqualTo(1);
+    assertThat(empty.notification().electionEpoch()).isEqualTo(1);
     // It follows an existing leader.
     empty.received(1, said(LEADING, 1, 5, 7, 1), 10);
     empty.received(3, said(FOLLOWING, 1, 5, 7, 1), 10);
@@ -333,7 +333,7 @@ class ElectionTest {
     election.received(77, said(LEADING, 77, 50, 1, 7), 10);
     election.received(9, said(FOLLOWING, 77, 50, 1, 7), 10);
     election.received(77, said(LOOKING, 77, 50, 9, 7), 10);
-    assertThat(election.round()).isEqualTo(1);
+    assertThat(election.notification().electionEpoch()).isEqualTo(1);
     assertThat(election.vote()).isEqualTo(new Vote(2, 5, 1));
     election.tick(10_000);
     assertThat(election.state()).isEqualTo(LOOKING);
@@ -346,7 +346,7 @@ class ElectionTest {
     election.received(3, said(LOOKING, 9, 50, 8, 7), 10);
     election.received(3, said(FOLLOWING, 77, 50, 8, 7), 10);
     assertThat(did()).isEmpty();
-    assertThat(election.round()).isEqualTo(1);
+    assertThat(election.notification().electionEpoch()).isEqualTo(1);
     assertThat(election.vote()).isEqualTo(new Vote(2, 5, 1));
   }
 
@@ -357,7 +357,7 @@ class ElectionTest {
     assertThat(election.vote()).isEqualTo(new Vote(2, 5, 1));
     election.received(3, said(LOOKING, 3, 50, 5, 1), 10);
     assertThat(election.vote()).isEqualTo(new Vote(2, 5, 1));
-    assertThat(election.round()).isEqualTo(5);
+    assertThat(election.notification().electionEpoch()).isEqualTo(5);
     election.received(1, said(LOOKING, 2, 5, 5, 1), 10);
     election.tick(210);
     assertThat(did()).last().isEqualTo("decided LEADING 2");
@@ -370,7 +370,7 @@ class ElectionTest {
     assertThat(did()).isEmpty();
     election.received(3, said(LEADING, 3, 1, 41, 7), 10);
     assertThat(did()).containsExactly("decided FOLLOWING 3");
-    assertThat(election.round()).isEqualTo(41);
+    assertThat(election.notification().electionEpoch()).isEqualTo(41);
     assertThat(election.vote()).isEqualTo(new Vote(3, 1, 7));
   }
 
@@ -502,7 +502,7 @@ class ElectionTest {
     election.received(1, said(OBSERVING, 3, 5, 9, 1), 10);
     election.received(3, said(OBSERVING, 3, 5, 9, 1), 10);
     assertThat(did()).isEmpty();
-    assertThat(election.round()).isEqualTo(1);
+    assertThat(election.notification().electionEpoch()).isEqualTo(1);
   }
 
   @Test
@@ -564,7 +564,7 @@ class ElectionTest {
     election.received(3, said(LEADING, 3, 50, 70, 9), 300);
     election.received(9, said(OBSERVING, 3, 50, 70, 9), 300);
     assertThat(did()).isEmpty();
-    assertThat(election.round()).isEqualTo(1);
+    assertThat(election.notification().electionEpoch()).isEqualTo(1);
     election.established(8);
     election.received(3, said(LOOKING, 3, 50, 70, 9), 300);
     assertThat(did()).containsExactly("to 3: LEADING 2@5 round 1 epoch 8");
@@ -593,7 +593,7 @@ class ElectionTest {
   @Test
   void newConfigurationAppliesFromTheNextRound() {
     Election election = looking(2, THREE);
-    election.membership(Membership.parse(FIVE + "version=a"));
+    election.configurations().configure(Membership.parse(FIVE + "version=a"));
     election.lookForLeader(5, 1, 10);
     assertThat(did()).hasSize(4);
     election.received(1, said(LOOKING, 2, 5, 2, 1), 20);
@@ -607,7 +607,7 @@ class ElectionTest {
   void ownMessagesAreIgnored() {
     Election election = looking(2, THREE);
     election.received(2, said(LOOKING, 3, 50, 9, 9), 10);
-    assertThat(election.round()).isEqualTo(1);
+    assertThat(election.notification().electionEpoch()).isEqualTo(1);
     assertThat(did()).isEmpty();
   }
 
@@ -692,7 +692,7 @@ class ElectionTest {
     election.designated(1, 7, 2);
     assertThat(did).startsWith("decided LEADING 1");
     assertThat(election.nextWakeMs()).isEqualTo(FOREVER);
-    assertThat(election.hasElected(2)).as("all are to follow").isTrue();
+    assertThat(election.voters().hasElected(2)).as("all are to follow").isTrue();
   }
 
   /** A vote for the elected leader may be late. Any other one begins a new election. */
@@ -700,7 +700,7 @@ class ElectionTest {
   void newElectionDiffersFromALateVote() {
     Election election = looking(1, THREE);
     election.designated(3, 7, 2);
-    long round = election.round();
+    long round = election.notification().electionEpoch();
     assertThat(election.isVoteForResult(said(LOOKING, 3, 7, round, 2))).isTrue();
     assertThat(election.isVoteForResult(said(LOOKING, 2, 7, round, 2))).isFalse();
     assertThat(election.isVoteForResult(said(LOOKING, 3, 7, round + 1, 2))).isFalse();
@@ -771,7 +771,7 @@ class ElectionTest {
     election.received(5, said(LOOKING, 1, 5, 1, 1), 20);
     election.tick(1000);
     assertThat(election.state()).isEqualTo(LOOKING);
-    assertThat(election.differentlyConfigured()).containsExactly(2L);
+    assertThat(election.configurations().differing()).containsExactly(2L);
     election.received(2, reporting(said(LOOKING, 1, 5, 1, 1), THREE), 1010);
     election.tick(2000);
     assertThat(election.state()).isEqualTo(LEADING);
@@ -801,9 +801,9 @@ class ElectionTest {
     Election election = looking(2, THREE);
     String mistyped = "server.1=a:1:2\nserver.7=a:1:2\nserver.8=a:1:2\n";
     election.received(1, reporting(said(LOOKING, 1, 5, 1, 1), mistyped), 5);
-    assertThat(election.differentlyConfigured()).containsExactly(1L);
+    assertThat(election.configurations().differing()).containsExactly(1L);
     election.linkDown(1, 10);
-    assertThat(election.differentlyConfigured()).isEmpty();
+    assertThat(election.configurations().differing()).isEmpty();
     election.received(3, said(LOOKING, 3, 5, 1, 1), 20);
     assertThat(did()).endsWith("decided FOLLOWING 3");
   }
@@ -836,7 +836,7 @@ class ElectionTest {
     election.received(2, said(FOLLOWING, 3, 9, 1, 1), 6);
     assertThat(did()).endsWith("decided FOLLOWING 3");
     election.established(2);
-    election.membership(Membership.parse(THREE + "version=200000005"));
+    election.configurations().configure(Membership.parse(THREE + "version=200000005"));
     election.linkDown(3, 10);
     election.lookForLeader(9, 2, 20);
     election.received(2, said(LOOKING, 2, 9, 2, 2), 30);

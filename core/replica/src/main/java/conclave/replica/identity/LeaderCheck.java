@@ -239,7 +239,7 @@ public final class LeaderCheck {
         && committed.ensembleId() != 0
         && Zxid.epoch(snapshotZxid) > Zxid.epoch(committed.zxid())
         && Zxid.counter(snapshotZxid) != 0
-        && election.hasElected(replica.ensemble().sid());
+        && election.voters().hasElected(replica.ensemble().sid());
   }
 
   /** Compares as the leader would have, if it were of this version. */
@@ -358,14 +358,14 @@ public final class LeaderCheck {
 
   private String refuse(Conflict conflict) {
     conflicts.report(conflict);
-    election.refuse(leader);
+    election.eligibility().refuse(leader);
     return "this server doesn't follow server " + leader;
   }
 
   /** A follower that hosts observers may be behind, which says nothing about the leader. */
   private String ignore(String why) {
     if (!isHosted) {
-      election.refuse(leader);
+      election.eligibility().refuse(leader);
     }
     return why;
   }

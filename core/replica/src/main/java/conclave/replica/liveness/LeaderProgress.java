@@ -105,20 +105,20 @@ public final class LeaderProgress {
           "the follower that hosts this observer was silent, or without its leader, for "
               + limitMs()
               + " ms");
-    } else if (!following.isServing() && election.mayLeadAlone()) {
+    } else if (!following.isServing() && election.eligibility().mayLeadAlone()) {
       leave();
     } else if (nextQuestionMs == NEVER || nowMs >= nextQuestionMs) {
       nextQuestionMs = nowMs + timeout.beatMs();
-      election.askVoters();
+      election.sender().askVoters();
       if (awaitsFirstAnswer()) {
-        election.ask(List.of(leader));
+        election.sender().ask(List.of(leader));
       }
     }
   }
 
   /** A candidate that answers only at its election port can't lead, and counts against itself. */
   private boolean awaitsFirstAnswer() {
-    return following.epoch() < 0 && election.hasElected(replica.ensemble().sid());
+    return following.epoch() < 0 && election.voters().hasElected(replica.ensemble().sid());
   }
 
   public long nextWakeMs() {
@@ -168,7 +168,7 @@ public final class LeaderProgress {
       return;
     }
     timeout.deposed(leader, watch.timeoutMs());
-    election.skip(leader);
+    election.eligibility().markSilent(leader);
     port.leave(
         (watch.awaitsCommit()
                 ? "the leader, server %d, has not committed for %d ms (leaderTimeoutMs) what a quorum could"
@@ -179,16 +179,16 @@ public final class LeaderProgress {
   /** This member stops following. Another cause may have come before a deadline that has grown. */
   public void end() {
     boolean hasWaited = replica.nowMs() - progressMs() >= LeaderTimeout.CANDIDATE_MS;
-    boolean hasElected = election.hasElected(replica.ensemble().sid());
+    boolean hasElected = election.voters().hasElected(replica.ensemble().sid());
     if (hasServed || candidateMs == 0 || wasBusy) {
       return;
     }
     if (hasWaited && hasElected) {
       refuse();
     } else if (hasWaited
-        || hasElected && following.epoch() < 0 && election.isElectedAgain(leader)) {
+        || hasElected && following.epoch() < 0 && election.eligibility().isElectedAgain(leader)) {
       // Other voters may need this vote for another candidate.
-      election.refuseForNow(leader);
+      election.eligibility().refuseForNow(leader);
     }
   }
 
@@ -201,6 +201,6 @@ public final class LeaderProgress {
         "Server %d was elected, but hasn't answered within %d ms. Check its quorum port and its disk."
             .formatted(leader, replica.nowMs() - progressMs()));
     timeout.failed(leader);
-    election.refuseForNow(leader);
+    election.eligibility().refuseForNow(leader);
   }
 }

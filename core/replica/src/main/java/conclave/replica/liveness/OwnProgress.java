@@ -84,8 +84,12 @@ public final class OwnProgress {
     } else if (nextQuestionMs == NEVER || nowMs >= nextQuestionMs) {
       nextQuestionMs = nowMs + timeout.beatMs();
       // An older follower would take the question for a vote, and leave.
-      election.ask(
-          replica.memberships.electorate().voters().stream().filter(timeout::isPrompt).toList());
+      election
+          .sender()
+          .ask(
+              replica.memberships.electorate().voters().stream()
+                  .filter(timeout::isPrompt)
+                  .toList());
     }
   }
 
@@ -115,7 +119,7 @@ public final class OwnProgress {
         && !voters.isQuorum(
             voter -> voter == self || reached.contains(voter) && !notFollowing.contains(voter))) {
       // The voters may not reach this server's quorum port.
-      election.standBack();
+      election.eligibility().standBack();
       leading.stepDown(
           "no quorum has followed this server for %d ms, and other voters can elect a leader with it"
               .formatted(limitMs()));

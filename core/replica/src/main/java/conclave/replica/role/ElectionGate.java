@@ -88,7 +88,7 @@ final class ElectionGate {
       return true;
     }
     if (isPredecessor || notification.state() == ServerState.LOOKING) {
-      election.answer(sid, notification, context.nowMs());
+      election.sender().answer(sid, notification, context.nowMs());
     }
     return false;
   }
@@ -125,7 +125,7 @@ final class ElectionGate {
 
   void linkUp(long sid) {
     if (context.keepsMemberRecord() && context.memberships.ids().contains(sid)) {
-      election.announce(sid);
+      election.sender().announce(sid);
     }
   }
 
@@ -163,7 +163,7 @@ final class ElectionGate {
     }
     if (announced != context.record.get()) {
       announced = context.record.get();
-      context.memberships.ids().forEach(election::announce);
+      context.memberships.ids().forEach(election.sender()::announce);
     }
   }
 
@@ -173,7 +173,7 @@ final class ElectionGate {
     } else if (context.record.get().supersededBy() != 0
         && !isInTerm(role)
         && !hasJustHadLeader
-        && election.hasElected(context.ensemble().sid())) {
+        && election.voters().hasElected(context.ensemble().sid())) {
       role.end("a recovery has ended this server's ensemble");
     }
   }
@@ -183,7 +183,7 @@ final class ElectionGate {
     wait = null;
     nextQuestionMs = Long.MAX_VALUE;
     if (context.condition.needsResynchronisation()
-        && election.hasElected(context.ensemble().sid())) {
+        && election.voters().hasElected(context.ensemble().sid())) {
       context.host.warn(
           """
           The intact voters are no quorum, and all voters are connected. So this server votes \
@@ -201,7 +201,7 @@ final class ElectionGate {
       if (election.abstains()) {
         Set<Long> known = new TreeSet<>(context.memberships.ids());
         known.addAll(context.peerReports.running().keySet());
-        election.ask(known);
+        election.sender().ask(known);
       }
     }
     review(role);

@@ -34,12 +34,12 @@ final class FailedCandidates {
   FailedCandidates(ReplicaContext context, Election election) {
     this.context = context;
     this.election = election;
-    this.own = new HashSet<>(election.refusedForNow());
+    this.own = new HashSet<>(election.eligibility().refusedForNow());
   }
 
   /** This member votes in a new round. */
   void restart() {
-    own.retainAll(election.refusedForNow());
+    own.retainAll(election.eligibility().refusedForNow());
     states.clear();
     retryMs = Long.MAX_VALUE;
   }
@@ -57,7 +57,7 @@ final class FailedCandidates {
               && candidate != context.ensemble().sid()
               && received.add(new Warning(sid, candidate));
       if (isWarning) {
-        election.refuseForNow(candidate);
+        election.eligibility().refuseForNow(candidate);
       }
       return isWarning;
     }
@@ -66,7 +66,7 @@ final class FailedCandidates {
         && sid != candidate
         && notification.report() != null
         && sent.add(new Warning(sid, candidate))) {
-      election.warn(sid, candidate);
+      election.sender().warn(sid, candidate, election.vote().zxid());
     }
     states.put(sid, notification.state());
     retryMs = canElect() ? Math.min(retryMs, context.nowMs() + RETRY_AFTER_MS) : Long.MAX_VALUE;

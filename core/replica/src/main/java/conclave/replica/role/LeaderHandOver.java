@@ -197,9 +197,9 @@ final class LeaderHandOver {
 
   private @Nullable String obstacle(HandOver planned) {
     // Only an election compares the quorums of different configurations.
-    return election.differentlyConfigured().isEmpty()
+    return election.configurations().differing().isEmpty()
         ? planned.obstacle()
-        : "servers " + election.differentlyConfigured() + " have other server.N lines";
+        : "servers " + election.configurations().differing() + " have other server.N lines";
   }
 
   /** Ends the role if the successor is ready. Nothing must be in flight. */

@@ -162,7 +162,7 @@ final class LeaderLink {
       return;
     }
     // Until its first packet, the leader may refuse because it hasn't noticed that it leads.
-    boolean isLost = election.isDisconnected(leader);
+    boolean isLost = election.voters().isDisconnected(leader);
     if (following.epoch() > 0 || connection.isExhausted(isLost)) {
       if (following.phase() == Following.Phase.DISCOVERY && !isLost) {
         context.warnOfRefusal(leader);

@@ -37,7 +37,7 @@ final class LeaderLiveness {
   }
 
   void voted(long sid, Notification vote) {
-    if (election.hasElected(sid)) {
+    if (election.voters().hasElected(sid)) {
       leading.electorIsLooking(context.nowMs());
       if (!election.isVoteForResult(vote)) {
         revoting.add(sid);
@@ -77,8 +77,8 @@ final class LeaderLiveness {
   }
 
   private boolean mayStillFollow(long voter) {
-    return election.hasElected(voter)
-        && !election.isDisconnected(voter)
+    return election.voters().hasElected(voter)
+        && !election.voters().isDisconnected(voter)
         && !revoting.contains(voter);
   }
 

@@ -91,7 +91,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     this.joinsAsObserver = context.isObserver();
     // A member that has lost data takes part in an election only if the leader needs its vote.
     this.incomplete =
-        context.condition.needsResynchronisation() && !election.hasElected(ensemble.sid());
+        context.condition.needsResynchronisation() && !election.voters().hasElected(ensemble.sid());
     this.resynchronisation =
         new Resynchronisation(
             context,
@@ -100,7 +100,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
             () -> endAsPlanned("resynchronisation complete; rejoining as a voter"));
     // A leader that this member has just elected proposes a later epoch, and may need the vote.
     this.keepsPromise =
-        !incomplete && context.mayOnlyObserve() && !election.hasElected(ensemble.sid());
+        !incomplete && context.mayOnlyObserve() && !election.voters().hasElected(ensemble.sid());
     this.election = election;
     this.check =
         new LeaderCheck(

@@ -1,6 +1,7 @@
 package conclave.replica.role;
 
 import conclave.consensus.Election;
+import conclave.consensus.Vote;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MemberReport;
 import conclave.protocol.Notification;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * wait for a moment.
  */
 final class LookingRole extends Role {
-  /** The zxid in the vote of a member with incomplete data. No server counts the vote. */
-  private static final long NO_DATABASE = -1;
-
   /** How long a learner waits until this member leads. */
   private static final long MAX_WAIT_MS = 1_500;
 
@@ -118,7 +116,7 @@ final class LookingRole extends Role {
     votedMs = context.nowMs();
     failed.restart();
     election.lookForLeader(
-        isIncomplete() ? NO_DATABASE : context.history.lastZxid(),
+        isIncomplete() ? Vote.NO_DATABASE : context.history.lastZxid(),
         context.epochs.current(),
         votedMs);
   }
@@ -130,10 +128,10 @@ final class LookingRole extends Role {
 
   /** When the candidates that this member has refused get another chance. */
   private long retryMs() {
-    if (!isVoting || !election.hasRefused() || !election.lacksQuorum()) {
+    if (!isVoting || !election.eligibility().hasRefused() || !election.lacksQuorum()) {
       return Long.MAX_VALUE;
     }
-    return election.hasRefusedOnlyForNow()
+    return election.eligibility().hasRefusedOnlyForNow()
         ? failed.retryMs()
         : votedMs + context.conflicts.retryDelayMs();
   }
@@ -259,7 +257,7 @@ final class LookingRole extends Role {
     }
     if (nowMs >= retryMs()) {
       context.conflicts.retried();
-      election.forgetRefusals();
+      election.eligibility().forgetRefusals();
       vote();
     }
     earlyLearners
@@ -310,13 +308,13 @@ final class LookingRole extends Role {
             context.history.lastZxid(),
             isIncomplete() || context.condition.needsResynchronisation()));
     Wait wait = gate.waitReason();
-    return missing.needed(forMs, election.disconnectedVoters())
+    return missing.needed(forMs, election.voters().unconnected())
         + missing.data()
-        + (wait == null ? missing.nextStep(election.disconnectedVoters()) : " " + wait.text())
+        + (wait == null ? missing.nextStep(election.voters().unconnected()) : " " + wait.text())
         + context.conflicts.all().stream()
             .map(conflict -> " " + conflict.description())
             .collect(Collectors.joining())
-        + (election.needsOtherQuorums()
+        + (election.configurations().areNeeded()
             ? " A quorum of the server.N lines of other voters, or of the last leader, is"
                 + " needed too, because they differ from this server's."
             : "");

@@ -306,7 +306,7 @@ public final class Replica implements PeerListener {
 
   /** During a rolling change of the members, this is normal. Otherwise it is a mistake. */
   private void warnOfDifferentConfigurations() {
-    SortedSet<Long> now = ofEnsemble(roles.election).differentlyConfigured();
+    SortedSet<Long> now = ofEnsemble(roles.election).configurations().differing();
     if (!now.equals(differentlyConfigured)) {
       differentlyConfigured = now;
       if (!now.isEmpty()) {

@@ -49,7 +49,7 @@ final class Resynchronisation {
     }
     if (mayCandidateCountOnPromise()) {
       nextCheckMs = Math.min(context.nowMs() + ASKING_MS, endOfPromisesMs());
-      election.ask(context.memberships.electorate().voters());
+      election.sender().ask(context.memberships.electorate().voters());
       reportWait();
       return;
     }

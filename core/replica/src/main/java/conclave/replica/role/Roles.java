@@ -69,7 +69,7 @@ final class Roles {
           new Election(
               ensemble.sid(), electorate, ensemble.election(), silent, new ElectionResults());
       if (ensemble.leadership().priority() == 0) {
-        election.beLastResort();
+        election.eligibility().beLastResort();
       }
       this.gate = new ElectionGate(context, election);
       this.role = new LookingRole(context, election, gate, Role.NO_SUCCESSOR, 0);
@@ -189,7 +189,7 @@ final class Roles {
     Membership now = context.memberships.electorate();
     if (now != electorate) {
       electorate = now;
-      ofEnsemble(election).membership(now);
+      ofEnsemble(election).configurations().configure(now);
     }
   }
 

@@ -1,0 +1,129 @@
+package conclave.consensus;
+
+import conclave.consensus.Ballots.Ballot;
+import conclave.protocol.Notification;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.ServerState;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a leader that the others have elected, from the answers of servers that aren't looking. */
+final class ExistingLeader {
+  /** How long a server with an oracle waits for a leader that has reported itself. */
+  private static final int SOLE_LEADER_MS = 1000;
+
+  /** How long a leader that this server has left must report itself, to be followed again. */
+  private static final int FORMER_LEADER_MS = 1000;
+
+  private final long self;
+  private final ReportedConfigurations configurations;
+  private final Eligibility eligibility;
+  private final Oracle oracle;
+  private final VoteSender sender;
+
+  /** The results of servers that aren't looking, of any round. */
+  private final Ballots results = new Ballots();
+
+  /** The results of servers that miss their leader. It may only lack a quorum. */
+  private final Ballots doubts = new Ballots();
+
+  /** When each server first reported in this election that it leads, without a quorum's word. */
+  private final Map<Long, Long> leadsSinceMs = new HashMap<>();
+
+  ExistingLeader(
+      long self,
+      ReportedConfigurations configurations,
+      Eligibility eligibility,
+      Oracle oracle,
+      VoteSender sender) {
+    this.self = self;
+    this.configurations = configurations;
+    this.eligibility = eligibility;
+    this.oracle = oracle;
+    this.sender = sender;
+  }
+
+  void electionBegins() {
+    results.clear();
+    doubts.clear();
+    leadsSinceMs.clear();
+  }
+
+  /** Notes a voter's state. Returns false if the voter may be about to leave its leader. */
+  boolean admit(long from, Notification notification) {
+    doubts.remove(from);
+    if (notification.state() == ServerState.LOOKING) {
+      results.remove(from);
+    } else if (notification.missesLeader()) {
+      doubts.put(from, Ballot.of(notification));
+      return false;
+    }
+    return true;
+  }
+
+  /** Counts a voter's result, and returns whether this server accepts that leader. */
+  boolean count(long from, Notification result, long round, long nowMs) {
+    Ballot ballot = Ballot.of(result);
+    results.put(from, ballot);
+    return isElected(results, ballot, round) || countLeadersWord(from, result, nowMs);
+  }
+
+  /** Whether a server has just reported that it leads, so that this one must not lead alone. */
+  boolean mayExist(long nowMs) {
+    return leadsSinceMs.values().stream().anyMatch(sinceMs -> nowMs - sinceMs < SOLE_LEADER_MS);
+  }
+
+  /**
+   * Whether a quorum has elected a leader that confirms it. Without the confirmation, servers could
+   * send each other to a lost leader for ever. This server accepts its own election only in a round
+   * in which it took part, and with complete data: the votes may be from before its data was lost.
+   */
+  boolean isElected(Ballots ballots, Ballot ballot, long round) {
+    long leader = ballot.vote().leader();
+    if (!configurations.electorate().isEnoughToJoin(voter -> ballots.agrees(voter, ballot))) {
+      return false;
+    }
+    if (leader == self) {
+      return ballot.round() == round && eligibility.mayVoteFor(eligibility.ownVote());
+    }
+    Ballot ofLeader = ballots.of(leader);
+    return ofLeader != null && ofLeader.state() == ServerState.LEADING;
+  }
+
+  /**
+   * Returns whether to follow a leader that no quorum confirms: it leads alone by an oracle, or it
+   * has a quorum with this server, which may not reach its other followers. The leader has to
+   * report itself twice, because it may have just lost its followers, and be stepping down.
+   */
+  private boolean countLeadersWord(long from, Notification notification, long nowMs) {
+    Ballot ballot = Ballot.of(notification);
+    boolean hasOracle = oracle.isFor(configurations.electorate());
+    if (ballot.state() != ServerState.LEADING
+        || ballot.vote().leader() != from
+        || !hasOracle && !completesQuorum(ballot, notification.sender())) {
+      return false;
+    }
+    if (leadsSinceMs.putIfAbsent(from, nowMs) == null) {
+      sender.resendSoon(nowMs);
+    }
+    long waitMs =
+        eligibility.isSilent(from) && !hasOracle ? FORMER_LEADER_MS : VoteSender.SAME_ANSWER_MS;
+    return nowMs - leadsSinceMs.getOrDefault(from, nowMs) >= waitMs;
+  }
+
+  /** Only a leader with heartbeats can be left soon, if it turns out to have no quorum. */
+  private boolean completesQuorum(Ballot ofLeader, Notification.@Nullable Sender leader) {
+    return leader != null
+        && (leader.features() & QuorumFeatures.HEARTBEATS) != 0
+        && eligibility.mayVoteForAnyHistory()
+        && configurations
+            .electorate()
+            .quorum()
+            .isQuorum(
+                voter ->
+                    voter == self
+                        || results.agrees(voter, ofLeader)
+                        || doubts.agrees(voter, ofLeader));
+  }
+}
