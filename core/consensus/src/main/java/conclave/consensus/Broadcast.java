@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
@@ -94,6 +96,7 @@ final class Broadcast {
     mayCommit = false;
     long before = history.committedZxid();
     long upToZxid = commitPoint();
+    check(upToZxid <= history.lastZxid(), "only ACKs of proposals count", upToZxid, history);
     for (Proposal next = history.nextToCommit();
         next != null && next.zxid() <= upToZxid;
         next = history.nextToCommit()) {

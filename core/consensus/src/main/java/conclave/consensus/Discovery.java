@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.Leading.Phase;
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.AckEpoch;
@@ -57,6 +59,11 @@ final class Discovery {
 
   long epoch() {
     return epoch;
+  }
+
+  /** A leader counts itself in each quorum, so its own promise binds it like a follower's. */
+  void checkPromise() {
+    check(epochs.accepted() == epoch, "a leader has promised no later epoch", epoch, epochs);
   }
 
   void start(long nowMs) {
@@ -187,6 +194,7 @@ final class Discovery {
       leading.stepDown("the other voter is lost, and may not have accepted epoch " + epoch);
       return;
     }
+    checkPromise();
     epochs.enter(epoch);
     enter(Phase.SYNCHRONISATION, nowMs);
     leading.synchronise(nowMs);

@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 /** The accepted and the current epoch. Both are on disk before other servers are told. */
 public final class Epochs {
 
@@ -15,12 +17,10 @@ public final class Epochs {
   private long current;
 
   public Epochs(long accepted, long current, Store store) {
-    if (accepted < current) {
-      throw new IllegalStateException("acceptedEpoch=" + accepted + " currentEpoch=" + current);
-    }
     this.accepted = accepted;
     this.current = current;
     this.store = store;
+    check(current <= accepted, "an epoch is promised before it begins", this);
   }
 
   /** The epoch that this server has promised. A voter follows no leader of an earlier one. */
@@ -35,9 +35,7 @@ public final class Epochs {
 
   /** Promises to follow no leader of an earlier epoch. */
   public void accept(long epoch) {
-    if (epoch <= accepted) {
-      throw new IllegalStateException("epoch=" + epoch + " " + this);
-    }
+    check(epoch > accepted, "a server promises each epoch once, in ascending order", epoch, this);
     store.writeAccepted(epoch);
     accepted = epoch;
   }
@@ -49,9 +47,8 @@ public final class Epochs {
 
   /** Begins the epoch. The leader's initial history must be on disk. */
   public void enter(long epoch) {
-    if (epoch < current || epoch > accepted) {
-      throw new IllegalStateException("epoch=" + epoch + " " + this);
-    }
+    check(epoch >= current, "the current epoch never goes back", epoch, this);
+    check(epoch <= accepted, "an epoch is promised before it begins", epoch, this);
     if (epoch != current) {
       store.writeCurrent(epoch);
       current = epoch;

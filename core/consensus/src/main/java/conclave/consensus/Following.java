@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.protocol.AckEpoch;
 import conclave.protocol.Activation;
 import conclave.protocol.LeaderInfo;
@@ -22,53 +24,16 @@ import org.jspecify.annotations.Nullable;
  * {@link LearnerPort#leave}.
  */
 public final class Following {
-  /**
-   * @param self this server's id; may be negative for an observer without an id
-   * @param initLimitTicks how long the leader may be silent until this server is synchronised
-   * @param syncLimitTicks how long it may be silent afterwards
-   * @param configVersion of the current configuration
-   * @param features {@link QuorumFeatures} that this server supports
-   */
-  public record Settings(
-      long self,
-      boolean observer,
-      int tickTimeMs,
-      int initLimitTicks,
-      int syncLimitTicks,
-      long configVersion,
-      int features) {}
-
-  /** The progress of a learner, in this order. */
-  public enum Phase {
-    NEW,
-    /** Has introduced itself, and waits for LEADERINFO. */
-    DISCOVERY,
-    /** Has sent ACKEPOCH, and waits for DIFF, TRUNC or SNAP. */
-    EPOCH_ACKED,
-    /** Receives a snapshot. */
-    SNAPSHOT,
-    /** Receives transactions, and waits for NEWLEADER. */
-    SYNCHRONISATION,
-    /** Waits until everything before NEWLEADER is on disk. */
-    LOGGING,
-    /** Has acknowledged NEWLEADER, and waits for UPTODATE. */
-    SYNCED,
-    /** Serves clients. */
-    BROADCAST,
-    /** Doesn't follow any more. */
-    OVER
-  }
-
   /** A disk that keeps this learner waiting for so many times initLimit is taken to hang. */
   private static final int LONGEST_DISK_WAIT = 30;
 
-  private final Settings settings;
+  private final LearnerSettings settings;
   private final History history;
   private final Epochs epochs;
   private final LearnerPort port;
   private final LearnerLog log;
 
-  private Phase phase = Phase.NEW;
+  private LearnerPhase phase = LearnerPhase.NEW;
   private long epoch = -1;
   private boolean isObserver;
   private boolean needsSnapshot;
@@ -94,9 +59,9 @@ public final class Following {
   /** The reports in a row for which this learner has waited for its disk. */
   private int diskWaitTicks;
 
-  public Following(Settings settings, History history, Epochs epochs, LearnerPort port) {
+  public Following(LearnerSettings settings, History history, Epochs epochs, LearnerPort port) {
     this.settings = settings;
-    this.isObserver = settings.observer;
+    this.isObserver = settings.observer();
     this.history = history;
     this.epochs = epochs;
     this.port = port;
@@ -136,39 +101,37 @@ public final class Following {
    * may replace it. The leader's time to answer counts from the first one.
    */
   public void connected(long nowMs) {
-    if (phase == Phase.OVER) {
+    if (phase == LearnerPhase.OVER) {
       return;
     }
-    if (phase != Phase.DISCOVERY) {
+    if (phase != LearnerPhase.DISCOVERY) {
       heardMs = nowMs;
-      nextReportMs = nowMs + settings.tickTimeMs;
-      phase(Phase.DISCOVERY);
+      nextReportMs = nowMs + settings.tickTimeMs();
+      phase(LearnerPhase.DISCOVERY);
     }
     // A promotion holds only for its connection.
-    isObserver = settings.observer;
-    LearnerInfo info =
-        new LearnerInfo(
-            settings.self, LearnerInfo.PROTOCOL_VERSION, settings.configVersion, settings.features);
+    isObserver = settings.observer();
+    LearnerInfo info = settings.info();
     send(
         isObserver ? QuorumPacketType.OBSERVERINFO : QuorumPacketType.FOLLOWERINFO,
         Zxid.beginOf(epochs.accepted()),
-        (settings.features & QuorumFeatures.IDENTITY) == 0
+        (settings.features() & QuorumFeatures.IDENTITY) == 0
             ? info.toBytes()
             : info.toBytes(port.introduction()));
   }
 
   public void received(QuorumPacket packet, long nowMs) {
-    if (isServing() && nowMs >= silentFromMs() + settings.tickTimeMs) {
+    if (isServing() && nowMs >= silentFromMs() + settings.tickTimeMs()) {
       // This process was paused, and the leader has closed the connection. The packet is old.
       tick(nowMs);
     }
-    if (phase == Phase.OVER) {
+    if (phase == LearnerPhase.OVER) {
       return;
     }
     heardMs = nowMs;
     boolean isStep =
         !packet.is(QuorumPacketType.PING)
-            && !(phase == Phase.SYNCED && packet.is(QuorumPacketType.PROPOSAL));
+            && !(phase == LearnerPhase.SYNCED && packet.is(QuorumPacketType.PROPOSAL));
     advancedMs = isStep ? nowMs : advancedMs;
     if (waitsForDisk) {
       waiting.addLast(packet);
@@ -179,11 +142,9 @@ public final class Following {
 
   /** The snapshot that follows a SNAP packet has arrived; returns whether it is installed. */
   public boolean snapshot(Object snapshot, long nowMs) {
-    if (phase == Phase.OVER) {
+    if (phase != LearnerPhase.SNAPSHOT || waitsForDisk) {
+      leave("a snapshot is unexpected, phase=" + phase);
       return false;
-    }
-    if (phase != Phase.SNAPSHOT || waitsForDisk) {
-      throw new IllegalStateException("snapshot in phase=" + phase);
     }
     heardMs = nowMs;
     waitsForDisk = true;
@@ -199,26 +160,25 @@ public final class Following {
    *     can't be loaded
    */
   public void stateReplaced(boolean succeeded, long nowMs) {
-    if (phase == Phase.OVER) {
+    if (phase == LearnerPhase.OVER) {
       return;
     }
     // The leader was waiting for this server.
     heardMs = nowMs;
     waitsForDisk = false;
     long last = history.lastZxid();
-    if (succeeded && (last > endZxid || phase == Phase.SNAPSHOT && last != endZxid)) {
-      throw new IllegalStateException("expected lastZxid=" + Zxid.hex(endZxid) + " " + history);
-    }
+    boolean isAsAsked = phase == LearnerPhase.SNAPSHOT ? last == endZxid : last <= endZxid;
+    check(!succeeded || isAsAsked, "the history ends where the leader has said", endZxid, history);
     // A ZooKeeper leader without earlier transactions names the beginning of its epoch.
     needsSnapshot = !succeeded || last != endZxid && Zxid.counter(endZxid) != 0;
     if (needsSnapshot) {
       leave(
-          phase == Phase.SNAPSHOT
+          phase == LearnerPhase.SNAPSHOT
               ? "can't load the leader's snapshot"
               : "can't truncate to " + Zxid.hex(endZxid) + ", a snapshot is needed");
       return;
     }
-    phase(Phase.SYNCHRONISATION);
+    phase(LearnerPhase.SYNCHRONISATION);
     log.commitUpTo(last);
     while (!waitsForDisk && !waiting.isEmpty()) {
       receive(waiting.removeFirst());
@@ -241,9 +201,9 @@ public final class Following {
     if (nowMs >= silentFromMs()) {
       leave("the leader was silent for " + (nowMs - heardMs) + " ms, phase=" + phase);
     } else if (reportsSynchronisation() && nowMs >= nextReportMs) {
-      nextReportMs = nowMs + settings.tickTimeMs;
+      nextReportMs = nowMs + settings.tickTimeMs();
       diskWaitTicks = awaitsOwnDisk() ? diskWaitTicks + 1 : 0;
-      if (diskWaitTicks <= (long) LONGEST_DISK_WAIT * settings.initLimitTicks) {
+      if (diskWaitTicks <= (long) LONGEST_DISK_WAIT * settings.initLimitTicks()) {
         send(QuorumPacketType.ACK, 0, null);
       }
     }
@@ -259,25 +219,22 @@ public final class Following {
    * leaders from 0.4.0 on take an ACK of nothing as a heartbeat; ZooKeeper's would refuse it.
    */
   private boolean reportsSynchronisation() {
-    boolean hasBegun = waitsForDisk || phase.ordinal() > Phase.EPOCH_ACKED.ordinal();
+    boolean hasBegun = waitsForDisk || phase.ordinal() > LearnerPhase.EPOCH_ACKED.ordinal();
     return hasBegun
-        && phase.ordinal() < Phase.BROADCAST.ordinal()
+        && phase.ordinal() < LearnerPhase.BROADCAST.ordinal()
         && log.has(QuorumFeatures.ANNOUNCEMENTS);
   }
 
   private long silentFromMs() {
-    if (phase == Phase.NEW || phase == Phase.OVER || waitsForDisk) {
+    if (phase == LearnerPhase.NEW || phase == LearnerPhase.OVER || waitsForDisk) {
       return Long.MAX_VALUE;
     }
-    return heardMs
-        + (phase == Phase.BROADCAST
-            ? Heartbeats.timeoutMs(settings.tickTimeMs, settings.syncLimitTicks)
-            : (long) settings.initLimitTicks * settings.tickTimeMs);
+    return heardMs + settings.timeoutMs(isServing());
   }
 
   private void leave(String why) {
-    if (phase != Phase.OVER) {
-      phase = Phase.OVER;
+    if (phase != LearnerPhase.OVER) {
+      phase = LearnerPhase.OVER;
       waiting.clear();
       port.leave(why);
     }
@@ -289,21 +246,22 @@ public final class Following {
   public void durable(long zxid) {
     history.durable(zxid);
     ackNewLeaderIfDurable();
-    if (phase == Phase.BROADCAST) {
+    if (phase == LearnerPhase.BROADCAST) {
       log.commitWithLeader();
     }
   }
 
   /** Ends a batch of events: acknowledges what has become durable. */
   public void flush() {
-    if (!isObserver && (phase == Phase.SYNCED || phase == Phase.BROADCAST)) {
+    if (!isObserver && (phase == LearnerPhase.SYNCED || phase == LearnerPhase.BROADCAST)) {
+      check(epochs.current() == epoch, "the epoch is on disk before its first ACK", epoch, epochs);
       log.acknowledge();
     }
   }
 
   // --- views
 
-  public Phase phase() {
+  public LearnerPhase phase() {
     return phase;
   }
 
@@ -332,23 +290,24 @@ public final class Following {
 
   /** Whether the synchronisation waits for this server's disk. */
   public boolean awaitsOwnDisk() {
-    return waitsForDisk || phase == Phase.LOGGING;
+    return waitsForDisk || phase == LearnerPhase.LOGGING;
   }
 
   /** Whether this server has connected as an observer, and its leader has made it a follower. */
   public boolean isPromoted() {
-    return settings.observer && !isObserver;
+    return settings.observer() && !isObserver;
   }
 
   public boolean isServing() {
-    return phase == Phase.BROADCAST;
+    return phase == LearnerPhase.BROADCAST;
   }
 
   // --- packets
 
   private void receive(QuorumPacket packet) {
     QuorumPacketType type = packet.type();
-    if (type == null || !isExpected(type)) {
+    int features = phase == LearnerPhase.DISCOVERY ? settings.features() : log.features();
+    if (type == null || !phase.accepts(type, isObserver, features)) {
       leave(packet + " is unexpected, phase=" + phase);
       return;
     }
@@ -364,38 +323,10 @@ public final class Following {
     }
   }
 
-  private boolean isExpected(QuorumPacketType type) {
-    boolean isSynchronising = phase.ordinal() >= Phase.SYNCHRONISATION.ordinal();
-    return switch (type) {
-      case LEADERINFO -> phase == Phase.DISCOVERY;
-      case DIFF, TRUNC, SNAP -> phase == Phase.EPOCH_ACKED;
-      case PROPOSAL, COMMIT, COMMITANDACTIVATE, PING -> isSynchronising;
-      case INFORM, INFORMANDACTIVATE -> isSynchronising && isObserver;
-      case NEWLEADER -> phase == Phase.SYNCHRONISATION;
-      case UPTODATE -> phase == Phase.SYNCED;
-      case REVALIDATE, SYNC -> phase == Phase.BROADCAST;
-      case ACK -> phase == Phase.BROADCAST && log.has(QuorumFeatures.LEADER_ACKS);
-      case HANDOVER -> phase == Phase.BROADCAST && log.has(QuorumFeatures.HAND_OVER);
-      case ANNOUNCEMENTS -> isSynchronising && log.has(QuorumFeatures.ANNOUNCEMENTS);
-      case MEMBERS -> isSynchronising && log.has(QuorumFeatures.MEMBER_RECORD);
-      case PROMOTE ->
-          isObserver
-              && (phase == Phase.DISCOVERY
-                  ? (settings.features & QuorumFeatures.PROMOTION) != 0
-                  : phase == Phase.BROADCAST && log.has(QuorumFeatures.PROMOTION));
-      case WAIT ->
-          phase == Phase.DISCOVERY
-              ? (settings.features & QuorumFeatures.EARLY_WAITING) != 0
-              : log.has(QuorumFeatures.WAITING);
-      case HEARTBEAT -> phase == Phase.BROADCAST && log.has(QuorumFeatures.HEARTBEATS);
-      case REQUEST, FOLLOWERINFO, OBSERVERINFO, ACKEPOCH -> false;
-    };
-  }
-
   private void handle(QuorumPacketType type, QuorumPacket packet) {
     long zxid = packet.zxid();
     // After NEWLEADER, only transactions of the leader's epoch may come.
-    long earliestEpoch = phase == Phase.SYNCHRONISATION ? 0 : epoch;
+    long earliestEpoch = phase == LearnerPhase.SYNCHRONISATION ? 0 : epoch;
     switch (type) {
       case LEADERINFO -> acceptEpoch(packet);
       case DIFF -> diff(zxid);
@@ -404,7 +335,7 @@ public final class Following {
         checkKeepsCommitted(zxid);
         endZxid = zxid;
         log.beginWithSnapshot(zxid);
-        phase(Phase.SNAPSHOT);
+        phase(LearnerPhase.SNAPSHOT);
       }
       case PROPOSAL -> log.append(zxid, packet.requiredData(), earliestEpoch);
       case COMMIT -> log.commit(zxid);
@@ -421,13 +352,13 @@ public final class Following {
       case UPTODATE -> {
         // ZooKeeper's learners repeat this ACK here, and its leaders ignore it.
         send(QuorumPacketType.ACK, Zxid.beginOf(epoch), null);
-        phase(Phase.BROADCAST);
+        phase(LearnerPhase.BROADCAST);
         reportOffer(packet);
         port.serve(epoch);
       }
       case PING -> {
         // Leaders count the answers, and ZooKeeper's learners don't answer before UPTODATE.
-        if (phase == Phase.BROADCAST) {
+        if (phase == LearnerPhase.BROADCAST) {
           reportOffer(packet);
           long answer = log.has(QuorumFeatures.IDENTITY) ? port.verifiedZxid() : zxid;
           send(QuorumPacketType.PING, answer, port.touchedSessions());
@@ -459,6 +390,9 @@ public final class Following {
       mayOnlyObserve = !isObserver && offered < accepted && offered >= epochs.current();
       throw new MalformedRecordException("epoch is before acceptedEpoch=" + accepted);
     }
+    if (packet.zxid() <= 0) {
+      throw new MalformedRecordException("no leader has this epoch");
+    }
     // A promise counts only once, but this server can still be synchronised.
     int answer = AckEpoch.ALREADY_ACCEPTED;
     if (offered > accepted) {
@@ -466,12 +400,12 @@ public final class Following {
       answer = Math.toIntExact(epochs.current());
     }
     epoch = offered;
-    log.begin(epoch, info.features() & settings.features);
+    log.begin(epoch, info.features() & settings.features());
     send(
         QuorumPacketType.ACKEPOCH,
         asksForSnapshot() ? 0 : history.lastZxid(),
         new AckEpoch(answer).toBytes());
-    phase(Phase.EPOCH_ACKED);
+    phase(LearnerPhase.EPOCH_ACKED);
   }
 
   private boolean asksForSnapshot() {
@@ -491,7 +425,7 @@ public final class Following {
     if (!isContained && !(log.has(QuorumFeatures.LEADER_ACKS) && Zxid.epoch(last) == epoch)) {
       throw new MalformedRecordException("ends before lastZxid=" + Zxid.hex(last));
     }
-    phase(Phase.SYNCHRONISATION);
+    phase(LearnerPhase.SYNCHRONISATION);
     log.commitUpTo(isContained ? last : zxid);
   }
 
@@ -501,7 +435,7 @@ public final class Following {
       throw new MalformedRecordException("needsSnapshot=" + asksForSnapshot() + " " + history);
     }
     if (zxid == history.lastZxid()) {
-      phase(Phase.SYNCHRONISATION);
+      phase(LearnerPhase.SYNCHRONISATION);
       log.commitUpTo(zxid);
     } else {
       waitsForDisk = true;
@@ -516,6 +450,9 @@ public final class Following {
    * server leaves and connects to another one.
    */
   private void checkKeepsCommitted(long zxid) {
+    if (zxid < 0) {
+      throw new MalformedRecordException("no history ends there");
+    }
     long last = history.lastZxid();
     if (isHosted && zxid < last && Zxid.epoch(last) == epoch && Zxid.counter(last) != 0) {
       throw new MalformedRecordException("the follower is behind lastZxid=" + Zxid.hex(last));
@@ -532,7 +469,7 @@ public final class Following {
     }
     lastBeforeNewLeader = history.lastZxid();
     log.beginAcks();
-    phase(Phase.LOGGING);
+    phase(LearnerPhase.LOGGING);
     ackNewLeaderIfDurable();
   }
 
@@ -542,9 +479,9 @@ public final class Following {
    * (ZOOKEEPER-4685).
    */
   private void ackNewLeaderIfDurable() {
-    if (phase == Phase.LOGGING && history.durableZxid() >= lastBeforeNewLeader) {
+    if (phase == LearnerPhase.LOGGING && history.durableZxid() >= lastBeforeNewLeader) {
       epochs.enter(epoch);
-      phase(Phase.SYNCED);
+      phase(LearnerPhase.SYNCED);
       send(QuorumPacketType.ACK, Zxid.beginOf(epoch), null);
     }
   }
@@ -553,10 +490,8 @@ public final class Following {
     port.send(new QuorumPacket(type, zxid, data));
   }
 
-  private void phase(Phase next) {
-    if (next.ordinal() <= phase.ordinal()) {
-      throw new IllegalStateException("phase=" + phase + " next=" + next);
-    }
+  private void phase(LearnerPhase next) {
+    check(next.compareTo(phase) > 0, "a learner's phase only advances", phase + " to " + next);
     phase = next;
   }
 }

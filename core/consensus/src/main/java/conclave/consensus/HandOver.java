@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.Activation;
 import conclave.protocol.QuorumFeatures;
@@ -81,9 +83,7 @@ public final class HandOver {
    * @return the successor, or null if there is none yet
    */
   public @Nullable Long nameSuccessor() {
-    if (history.tailSize() != 0) {
-      throw new IllegalStateException("hand-over with uncommitted transactions: " + history);
-    }
+    check(history.tailSize() == 0, "a leader commits all proposals before it hands over", history);
     LearnerLink successor =
         Arrays.stream(learners.voters())
             .filter(voter -> isCandidate(voter) && hasAnswered(voter))

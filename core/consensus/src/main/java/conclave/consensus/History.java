@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.protocol.Zxid;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -73,19 +75,17 @@ public final class History {
 
   /** The log is durable up to this transaction. */
   public void durable(long zxid) {
-    if (zxid < durableZxid || zxid > lastZxid) {
-      throw broken("durable=" + Zxid.hex(zxid));
-    }
+    check(zxid >= durableZxid, "a durable transaction stays durable", zxid, this);
+    check(zxid <= lastZxid, "only logged transactions become durable", zxid, this);
     durableZxid = zxid;
   }
 
   /** Adds the next transaction. The caller passes it to the log. */
   public void append(Proposal proposal) {
-    if (!Zxid.followsInEnsemble(lastZxid, proposal.zxid())) {
-      throw broken("appended=" + Zxid.hex(proposal.zxid()));
-    }
+    long zxid = proposal.zxid();
+    check(Zxid.followsInEnsemble(lastZxid, zxid), "the history has no gap", zxid, this);
     tail.addLast(proposal);
-    lastZxid = proposal.zxid();
+    lastZxid = zxid;
   }
 
   /** The first transaction of the tail, or null. */
@@ -95,10 +95,8 @@ public final class History {
 
   /** Moves the first transaction of the tail to the window. */
   public Proposal commit() {
-    Proposal proposal = tail.pollFirst();
-    if (proposal == null) {
-      throw broken("commit without a tail");
-    }
+    check(!tail.isEmpty(), "only logged transactions are committed", this);
+    Proposal proposal = tail.removeFirst();
     committedZxid = proposal.zxid();
     // The payload has a second copy of the data, which every young collection would have to move.
     window.addLast(new Proposal(proposal.zxid(), proposal.body(), null));
@@ -125,9 +123,7 @@ public final class History {
    * lost them, and is durable.
    */
   public List<Proposal> dropAfter(long zxid) {
-    if (zxid < committedZxid) {
-      throw broken("dropAfter=" + Zxid.hex(zxid));
-    }
+    check(zxid >= committedZxid, "only uncommitted proposals are dropped", zxid, this);
     List<Proposal> dropped = tail.stream().filter(proposal -> proposal.zxid() > zxid).toList();
     tail.removeIf(proposal -> proposal.zxid() > zxid);
     lastZxid = lastUpTo(zxid);
@@ -177,10 +173,6 @@ public final class History {
 
   public int tailSize() {
     return tail.size();
-  }
-
-  private IllegalStateException broken(String what) {
-    return new IllegalStateException(what + " " + this);
   }
 
   @Override

@@ -29,10 +29,7 @@ public record LeaderSettings(
    *     Followers count, but never wait
    * @param forceSnapshots whether to synchronise all learners by snapshots
    */
-  public record Options(int maxTimeToWaitForEpochMs, int maxDiffSyncs, boolean forceSnapshots) {
-    /** ZooKeeper's defaults. */
-    public static final Options DEFAULT = new Options(-1, 100, false);
-  }
+  public record Options(int maxTimeToWaitForEpochMs, int maxDiffSyncs, boolean forceSnapshots) {}
 
   long initLimitMs() {
     return (long) tickTimeMs * initLimitTicks;

@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.Zxid;
@@ -79,12 +81,9 @@ public final class Leading implements LearnerMaster {
 
   /** This server was elected. */
   public void start(long nowMs) {
-    if (phase != Phase.NEW || history.tailSize() != 0 || !history.isDurable()) {
-      throw new IllegalStateException("phase=" + phase + " " + history);
-    }
-    if (!memberships.electorate().isVoter(settings.self())) {
-      throw new IllegalStateException("self=" + settings.self() + " " + memberships);
-    }
+    check(history.tailSize() == 0, "a new leader commits its whole log", history);
+    check(history.isDurable(), "a new leader's history is on disk", history);
+    check(memberships.electorate().isVoter(settings.self()), "only a voter leads", memberships);
     heartbeats.start(nowMs);
     discovery.start(nowMs);
   }
@@ -252,11 +251,9 @@ public final class Leading implements LearnerMaster {
 
   /** Orders a transaction. The caller writes it to its log. */
   public void propose(Proposal proposal) {
-    if (phase != Phase.BROADCAST || proposal.zxid() != nextZxid() || isEpochUsedUp()) {
-      throw new IllegalStateException(
-          "phase=%s proposed=%s lastProposed=%s"
-              .formatted(phase, Zxid.hex(proposal.zxid()), Zxid.hex(lastProposed())));
-    }
+    check(phase == Phase.BROADCAST, "a leader proposes only with a synchronised quorum", phase);
+    long zxid = proposal.zxid();
+    check(zxid == nextZxid() && !isEpochUsedUp(), "zxids count up within the epoch", zxid, history);
     broadcast.propose(proposal);
   }
 
@@ -265,10 +262,8 @@ public final class Leading implements LearnerMaster {
    * quorums of both configurations.
    */
   public void propose(Proposal proposal, Membership next) {
-    if (memberships.isPending() || next.version() != proposal.zxid()) {
-      throw new IllegalStateException(
-          memberships + " proposed=" + Zxid.hex(proposal.zxid()) + " next=" + next);
-    }
+    check(!memberships.isPending(), "one change of members is pending at a time", memberships);
+    check(next.version() == proposal.zxid(), "a configuration's version is its zxid", next);
     memberships.seen(next);
     new Promotion(learners).promoteSynchronised(epoch(), broadcast, history.committedZxid());
     votersChanged();
@@ -295,9 +290,7 @@ public final class Leading implements LearnerMaster {
    * LeaderPort#confirmed} gets the returned number, unless this leader steps down.
    */
   public long confirm() {
-    if (phase != Phase.BROADCAST && phase != Phase.OVER) {
-      throw new IllegalStateException("phase=" + phase);
-    }
+    check(phase.compareTo(Phase.BROADCAST) >= 0, "only an established leader confirms", phase);
     return rounds.request();
   }
 
@@ -313,6 +306,7 @@ public final class Leading implements LearnerMaster {
   /** Ends a batch of events: commits what a quorum has acknowledged. */
   public void flush(long nowMs) {
     while (phase == Phase.BROADCAST) {
+      discovery.checkPromise();
       Proposal configuration = broadcast.commit();
       if (configuration == null) {
         broadcast.sendOwnAck();
@@ -447,9 +441,7 @@ public final class Leading implements LearnerMaster {
   }
 
   void phase(Phase next) {
-    if (next.ordinal() <= phase.ordinal()) {
-      throw new IllegalStateException("phase=" + phase + " next=" + next);
-    }
+    check(next.compareTo(phase) > 0, "a leader's phase only advances", phase + " to " + next);
     phase = next;
   }
 

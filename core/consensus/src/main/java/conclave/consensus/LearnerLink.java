@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
@@ -131,9 +133,7 @@ final class LearnerLink {
   }
 
   void stage(Stage next) {
-    if (next.ordinal() <= stage.ordinal()) {
-      throw new IllegalStateException(this + " next=" + next);
-    }
+    check(!isAtLeast(next), "a learner's stage only advances", this + " to " + next);
     stage = next;
   }
 

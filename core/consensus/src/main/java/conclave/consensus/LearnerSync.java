@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacketType;
@@ -126,6 +128,9 @@ record LearnerSync(
     if (reader.isSearching()) {
       return false;
     }
+    check(plan.zxid() <= history.committedZxid(), "DIFF and TRUNC name a committed zxid", plan);
+    boolean shortens = plan.type() != QuorumPacketType.TRUNC || plan.zxid() < learner.lastZxid;
+    check(shortens, "only a learner with other transactions is truncated", learner.lastZxid, plan);
     learners.send(learner, plan.type(), plan.zxid(), digestFor(learner));
     long afterZxid = plan.older() == null ? plan.afterZxid() : learner.lastZxid;
     learner.outbox.begin(afterZxid, afterZxid);
@@ -185,9 +190,8 @@ record LearnerSync(
     long zxid = learners.port.sendSnapshot(learner.link);
     learner.awaitsSnapshot = zxid == LearnerMasterPort.SNAPSHOT_LATER;
     learner.gotSnapshot = !learner.awaitsSnapshot;
-    if (learner.gotSnapshot && zxid != history.committedZxid()) {
-      throw new IllegalStateException("snapshot=" + Zxid.hex(zxid) + " " + history);
-    }
+    boolean isCurrent = learner.awaitsSnapshot || zxid == history.committedZxid();
+    check(isCurrent, "a snapshot has exactly the committed transactions", zxid, history);
     learner.outbox.begin(zxid, zxid);
     return learner.gotSnapshot;
   }

@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.Activation;
 import conclave.protocol.LeaderInfo;
@@ -135,9 +137,7 @@ final class Learners implements Outboxes {
   // --- connections
 
   void connected(long link, long nowMs) {
-    if (find(link) != null) {
-      throw new IllegalStateException("link=" + link + " is there twice");
-    }
+    check(find(link) == null, "a link connects once", link, all);
     all.add(new LearnerLink(link, port, new HistoryReader(link, history, disk), nowMs));
   }
 

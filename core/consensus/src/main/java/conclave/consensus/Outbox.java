@@ -1,5 +1,7 @@
 package conclave.consensus;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
@@ -185,12 +187,21 @@ final class Outbox {
   }
 
   private void transmit(QuorumPacket packet) {
+    long zxid = packet.zxid();
     switch (Objects.requireNonNull(packet.type())) {
-      case PROPOSAL -> sentZxid = packet.zxid();
-      case COMMIT, COMMITANDACTIVATE -> commitZxid = packet.zxid();
+      case PROPOSAL -> {
+        check(zxid > sentZxid, "a learner gets each proposal once, in order", zxid, learner);
+        sentZxid = zxid;
+      }
+      case COMMIT, COMMITANDACTIVATE -> {
+        check(zxid <= sentZxid, "a COMMIT follows its proposal", zxid, learner);
+        check(zxid <= reader.committedZxid(), "a COMMIT follows the commit", zxid, learner);
+        commitZxid = zxid;
+      }
       case INFORM, INFORMANDACTIVATE -> {
-        sentZxid = packet.zxid();
-        commitZxid = packet.zxid();
+        check(zxid <= reader.committedZxid(), "an observer gets only commits", zxid, learner);
+        sentZxid = zxid;
+        commitZxid = zxid;
       }
       case UPTODATE -> hasSentUpToDate = true;
       default -> {}

@@ -448,8 +448,7 @@ class BroadcastTest {
       toLeader = link;
       following =
           new Following(
-              new Following.Settings(
-                  sid, sid > world.voters, TICK, 10, world.syncLimit, 0, features),
+              new LearnerSettings(sid, sid > world.voters, TICK, 10, world.syncLimit, 0, features),
               history,
               epochs,
               new LearnersPort(link));

@@ -152,7 +152,7 @@ class CommitTest extends LeaderFixture {
   void proposalMustHaveTheNextZxid() {
     lead(APACHE);
     assertThatThrownBy(() -> leading.propose(proposal(z(2, 2))))
-        .hasMessageContaining("lastProposed=0x200000000");
+        .hasMessageContaining("zxids count up within the epoch: 0x200000002");
     agreeAnew();
     assertThatThrownBy(() -> leading.propose(proposal(z(3, 1))))
         .hasMessageContaining("phase=SYNCHRONISATION");

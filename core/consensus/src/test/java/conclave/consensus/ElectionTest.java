@@ -578,7 +578,7 @@ class ElectionTest {
     Election election = looking(2, THREE);
     assertThatThrownBy(() -> election.established(8))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("epoch=8");
+        .hasMessageContaining("an epoch begins only after an election: 0x8");
   }
 
   @Test

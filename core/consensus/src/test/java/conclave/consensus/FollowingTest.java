@@ -20,6 +20,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server 1 follows or observes server 3, whose packets are sent by the test. */
 class FollowingTest {
@@ -38,7 +41,7 @@ class FollowingTest {
 
   private Following learner(boolean observer) {
     return new Following(
-        new Following.Settings(1, observer, TICK, 10, 5, 7, ALL), history, epochs, port);
+        new LearnerSettings(1, observer, TICK, 10, 5, 7, ALL), history, epochs, port);
   }
 
   private void begin(History with, boolean observer) {
@@ -114,7 +117,7 @@ class FollowingTest {
     List<String> done = port.take();
     assertThat(done).isNotEmpty();
     assertThat(done.get(done.size() - 1)).startsWith("leave: ").contains(why);
-    assertThat(following.phase()).isEqualTo(Following.Phase.OVER);
+    assertThat(following.phase()).isEqualTo(LearnerPhase.OVER);
   }
 
   /** An observer with transaction 2.2 connects to a follower in epoch 2. */
@@ -343,7 +346,7 @@ class FollowingTest {
     receive(leaderInfo(3, APACHE));
     port.truncatesTo = z(1, 5);
     receive(QuorumPacketType.TRUNC, z(2, 0));
-    assertThat(following.phase()).isEqualTo(Following.Phase.SYNCHRONISATION);
+    assertThat(following.phase()).isEqualTo(LearnerPhase.SYNCHRONISATION);
     assertThat(history.lastZxid()).isEqualTo(z(1, 5));
   }
 
@@ -426,7 +429,7 @@ class FollowingTest {
     now += 2 * INIT;
     following.tick(now);
     port.replaceState(following, now);
-    assertThat(following.phase()).isEqualTo(Following.Phase.SYNCHRONISATION);
+    assertThat(following.phase()).isEqualTo(LearnerPhase.SYNCHRONISATION);
     assertThat(following.nextWakeMs()).isEqualTo(now + INIT);
   }
 
@@ -736,16 +739,16 @@ class FollowingTest {
   @Test
   void unexpectedPacketsAreRefusedInEachPhase() {
     String anywhere = "PROPOSAL COMMIT COMMITANDACTIVATE PING ";
-    expect(Following.Phase.DISCOVERY, "LEADERINFO WAIT ");
-    expect(Following.Phase.EPOCH_ACKED, "DIFF TRUNC SNAP ");
-    expect(Following.Phase.SNAPSHOT, "");
-    expect(Following.Phase.SYNCHRONISATION, anywhere + "NEWLEADER ");
-    expect(Following.Phase.LOGGING, anywhere);
-    expect(Following.Phase.SYNCED, anywhere + "UPTODATE ");
-    expect(Following.Phase.BROADCAST, anywhere + "REVALIDATE SYNC ");
+    expect(LearnerPhase.DISCOVERY, "LEADERINFO WAIT ");
+    expect(LearnerPhase.EPOCH_ACKED, "DIFF TRUNC SNAP ");
+    expect(LearnerPhase.SNAPSHOT, "");
+    expect(LearnerPhase.SYNCHRONISATION, anywhere + "NEWLEADER ");
+    expect(LearnerPhase.LOGGING, anywhere);
+    expect(LearnerPhase.SYNCED, anywhere + "UPTODATE ");
+    expect(LearnerPhase.BROADCAST, anywhere + "REVALIDATE SYNC ");
   }
 
-  private void expect(Following.Phase phase, String names) {
+  private void expect(LearnerPhase phase, String names) {
     for (QuorumPacketType type : QuorumPacketType.values()) {
       begin(withTail(false, z(1, 6)), false);
       reach(phase);
@@ -764,23 +767,23 @@ class FollowingTest {
     assertLeft("type 99");
   }
 
-  private void reach(Following.Phase phase) {
+  private void reach(LearnerPhase phase) {
     following.connected(now);
-    if (phase != Following.Phase.DISCOVERY) {
+    if (phase != LearnerPhase.DISCOVERY) {
       receive(leaderInfo(2, APACHE));
     }
-    if (phase == Following.Phase.SNAPSHOT) {
+    if (phase == LearnerPhase.SNAPSHOT) {
       receive(QuorumPacketType.SNAP, z(1, 9));
-    } else if (phase.ordinal() > Following.Phase.SNAPSHOT.ordinal()) {
+    } else if (phase.ordinal() > LearnerPhase.SNAPSHOT.ordinal()) {
       receive(QuorumPacketType.DIFF, z(1, 6));
     }
-    if (phase.ordinal() >= Following.Phase.LOGGING.ordinal()) {
+    if (phase.ordinal() >= LearnerPhase.LOGGING.ordinal()) {
       receive(newLeader(2));
     }
-    if (phase.ordinal() >= Following.Phase.SYNCED.ordinal()) {
+    if (phase.ordinal() >= LearnerPhase.SYNCED.ordinal()) {
       durable(z(1, 6));
     }
-    if (phase == Following.Phase.BROADCAST) {
+    if (phase == LearnerPhase.BROADCAST) {
       receive(QuorumPacketType.UPTODATE, -1);
     }
   }
@@ -821,6 +824,38 @@ class FollowingTest {
     now += SYNC + TICK;
     receive(QuorumPacketType.PING, z(2, 0));
     assertLeft("the leader was silent for 600 ms, phase=BROADCAST");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 1L << 31})
+  void leavesALeaderWithAnImpossibleEpoch(long epoch) {
+    epochs = new Epochs(0, 0, port);
+    following = learner(false);
+    following.connected(now);
+    receive(leaderInfo(epoch, APACHE));
+
+    assertLeft("no leader has this epoch");
+    assertThat(epochs.accepted()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TRUNC", "SNAP"})
+  void keepsItsHistoryIfTheLeaderNamesANegativeZxid(QuorumPacketType type) {
+    agree(APACHE);
+    receive(type, -1);
+
+    assertLeft("no history ends there");
+    assertThat(history.lastZxid()).isEqualTo(z(1, 5));
+  }
+
+  @Test
+  void leavesALeaderThatSendsASnapshotDuringATruncation() {
+    agree(APACHE);
+    diskIsSlow = true;
+    receive(packet(QuorumPacketType.TRUNC, z(1, 3)), packet(QuorumPacketType.SNAP, z(1, 3)));
+
+    assertThat(following.snapshot("tree", now)).isFalse();
+    assertLeft("a snapshot is unexpected");
   }
 
   @Test

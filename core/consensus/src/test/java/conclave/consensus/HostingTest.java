@@ -27,7 +27,13 @@ class HostingTest {
   private final Hosting hosting =
       new Hosting(
           new LeaderSettings(
-              1, TICK, 10, 5, CONCLAVE, Zxid.LAST_COUNTER, LeaderSettings.Options.DEFAULT),
+              1,
+              TICK,
+              10,
+              5,
+              CONCLAVE,
+              Zxid.LAST_COUNTER,
+              new LeaderSettings.Options(-1, 100, false)),
           Memberships.fixed(
               Membership.parse(
                   "server.1=a:1:2\nserver.2=a:1:2\nserver.3=a:1:2\nserver.4=a:1:2:observer\nversion=7")),

@@ -32,7 +32,7 @@ abstract class LeaderFixture {
   DiskLog disk = (after, upTo) -> null;
   final Oracle oracle = new Oracle(TICK, 5, () -> 0);
   long lastCounter = Zxid.LAST_COUNTER;
-  LeaderSettings.Options options = LeaderSettings.Options.DEFAULT;
+  LeaderSettings.Options options = new LeaderSettings.Options(-1, 100, false);
   Leading leading = leader();
   long now = 1000;
 

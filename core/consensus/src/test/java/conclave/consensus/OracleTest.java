@@ -68,7 +68,13 @@ class OracleTest {
     Leading leading =
         new Leading(
             new LeaderSettings(
-                self, TICK, 10, SYNC, CONCLAVE, Zxid.LAST_COUNTER, LeaderSettings.Options.DEFAULT),
+                self,
+                TICK,
+                10,
+                SYNC,
+                CONCLAVE,
+                Zxid.LAST_COUNTER,
+                new LeaderSettings.Options(-1, 100, false)),
             Memberships.fixed(Membership.parse(members)),
             history,
             (after, upTo) -> null,

@@ -102,10 +102,7 @@ public record ReplicaConfig(
    * @param timeoutMs for how long a leader may be silent; 0 for syncLimit, without heartbeats
    * @param priority of this member; with 0, it leads only if no other one can
    */
-  public record Leadership(int timeoutMs, int priority) {
-    /** As in ZooKeeper. */
-    public static final Leadership BY_SYNC_LIMIT = new Leadership(0, 1);
-  }
+  public record Leadership(int timeoutMs, int priority) {}
 
   /**
    * The maximum pauses of observers, so that they don't burden a new leader all at once.
@@ -113,10 +110,7 @@ public record ReplicaConfig(
    * @param lookingMs after an observer has lost its leader
    * @param connectingMs before it connects to the next one
    */
-  public record Pauses(int lookingMs, int connectingMs) {
-    /** As in ZooKeeper. */
-    public static final Pauses DEFAULT = new Pauses(200, 0);
-  }
+  public record Pauses(int lookingMs, int connectingMs) {}
 
   /**
    * Settings of reconfigurations.

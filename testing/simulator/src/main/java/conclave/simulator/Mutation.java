@@ -19,6 +19,11 @@ import java.util.List;
 class Mutation {
   static final Mutation NONE = new Mutation();
 
+  /** Runs one of the simulator's checks of a member. */
+  void check(Runnable check) {
+    check.run();
+  }
+
   /** Whether the log reports a transaction as durable before the sync. */
   boolean durableAtOnce() {
     return false;

@@ -302,13 +302,13 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
   }
 
   private void deliver(QuorumPacket packet) {
+    Mutation mutation = host.ensemble.mutation();
     if (number > 0) {
-      ExtensionModel.checkReceived(packet, host.features());
+      mutation.check(() -> ExtensionModel.checkReceived(packet, host.features()));
       host.replica().learnerPacket(number, packet);
       return;
     }
     observe(packet);
-    Mutation mutation = host.ensemble.mutation();
     if (mutation.entersEpochAt(packet)) {
       host.writeCurrent(Zxid.epoch(packet.zxid()));
     }

@@ -117,7 +117,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   /** Lets the invariants check an event, unless this member has another ensemble's data. */
   void check(Consumer<Invariants> event) {
     if (member.isChecked()) {
-      event.accept(ensemble.invariants());
+      ensemble.mutation().check(() -> event.accept(ensemble.invariants()));
     }
   }
 

@@ -3,6 +3,7 @@ package conclave.replica.role;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
+import conclave.protocol.MalformedRecordException;
 import conclave.protocol.OpCode;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
@@ -141,6 +142,10 @@ final class ForwardedRequests {
 
   /** Returns false if no sync is in flight. */
   boolean synced(QuorumPacket reply) {
+    byte[] answer = reply.data();
+    if (answer != null && answer.length < Long.BYTES) {
+      throw new MalformedRecordException("the answer is too short");
+    }
     Consumer<QuorumPacket> first = syncs.pollFirst();
     if (first != null) {
       first.accept(reply);

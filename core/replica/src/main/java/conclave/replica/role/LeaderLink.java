@@ -2,6 +2,7 @@ package conclave.replica.role;
 
 import conclave.consensus.Election;
 import conclave.consensus.Following;
+import conclave.consensus.LearnerPhase;
 import conclave.protocol.Notification;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
@@ -130,7 +131,7 @@ final class LeaderLink {
    * it doesn't know the connection, and nothing would close that.
    */
   void peerConnected(long sid) {
-    if (sid == connection.server() && following.phase() == Following.Phase.DISCOVERY) {
+    if (sid == connection.server() && following.phase() == LearnerPhase.DISCOVERY) {
       connection.close("server " + sid + " may have restarted");
       connect();
     }
@@ -164,7 +165,7 @@ final class LeaderLink {
     // Until its first packet, the leader may refuse because it hasn't noticed that it leads.
     boolean isLost = election.voters().isDisconnected(leader);
     if (following.epoch() > 0 || connection.isExhausted(isLost)) {
-      if (following.phase() == Following.Phase.DISCOVERY && !isLost) {
+      if (following.phase() == LearnerPhase.DISCOVERY && !isLost) {
         context.warnOfRefusal(leader);
       }
       following.closed(why);

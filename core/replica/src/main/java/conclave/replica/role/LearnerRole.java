@@ -4,6 +4,7 @@ import conclave.consensus.Election;
 import conclave.consensus.Following;
 import conclave.consensus.LearnerMaster;
 import conclave.consensus.LearnerPort;
+import conclave.consensus.LearnerSettings;
 import conclave.consensus.Membership;
 import conclave.consensus.Proposal;
 import conclave.protocol.Activation;
@@ -115,7 +116,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     boolean withoutVote = incomplete || keepsPromise;
     this.following =
         new Following(
-            new Following.Settings(
+            new LearnerSettings(
                 withoutVote ? WITHOUT_VOTE - ensemble.sid() : ensemble.sid(),
                 joinsAsObserver || withoutVote,
                 context.config.tickTimeMs(),

@@ -1,5 +1,7 @@
 package conclave.replica.role;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.Election;
 import conclave.consensus.Vote;
 import conclave.protocol.ErrorCode;
@@ -113,6 +115,7 @@ final class LookingRole extends Role {
   }
 
   private void vote() {
+    check(!waitsForDisk(), "a vote names a history that is on disk", context.history);
     votedMs = context.nowMs();
     failed.restart();
     election.lookForLeader(

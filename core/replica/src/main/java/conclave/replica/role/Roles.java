@@ -1,5 +1,7 @@
 package conclave.replica.role;
 
+import static conclave.consensus.Invariant.check;
+
 import conclave.consensus.Election;
 import conclave.consensus.ElectionPort;
 import conclave.consensus.Membership;
@@ -9,7 +11,6 @@ import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MemberReport;
 import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
-import conclave.protocol.Zxid;
 import conclave.replica.LogPosition;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
@@ -221,11 +222,8 @@ final class Roles {
     ReplicaConfig.Ensemble ensemble = ofEnsemble(context.config.ensemble());
     ofEnsemble(gate).decided(result.leader());
     if (result.state() == ServerState.LEADING) {
-      if (context.condition.get() == MemberReport.Condition.INCOMPLETE) {
-        throw new IllegalStateException(
-            "leading with incomplete data: lastZxid=%s election=%s"
-                .formatted(Zxid.hex(context.history.lastZxid()), election));
-      }
+      boolean isComplete = context.condition.get() != MemberReport.Condition.INCOMPLETE;
+      check(isComplete, "a server with incomplete data doesn't lead", context.history);
       Map<Long, LookingRole.EarlyLearner> learners = looking.takeEarlyLearners();
       looking.close();
       context.host.info("This server was elected to lead.");

@@ -2,7 +2,6 @@ package conclave.replica.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.role.OneMember;
 import conclave.replica.role.Replica;
@@ -15,7 +14,7 @@ class LeaderWatchTest extends OneMember {
   LeaderWatchTest() {
     super(false);
     leadership = new ReplicaConfig.Leadership(800, 1);
-    follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    follower = start(1, OPTIONS, PAUSES);
     synchronise(follower);
   }
 

@@ -41,7 +41,13 @@ class QuorumContactTest extends PermissionsFixture {
     Leading leading =
         new Leading(
             new LeaderSettings(
-                3, TICK_MS, 10, 5, ALL, Zxid.LAST_COUNTER, LeaderSettings.Options.DEFAULT),
+                3,
+                TICK_MS,
+                10,
+                5,
+                ALL,
+                Zxid.LAST_COUNTER,
+                new LeaderSettings.Options(-1, 100, false)),
             replica.memberships,
             replica.history,
             diskLog,

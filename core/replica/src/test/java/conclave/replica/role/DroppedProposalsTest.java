@@ -2,7 +2,6 @@ package conclave.replica.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
@@ -18,7 +17,6 @@ import conclave.protocol.Request;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.state.Caller;
@@ -38,7 +36,7 @@ class DroppedProposalsTest extends OneMember {
   DroppedProposalsTest() {
     super(false);
     electionPauseMs = 10_000;
-    member = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    member = start(3, OPTIONS, PAUSES);
     establish(member, 1);
     long created = submit(0, new Request.CreateSession(30_000)).zxid();
     member.durable(created);

@@ -3,7 +3,6 @@ package conclave.replica.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.consensus.LeaderSettings;
 import conclave.keyspace.Requester;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
@@ -23,7 +22,6 @@ import conclave.protocol.Zxid;
 import conclave.replica.Delivery;
 import conclave.replica.KeyCall;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.replica.tracking.SessionMove;
@@ -48,7 +46,7 @@ class ElectionPauseTest extends OneMember {
   ElectionPauseTest() {
     super(false);
     electionPauseMs = 1_000;
-    member = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    member = start(1, OPTIONS, PAUSES);
     synchronise(member);
     submit(0, new Request.CreateSession(30_000));
     commit(txn(0, new Txn.CreateSession(30_000)));

@@ -2,7 +2,6 @@ package conclave.replica.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
@@ -15,7 +14,6 @@ import conclave.protocol.Request;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.state.Caller;
@@ -41,7 +39,7 @@ class EndedSessionsTest extends OneMember {
   }
 
   private Replica start(long sid) {
-    return start(sid, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    return start(sid, OPTIONS, PAUSES);
   }
 
   private Replica leader() {

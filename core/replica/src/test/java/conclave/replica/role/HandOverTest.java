@@ -3,7 +3,6 @@ package conclave.replica.role;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.protocol.AckEpoch;
@@ -22,7 +21,6 @@ import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.KeyCall;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Submission;
 import conclave.state.Caller;
@@ -132,7 +130,7 @@ class HandOverTest extends OneMember {
 
   @Test
   void namedFollowerLeadsWithoutAnElection() {
-    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, OPTIONS, PAUSES);
     synchronise(follower);
     assertThat(follower.handOver(2)).isEqualTo("this server is not the leader");
     votes.clear();
@@ -174,7 +172,7 @@ class HandOverTest extends OneMember {
   }
 
   private Replica leader(int featuresOfServer1, int featuresOfServer2) {
-    Replica leader = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica leader = start(3, OPTIONS, PAUSES);
     leader.notified(1, notification(ServerState.LOOKING, 3));
     leader.notified(2, notification(ServerState.LOOKING, 3));
     connect(leader, 1, featuresOfServer1);

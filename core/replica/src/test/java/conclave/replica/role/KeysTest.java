@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.consensus.LeaderSettings;
 import conclave.keyspace.AuthChange;
 import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.ImportStep;
@@ -27,7 +26,6 @@ import conclave.protocol.QuorumPacketType;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.KeyCall;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.keys.KeyCalls;
@@ -70,7 +68,7 @@ class KeysTest extends OneMember {
 
   /** Server 3 leads. */
   private Replica leader(int featuresOfServer1, int featuresOfServer2) {
-    Replica leader = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica leader = start(3, OPTIONS, PAUSES);
     leader.peerLinkUp(1);
     leader.notified(1, notification(ServerState.LOOKING, 3));
     pass(leader, 300);
@@ -174,7 +172,7 @@ class KeysTest extends OneMember {
 
   @Test
   void forwardedBcryptHashIsUnreadableForAnOlderLeader() {
-    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, OPTIONS, PAUSES);
     synchronise(follower);
     sent.clear();
     execute(follower, ADD_BCRYPT_USER);
@@ -269,7 +267,7 @@ class KeysTest extends OneMember {
 
   @Test
   void followerForwardsChangesAndSharesOneSyncBetweenReads() {
-    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, OPTIONS, PAUSES);
     synchronise(follower);
     sent.clear();
     execute(follower, PUT);

@@ -3,7 +3,6 @@ package conclave.replica.role;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.Request.DeleteRange;
 import conclave.keyspace.Request.LeaseGrant;
@@ -107,7 +106,7 @@ class LargeDeletionsTest extends OneMember {
   void followerAnswersHeartbeatsDuringLargeTransactions() {
     leadership = new ReplicaConfig.Leadership(800, 1);
     addSessions(60_000);
-    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, OPTIONS, PAUSES);
     synchronise(follower, state.lastAppliedZxid());
     for (long id = 1; id <= OWNERS; id++) {
       long zxid = Zxid.beginOf(1) + id;
@@ -179,7 +178,7 @@ class LargeDeletionsTest extends OneMember {
 
   /** Server 3 leads, and server 1 follows with the same history. */
   private Replica leader(int followerFeatures) {
-    Replica leader = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica leader = start(3, OPTIONS, PAUSES);
     Notification vote = votes.get(0);
     leader.notified(1, vote);
     leader.notified(2, vote);

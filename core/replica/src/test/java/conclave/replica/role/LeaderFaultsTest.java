@@ -3,7 +3,6 @@ package conclave.replica.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import conclave.consensus.LeaderSettings;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.LearnerInfo;
@@ -14,7 +13,6 @@ import conclave.protocol.QuorumPacketType;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.LogPosition;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import java.util.SplittableRandom;
@@ -33,7 +31,7 @@ class LeaderFaultsTest extends OneMember {
   }
 
   private Replica elected() {
-    Replica leader = start(3, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica leader = start(3, OPTIONS, PAUSES);
     leader.peerLinkUp(1);
     leader.notified(1, notification(ServerState.LOOKING, 3));
     pass(leader, 300);
@@ -118,7 +116,7 @@ class LeaderFaultsTest extends OneMember {
   /** Its election connection and its quorum port both refuse. */
   @Test
   void aFollowerDoesNotWaitForALeaderWhoseProcessHasEnded() {
-    Replica follower = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, OPTIONS, PAUSES);
     follower.notified(2, notification(ServerState.FOLLOWING, 3));
     follower.notified(3, notification(ServerState.LEADING, 3));
     follower.leaderClosed(-1, "refused");

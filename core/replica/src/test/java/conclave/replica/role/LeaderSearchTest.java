@@ -44,7 +44,7 @@ class LeaderSearchTest extends OneMember {
 
   /** Server 3, elected by all voters. */
   private Replica elected(int maxTimeToWaitForEpochMs) {
-    Replica leader = start(3, maxTimeToWaitForEpochMs, ReplicaConfig.Pauses.DEFAULT);
+    Replica leader = start(3, maxTimeToWaitForEpochMs, PAUSES);
     leader.notified(1, notification(ServerState.LOOKING, 3));
     leader.notified(2, notification(ServerState.LOOKING, 3));
     assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
@@ -90,7 +90,7 @@ class LeaderSearchTest extends OneMember {
 
   @Test
   void warnsOfAMissingQuorum() {
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     member.peerLinkUp(2);
     member.peerLinkDown(3);
     pass(member, 9_999);
@@ -158,7 +158,7 @@ class LeaderSearchTest extends OneMember {
 
   @Test
   void aRefusalByTheLeaderIsLoggedOnce() {
-    Replica follower = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, -1, PAUSES);
     int link = 0;
     for (int time = 0; time < 2; time++) {
       follower.notified(2, notification(ServerState.FOLLOWING, 3));
@@ -175,7 +175,7 @@ class LeaderSearchTest extends OneMember {
   /** A power cut closes no connection, and restarted servers begin with the same round. */
   @Test
   void aFollowerLeavesALeaderThatVotesAgain() {
-    Replica follower = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, -1, PAUSES);
     follower.notified(2, notification(ServerState.FOLLOWING, 3));
     follower.notified(3, notification(ServerState.LEADING, 3));
     follower.leaderConnected(-1);
@@ -190,7 +190,7 @@ class LeaderSearchTest extends OneMember {
   /** The old connection may belong to a process that has ended. */
   @Test
   void reconnectsToALeaderThatMayHaveRestarted() {
-    Replica follower = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, -1, PAUSES);
     follower.notified(2, notification(ServerState.FOLLOWING, 3));
     follower.notified(3, notification(ServerState.LEADING, 3));
     follower.peerLinkUp(3);
@@ -214,7 +214,7 @@ class LeaderSearchTest extends OneMember {
   @Test
   void votesWhenTheLeaderIsLostJustAfterResynchronisation() {
     incomplete = true;
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     assertThat(votes).last().returns(-1L, Notification::zxid);
     synchronise(member);
     member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
@@ -229,7 +229,7 @@ class LeaderSearchTest extends OneMember {
   void afterALostPromiseResynchronisationWaitsForInitLimit() {
     incomplete = true;
     promiseLost = true;
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     synchronise(member);
 
     for (int tick = 1; tick < 10; tick++) {
@@ -247,7 +247,7 @@ class LeaderSearchTest extends OneMember {
   @Test
   void resynchronisationIsCompleteWhenTheLogIsDurable() {
     incomplete = true;
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     synchronise(member);
     long zxid = Zxid.beginOf(1) + 1;
     JuteWriter change = new JuteWriter(64);
@@ -266,7 +266,7 @@ class LeaderSearchTest extends OneMember {
   /** Its history could not be truncated, but is that of the ensemble since it has led. */
   @Test
   void aFormerLeaderNeedsNoSnapshot() {
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     synchronise(member);
     long zxid = Zxid.beginOf(1) + 1;
     JuteWriter change = new JuteWriter(64);
@@ -304,7 +304,7 @@ class LeaderSearchTest extends OneMember {
   /** With a slow disk under steady writes, the log is never durable up to the last one. */
   @Test
   void aSnapshotIsStartedWhileTheLogIsBehind() {
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     synchronise(member);
     long zxid = Zxid.beginOf(1) + 1;
     JuteWriter change = new JuteWriter(64);
@@ -322,7 +322,7 @@ class LeaderSearchTest extends OneMember {
   /** A vote contains the end of the voter's history, which is unknown until then. */
   @Test
   void noVoteLeavesDuringATruncation() {
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     synchronise(member);
     long zxid = Zxid.beginOf(1) + 1;
     JuteWriter change = new JuteWriter(64);
@@ -361,7 +361,7 @@ class LeaderSearchTest extends OneMember {
   /** A removed member learns only from the leader that it has no vote. */
   @Test
   void observesALeaderOfAnEarlierEpochThanThePromisedOne() {
-    Replica member = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica member = start(1, -1, PAUSES);
     promise(member, 1, 4);
     member.leaderClosed(-1, "closed");
     member.finish();
@@ -407,7 +407,7 @@ class LeaderSearchTest extends OneMember {
   @Test
   void followsTheLeaderThatAReconfigurationNames() {
     changes = new ReplicaConfig.Changes(null, false, true, false);
-    Replica follower = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, -1, PAUSES);
     synchronise(follower);
     long zxid = Zxid.beginOf(1) + 1;
     Membership next =
@@ -429,7 +429,7 @@ class LeaderSearchTest extends OneMember {
 
   @Test
   void aFollowerLeavesALeaderThatVotesAfterATick() {
-    Replica follower = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, -1, PAUSES);
     follower.notified(2, notification(ServerState.FOLLOWING, 3));
     follower.notified(3, notification(ServerState.LEADING, 3));
     pass(follower, TICK_MS);
@@ -456,7 +456,7 @@ class LeaderSearchTest extends OneMember {
     leader.notified(2, notification(ServerState.LOOKING, 2));
     assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
 
-    Replica follower = start(1, -1, ReplicaConfig.Pauses.DEFAULT);
+    Replica follower = start(1, -1, PAUSES);
     follower.notified(2, notification(ServerState.FOLLOWING, 3));
     follower.notified(3, notification(ServerState.LEADING, 3));
     follower.notified(3, notification(ServerState.LEADING, 3).asQuestion(1));

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * observes.
  */
 public abstract class OneMember {
+  public static final LeaderSettings.Options OPTIONS = new LeaderSettings.Options(-1, 100, false);
+  public static final ReplicaConfig.Pauses PAUSES = new ReplicaConfig.Pauses(200, 0);
   public static final Membership MEMBERS =
       Membership.parse(
           "server.1=a:1:2\nserver.2=a:1:2\nserver.3=a:1:2\nserver.4=a:1:2:observer\nversion=0");
@@ -69,7 +71,7 @@ public abstract class OneMember {
 
   boolean leaderServes = true;
   public int electionPauseMs;
-  public ReplicaConfig.Leadership leadership = ReplicaConfig.Leadership.BY_SYNC_LIMIT;
+  public ReplicaConfig.Leadership leadership = new ReplicaConfig.Leadership(0, 1);
 
   /** Whether a follower hosts observers. */
   boolean observerMasters;
@@ -194,8 +196,7 @@ public abstract class OneMember {
 
   /** Returns what the parts of a replica share, for a test of one part without a role. */
   public ReplicaState withoutRole(long sid, long currentEpoch) {
-    ReplicaConfig config =
-        config(sid, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    ReplicaConfig config = config(sid, OPTIONS, PAUSES);
     ReplicaState replica = new ReplicaState(config, state, currentEpoch, currentEpoch, host) {};
     replica.time(now, 0);
     return replica;

@@ -2,7 +2,6 @@ package conclave.replica.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.consensus.Membership;
 import conclave.consensus.members.MemberProcedure;
 import conclave.protocol.Activation;
@@ -40,7 +39,7 @@ class RemovalWatchTest extends OneMember {
   /** Follows a leader whose log has these configurations. */
   private void follow(boolean exits, int featuresOfServer2, String... earlier) {
     changes = new ReplicaConfig.Changes(null, false, false, exits);
-    member = start(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    member = start(1, OPTIONS, PAUSES);
     member.notified(2, notification(ServerState.FOLLOWING, 3));
     member.notified(3, notification(ServerState.LEADING, 3));
     member.leaderConnected(-1);

@@ -2,7 +2,6 @@ package conclave.replica.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteReader;
@@ -17,7 +16,6 @@ import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.state.Caller;
@@ -39,7 +37,7 @@ class SessionsInEnsembleTest extends OneMember {
   }
 
   private Replica start(long sid) {
-    return start(sid, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    return start(sid, OPTIONS, PAUSES);
   }
 
   private static QuorumPacket packet(QuorumPacketType type, long zxid, byte[] data) {

@@ -2,7 +2,6 @@ package conclave.replica.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
@@ -15,7 +14,6 @@ import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
@@ -39,7 +37,7 @@ class SlowMembersTest extends OneMember {
   }
 
   private Replica start(long sid) {
-    return start(sid, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT);
+    return start(sid, OPTIONS, PAUSES);
   }
 
   private Replica leaderWithSessionAtSlowFollower() {

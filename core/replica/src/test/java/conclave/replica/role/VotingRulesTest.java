@@ -46,7 +46,7 @@ class VotingRulesTest extends OneMember {
   }
 
   private void start(long... absent) {
-    member = start(3, new LeaderSettings.Options(-1, 1, false), ReplicaConfig.Pauses.DEFAULT);
+    member = start(3, new LeaderSettings.Options(-1, 1, false), PAUSES);
     LongStream.of(absent).forEach(member::peerLinkDown);
   }
 
@@ -283,7 +283,7 @@ class VotingRulesTest extends OneMember {
   private void introduceAsNew(long sid) {
     ReplicaContext other =
         new ReplicaContext(
-            config(sid, new LeaderSettings.Options(-1, 1, false), ReplicaConfig.Pauses.DEFAULT),
+            config(sid, new LeaderSettings.Options(-1, 1, false), PAUSES),
             new StateMachine(StateConfig.DEFAULT),
             0,
             0,

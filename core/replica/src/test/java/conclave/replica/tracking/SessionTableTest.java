@@ -3,7 +3,6 @@ package conclave.replica.tracking;
 import static conclave.replica.tracking.SessionTable.HERE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.consensus.LeaderSettings;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
@@ -13,7 +12,6 @@ import conclave.protocol.SessionTouches;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.replica.RecordingClient;
-import conclave.replica.ReplicaConfig;
 import conclave.replica.Submission;
 import conclave.replica.role.ObjectCount;
 import conclave.replica.role.OneMember;
@@ -46,11 +44,7 @@ class SessionTableTest extends OneMember {
 
   private SessionTable table() {
     now = 0;
-    return new SessionTable(
-        config(1, LeaderSettings.Options.DEFAULT, ReplicaConfig.Pauses.DEFAULT),
-        () -> now,
-        tree::contains,
-        answered -> {});
+    return new SessionTable(config(1, OPTIONS, PAUSES), () -> now, tree::contains, answered -> {});
   }
 
   private void monitor(long... ids) {

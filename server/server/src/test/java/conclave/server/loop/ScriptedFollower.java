@@ -78,7 +78,7 @@ final class ScriptedFollower implements AutoCloseable {
             10,
             5,
             electionPauseMs,
-            ReplicaConfig.Leadership.BY_SYNC_LIMIT,
+            new ReplicaConfig.Leadership(0, 1),
             true,
             false,
             false,
@@ -89,7 +89,7 @@ final class ScriptedFollower implements AutoCloseable {
             false,
             ElectionSettings.DEFAULT,
             new LeaderSettings.Options(-1, 1, false),
-            ReplicaConfig.Pauses.DEFAULT,
+            new ReplicaConfig.Pauses(200, 0),
             null,
             Zxid.LAST_COUNTER));
   }
