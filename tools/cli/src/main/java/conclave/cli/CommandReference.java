@@ -1,13 +1,24 @@
 package conclave.cli;
 
+import conclave.cli.backup.RepositoryOptions;
+import conclave.cli.common.CredentialOptions;
+import conclave.cli.common.TargetOptions;
+import conclave.cli.coordination.SessionOptions;
 import conclave.launch.etcd.FlagPage;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The manual's reference of commands, as Markdown that is made from their help. */
 final class CommandReference {
@@ -17,21 +28,34 @@ final class CommandReference {
 
   private static final int COLUMNS = 100;
 
+  /** The section of shared-options.md for each class of options that many commands have. */
+  private static final Map<Class<?>, String> SHARED =
+      Map.of(
+          TargetOptions.class, "connection",
+          CredentialOptions.class, "connection",
+          RepositoryOptions.class, "repository",
+          SessionOptions.class, "session");
+
+  private final Map<String, String> sharedSections = new TreeMap<>();
+
   private CommandReference() {}
 
   /** Returns the text of each page by its file name. */
   static Map<String, String> pages() {
     CommandLine root = Main.root();
+    CommandReference reference = new CommandReference();
     Map<String, String> pages = new LinkedHashMap<>();
     StringBuilder index = new StringBuilder("| purpose | commands |\n|---|---|\n");
     for (CommandGroups group : CommandGroups.values()) {
       for (String name : group.commands()) {
         CommandLine command = Objects.requireNonNull(root.getSubcommands().get(name));
-        pages.put(name + ".md", page("conclave " + name, body(command)));
+        pages.put(name + ".md", page("conclave " + name, reference.body(command)));
       }
       index.append("| %s | %s |\n".formatted(group.title(), links(group.commands())));
     }
-    pages.put("README.md", page("Commands", index + "\n" + help(root)));
+    pages.put("README.md", page("Commands", index + "\n" + reference.help(root)));
+    String shared = String.join("\n", reference.sharedSections.values());
+    pages.put("shared-options.md", page("Options that many commands share", shared));
     return pages;
   }
 
@@ -46,7 +70,7 @@ final class CommandReference {
   }
 
   /** Two commands parse their arguments themselves, so picocli doesn't have their help. */
-  private static String body(CommandLine command) {
+  private String body(CommandLine command) {
     if (command.getCommand() instanceof EtcdCommand) {
       return EtcdCommand.DESCRIPTION
           + "\n[Start it as etcd](../../operate/etcd/starting.md) has the rules.\n\n"
@@ -64,12 +88,33 @@ final class CommandReference {
             .collect(Collectors.joining());
   }
 
-  private static String help(CommandLine command) {
-    command.getCommandSpec().usageMessage().autoWidth(false).width(COLUMNS);
-    return command
-        .getUsageMessage(Ansi.OFF)
-        .strip()
-        .lines()
+  /** Returns the command's help, with links in place of its shared options. */
+  private String help(CommandLine command) {
+    CommandSpec spec = command.getCommandSpec();
+    spec.usageMessage().autoWidth(false).width(COLUMNS);
+    Map<String, List<OptionSpec>> shared = new TreeMap<>();
+    for (OptionSpec option : spec.options()) {
+      if (option.userObject() instanceof Field field
+          && SHARED.containsKey(field.getDeclaringClass())) {
+        shared
+            .computeIfAbsent(SHARED.get(field.getDeclaringClass()), name -> new ArrayList<>())
+            .add(option);
+      }
+    }
+    StringJoiner links = new StringJoiner(",\n", "\nShared options: ", ".\n").setEmptyValue("");
+    shared.forEach(
+        (name, options) -> {
+          Help help = new Help(spec, Help.defaultColorScheme(Ansi.OFF));
+          String title = "## " + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "\n\n";
+          sharedSections.putIfAbsent(name, title + block(help.optionListExcludingGroups(options)));
+          options.forEach(spec::remove);
+          links.add("[%s](shared-options.md#%s)".formatted(name, name));
+        });
+    return block(command.getUsageMessage(Ansi.OFF).strip()) + links;
+  }
+
+  private static String block(String text) {
+    return text.lines()
         .map(String::stripTrailing)
         .collect(Collectors.joining("\n", "```text\n", "\n```\n"));
   }

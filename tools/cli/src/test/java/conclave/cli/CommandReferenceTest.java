@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,22 @@ class CommandReferenceTest {
           .as(advice)
           .hasSameTextualContentAs(generated.resolve(name));
     }
+  }
+
+  @Test
+  void sharedOptionsAreDescribedOnceAndLinkedFromTheirCommands() {
+    Map<String, String> pages = CommandReference.pages();
+
+    for (String option : List.of("--cacert=", "--auth=", "--connect-within=", "--s3-region=")) {
+      assertThat(pages.get("shared-options.md")).contains(option);
+      assertThat(String.join("", pages.values())).containsOnlyOnce(option);
+    }
+    assertThat(pages.get("restore.md"))
+        .contains("--epoch-margin=", "shared-options.md#connection", "shared-options.md#repository")
+        .doesNotContain("#session");
+    assertThat(pages.get("purge.md")).doesNotContain("shared-options.md");
+    assertThat(Main.root().getSubcommands().get("restore").getUsageMessage())
+        .contains("--cacert", "--s3-region");
   }
 
   @Test
