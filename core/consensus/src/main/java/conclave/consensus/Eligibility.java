@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which servers this server may elect, why it passes over the others, and until when. Each field is
- * one reason. The roles report what they learn about a candidate, and {@link Election} asks before
- * it counts or casts a vote. See "Why a server isn't elected" in docs/internals/protocol.md.
+ * Which servers this server may elect, why it passes over the others, and until when. The roles
+ * report what they learn about a candidate, and {@link Election} asks before it counts or casts a
+ * vote. See "Why a server isn't elected" in docs/internals/protocol.md.
  */
 public final class Eligibility {
   /** How long a server that stands back waits for another candidate. */
@@ -70,7 +70,7 @@ public final class Eligibility {
   }
 
   /** Refuses a candidate that was elected and has shown no progress. */
-  public void refuseForNow(long candidate) {
+  public void markFailed(long candidate) {
     refuse(candidate);
     failed.add(candidate);
     markSilent(candidate);
@@ -87,7 +87,7 @@ public final class Eligibility {
   }
 
   /** This server was elected and couldn't lead, so it is a last resort until there is a leader. */
-  public void standBack() {
+  public void markOwnFailure() {
     hasFailedToLead = true;
   }
 
@@ -229,7 +229,7 @@ public final class Eligibility {
     return !refused.isEmpty();
   }
 
-  /** The candidates that are ignored because of {@link #refuseForNow}. */
+  /** The candidates that are ignored because of {@link #markFailed}. */
   public List<Long> refusedForNow() {
     return refused.stream().filter(failed::contains).toList();
   }

@@ -28,7 +28,7 @@ class EligibilityTest {
   })
   void refusalsThatOutlast(String event, boolean refused, boolean failed, boolean withdrawn) {
     eligibility.refuse(2);
-    eligibility.refuseForNow(3);
+    eligibility.markFailed(3);
     eligibility.withdraw(4, 2);
 
     switch (event) {
@@ -54,7 +54,7 @@ class EligibilityTest {
 
   @Test
   void onlyALastResortStillStandsBackAfterALeaderWasEstablished() {
-    eligibility.standBack();
+    eligibility.markOwnFailure();
     assertThat(firstProposal()).isEqualTo(Vote.NONE);
     eligibility.leaderEstablished();
     assertThat(firstProposal()).isEqualTo(1);

@@ -13,7 +13,7 @@ class RefusedCandidateTest {
   void aCandidateThatConnectsAnewCanBeElectedInTheSameRound() {
     Election election = electionOf(TWO);
     Notification vote = voteFor(2, 9, TWO);
-    election.eligibility().refuseForNow(2);
+    election.eligibility().markFailed(2);
     election.lookForLeader(8, 0, 0);
     election.received(2, vote, 0);
     assertThat(election.state()).isEqualTo(ServerState.LOOKING);

@@ -40,7 +40,7 @@ public final class LeaderProgress {
 
   private long nextQuestionMs = NEVER;
   private boolean hasServed;
-  private boolean hasRefused;
+  private boolean hasGivenUp;
 
   public LeaderProgress(
       ReplicaState replica,
@@ -163,7 +163,7 @@ public final class LeaderProgress {
 
   private void leave() {
     if (!following.isServing()) {
-      refuse();
+      giveUp();
       port.leave("server " + leader + " can't lead");
       return;
     }
@@ -184,23 +184,23 @@ public final class LeaderProgress {
       return;
     }
     if (hasWaited && hasElected) {
-      refuse();
+      giveUp();
     } else if (hasWaited
         || hasElected && following.epoch() < 0 && election.eligibility().isElectedAgain(leader)) {
       // Other voters may need this vote for another candidate.
-      election.eligibility().refuseForNow(leader);
+      election.eligibility().markFailed(leader);
     }
   }
 
-  private void refuse() {
-    if (hasRefused) {
+  private void giveUp() {
+    if (hasGivenUp) {
       return;
     }
-    hasRefused = true;
+    hasGivenUp = true;
     replica.host.warn(
         "Server %d was elected, but hasn't answered within %d ms. Check its quorum port and its disk."
             .formatted(leader, replica.nowMs() - progressMs()));
     timeout.failed(leader);
-    election.eligibility().refuseForNow(leader);
+    election.eligibility().markFailed(leader);
   }
 }

@@ -119,7 +119,7 @@ public final class OwnProgress {
         && !voters.isQuorum(
             voter -> voter == self || reached.contains(voter) && !notFollowing.contains(voter))) {
       // The voters may not reach this server's quorum port.
-      election.eligibility().standBack();
+      election.eligibility().markOwnFailure();
       leading.stepDown(
           "no quorum has followed this server for %d ms, and other voters can elect a leader with it"
               .formatted(limitMs()));

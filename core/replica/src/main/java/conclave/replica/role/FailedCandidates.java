@@ -57,7 +57,7 @@ final class FailedCandidates {
               && candidate != context.ensemble().sid()
               && received.add(new Warning(sid, candidate));
       if (isWarning) {
-        election.eligibility().refuseForNow(candidate);
+        election.eligibility().markFailed(candidate);
       }
       return isWarning;
     }

@@ -170,7 +170,7 @@ final class LeaderRole extends ServingRole {
     if (context.hasHeartbeats()
         && links.epoch() < 0
         && context.nowMs() - links.figures.sinceMs() >= UNREACHED_MS) {
-      election.eligibility().standBack();
+      election.eligibility().markOwnFailure();
     }
     handOver.endProbe();
     links.end();
