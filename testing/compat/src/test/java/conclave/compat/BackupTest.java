@@ -100,7 +100,7 @@ final class BackupTest {
 
       backup.awaitStored(mark(ensemble.server(1)));
       assertThat(backup.stop()).as(backup::log).isZero();
-      assertThat(backup.log()).contains("restored from branch 1 at " + Zxid.hex(wanted.zxid()));
+      assertThat(backup.log()).contains("forked from branch 1 at " + Zxid.hex(wanted.zxid()));
     }
   }
 

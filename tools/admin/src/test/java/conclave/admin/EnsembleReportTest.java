@@ -121,7 +121,7 @@ class EnsembleReportTest {
 
     assertThat(report.hasQuorum()).isFalse();
     assertThat(report.table())
-        .contains("not serving: it has no quorum")
+        .contains("not serving: it is not in sync with a quorum")
         .contains("No leader: 1 of 2");
   }
 

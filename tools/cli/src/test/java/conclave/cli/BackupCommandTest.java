@@ -124,7 +124,7 @@ class BackupCommandTest {
     assertThat(run(0, "get", "--server", server.connectString(), "/a")).startsWith("old");
     backUp();
     assertThat(run(0, "backup", "list", repository))
-        .contains("  gap", "restored from branch 1 at " + moment);
+        .contains("  gap", "forked from branch 1 at " + moment);
     assertThat(run(0, "backup", "list", "--json", repository))
         .contains("\"lastZxid\": \"" + moment);
     assertThat(run(0, "get", "--key", "k", "--from", repository)).startsWith("old");

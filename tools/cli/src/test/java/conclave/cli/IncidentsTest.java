@@ -167,7 +167,7 @@ class IncidentsTest {
     assertThat(run("top", "causes"))
         .startsWith("Verdict: critical")
         .containsPattern("Worth a look:\\R.*It has no quorum now");
-    assertThat(run("du")).contains("/zookeeper", "has no quorum");
+    assertThat(run("du")).contains("/zookeeper", "is not serving");
     assertThat(run("report", home.resolve("report.zip").toString())).contains("report.zip");
   }
 }

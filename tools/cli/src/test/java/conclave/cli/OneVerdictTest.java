@@ -167,7 +167,8 @@ class OneVerdictTest {
       members.stop(2);
       members.awaitNoQuorum();
 
-      assertThat(agreed(all, "critical", "not serving: it has no quorum")).contains("(id 1)");
+      assertThat(agreed(all, "critical", "not serving: it is not in sync with a quorum"))
+          .contains("(id 1)");
     }
   }
 }

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
  */
 public record Failure(Code code, String detail) {
   static final Failure NOT_SERVING =
-      new Failure(Code.NOT_SERVING, "it has no quorum, or is catching up");
+      new Failure(Code.NOT_SERVING, "it is not in sync with a quorum");
   static final Failure CUT_OFF = new Failure(Code.NOT_SERVING, "it is cut off from its quorum");
 
   /** The kinds of failures, with the beginning of their texts. */

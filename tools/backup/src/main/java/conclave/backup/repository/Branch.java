@@ -6,12 +6,12 @@ import conclave.protocol.Zxid;
 import conclave.state.Lineage;
 
 /**
- * One history in a repository. A restore, or a loss of committed transactions, begins another.
+ * One history in a repository. A restore, a recovery or a loss of commits begins another.
  *
  * @param number counts from 1
  * @param origin tells apart the branches that two writers have given one number
  * @param parent the branch with which it has a common past; 0 if there is none
- * @param forkZxid the parent's last transaction that a restore included; 0 if unknown
+ * @param forkZxid the parent's last transaction that a restore or a recovery kept; 0 if unknown
  */
 public record Branch(int number, long origin, int parent, long forkZxid, Head head) {
 
@@ -26,7 +26,7 @@ public record Branch(int number, long origin, int parent, long forkZxid, Head he
             ? ""
             : forkZxid == 0
                 ? ", diverged from branch " + parent
-                : ", restored from branch " + parent + " at " + Zxid.hex(forkZxid);
+                : ", forked from branch " + parent + " at " + Zxid.hex(forkZxid);
     return "Branch " + number + " (ensemble id " + Lineage.format(head.ensembleId()) + past + ")";
   }
 

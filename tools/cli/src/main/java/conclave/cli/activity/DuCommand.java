@@ -137,7 +137,7 @@ public final class DuCommand implements Callable<Integer> {
     }
     return answer.body().text("serving").equals("true")
         ? null
-        : answer.server() + " has no quorum, so its sizes may be outdated.";
+        : answer.server() + " is not serving, so its sizes may be outdated.";
   }
 
   private static List<String> row(@Nullable String... cells) {
