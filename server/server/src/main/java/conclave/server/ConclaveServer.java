@@ -7,6 +7,7 @@ import conclave.replica.admission.Admission;
 import conclave.replica.admission.Budget;
 import conclave.replica.role.Replica;
 import conclave.server.admin.Advice;
+import conclave.server.admin.Assessment;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.ClientCertificate;
 import conclave.server.admin.DiskForecast;
@@ -18,12 +19,17 @@ import conclave.server.admin.SlowedTenants;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.Identities;
 import conclave.server.auth.SaslLogin;
+import conclave.server.auth.StoredIdentities;
 import conclave.server.auth.Validity;
 import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerIds;
 import conclave.server.config.TlsPort;
+import conclave.server.etcd.EtcdPort;
 import conclave.server.exposure.ServerFacts;
+import conclave.server.host.OwnAddresses;
+import conclave.server.host.PinnedDisk;
+import conclave.server.host.ServerFiles;
 import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminProbes;
 import conclave.server.http.AdminRestore;
@@ -35,12 +41,19 @@ import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.server.loop.SnapshotKeeper;
 import conclave.server.loop.WatchedDisk;
+import conclave.server.members.DynamicConfiguration;
+import conclave.server.members.MovingClientPort;
+import conclave.server.members.OracleFile;
 import conclave.server.quorum.QuorumNetwork;
+import conclave.server.status.ServerActivity;
+import conclave.server.status.ServerExposure;
+import conclave.server.status.ServerStatus;
 import conclave.server.transport.ClientPort;
 import conclave.server.transport.ClientRelease;
 import conclave.server.transport.DescriptorBudget;
 import conclave.server.transport.FourLetterWordHandler;
 import conclave.server.transport.IoLoops;
+import conclave.state.StateLimits;
 import conclave.storage.Disk;
 import conclave.storage.RealDisk;
 import conclave.storage.recovery.Member;
@@ -55,6 +68,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,6 +103,7 @@ public final class ConclaveServer implements AutoCloseable {
   private @Nullable OracleFile oracle;
   private @Nullable MovingClientPort movingClientPort;
   private volatile @Nullable String etcdHost;
+  private volatile @Nullable EtcdPort etcdPort;
   private boolean closed;
 
   /**
@@ -109,11 +124,14 @@ public final class ConclaveServer implements AutoCloseable {
   /** Starts a server on a given disk, for tests of failures. */
   public static ConclaveServer start(ServerConfig config, FatalErrorHandler fatalErrors, Disk disk)
       throws IOException {
-    return start(config, fatalErrors, disk, Supervisor.NONE);
+    return start(config, fatalErrors, disk, () -> Assessment.NONE);
   }
 
   static ConclaveServer start(
-      ServerConfig config, FatalErrorHandler fatalErrors, Disk files, Supervisor supervisor)
+      ServerConfig config,
+      FatalErrorHandler fatalErrors,
+      Disk files,
+      Supplier<Assessment> assessment)
       throws IOException {
     Disk disk = new PinnedDisk(files);
     // First everything that can fail without changing the disk.
@@ -121,12 +139,12 @@ public final class ConclaveServer implements AutoCloseable {
     SaslLogin sasl = SaslLogin.open(config.security());
     Storage storage =
         Storage.openForStart(
-            PartFactory.storageOptions(config),
+            ServerFiles.options(config),
             new WatchedDisk(disk),
             ServerFiles.retainedSnapshots(config));
     try {
 
-      return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk, supervisor);
+      return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk, assessment);
     } catch (IOException | RuntimeException e) {
       storage.close();
       throw e;
@@ -154,13 +172,13 @@ public final class ConclaveServer implements AutoCloseable {
       @Nullable SaslLogin sasl,
       Storage storage,
       Disk disk,
-      Supervisor supervisor)
+      Supplier<Assessment> assessment)
       throws IOException {
     this.tls = tls;
     this.storage = storage;
     config.warnings().forEach(LOG::warn);
     PartFactory factory =
-        new PartFactory(config, storage, Advice.of(config, supervisor.assessment()), fatalErrors);
+        new PartFactory(config, storage, Advice.of(config, assessment.get()), fatalErrors);
     this.descriptors = factory.descriptors();
     this.http = new HttpPorts(descriptors);
     // May refuse the start, so it precedes the repairs of a recovery.
@@ -177,8 +195,10 @@ public final class ConclaveServer implements AutoCloseable {
         factory.replicaParts(replicaLoop, member, changing, tree, snapshots, peers, loops, audit);
     this.replica = new ReplicaLoop(parts);
     Admission admission = factory.admission(tree, loops);
+    StateLimits limits = PartFactory.stateLimits(config, admission.memory()::peekStateLimitBytes);
     this.status =
-        new ServerStatus(config, changing, parts, replica, peers, loops, admission, supervisor);
+        new ServerStatus(
+            config, changing, parts, replica, peers, loops, admission, limits, assessment);
     status.certificates(this::validity, this::clientCertificates);
     if (tls != null) {
       tls.followMembers(status::config);
@@ -216,7 +236,7 @@ public final class ConclaveServer implements AutoCloseable {
         new AdminAccess(
             tree, identities, config.security().protection(), config.features().skipAcl(), audit);
     this.activity = new ServerActivity(status, access, loops);
-    ReleaseHost host = new ReleaseHost(status, replica, tree, loops);
+    ReleaseHost host = new ReleaseHost(status, replica, tree, loops, () -> etcdPort);
     this.releasePages =
         new ReleasePages(new ClientRelease(admission.gate(), loops, host), access, status);
     startReplica(member.recovered());
@@ -332,12 +352,12 @@ public final class ConclaveServer implements AutoCloseable {
    * @throws IllegalStateException if the server already has this port, or is closed
    */
   public synchronized void openEtcdPort(ServerConfig.Listener listener) throws BindException {
-    if (closed || status.etcd() != null) {
+    if (closed || etcdPort != null) {
       throw new IllegalStateException("closed=" + closed + " etcdClientPort=" + etcdClientPort());
     }
     ServerConfig config = status.config();
     etcdHost = listener.host();
-    status.boundEtcd(
+    EtcdPort port =
         new EtcdPort(
             config,
             listener,
@@ -349,7 +369,9 @@ public final class ConclaveServer implements AutoCloseable {
             status,
             audit,
             activity.pages(),
-            releasePages));
+            releasePages);
+    status.boundEtcd(port);
+    etcdPort = port;
   }
 
   private void openClientPorts(ServerConfig config, @Nullable DynamicConfiguration changing)
@@ -358,7 +380,7 @@ public final class ConclaveServer implements AutoCloseable {
     if (etcd != null) {
       OwnAddresses.await(etcd);
       openEtcdPort(etcd);
-      EtcdPort port = Objects.requireNonNull(status.etcd());
+      EtcdPort port = Objects.requireNonNull(etcdPort);
       for (EtcdListener other : config.ports().etcd().otherListeners()) {
         port.listen(OwnAddresses.await(other.address()), other.tls());
       }
@@ -423,7 +445,7 @@ public final class ConclaveServer implements AutoCloseable {
 
   /** The port for clients of etcd; -1 if there is none. */
   public int etcdClientPort() {
-    EtcdPort port = status.etcd();
+    EtcdPort port = etcdPort;
     return port == null ? -1 : port.port();
   }
 
@@ -468,7 +490,7 @@ public final class ConclaveServer implements AutoCloseable {
       audit.stopping();
     }
     http.close();
-    EtcdPort etcd = status.etcd();
+    EtcdPort etcd = etcdPort;
     if (etcd != null) {
       etcd.close();
     }

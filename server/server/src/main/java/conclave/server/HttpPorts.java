@@ -10,6 +10,8 @@ import conclave.server.auth.WithdrawalGate;
 import conclave.server.config.EtcdListener;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.TlsPort;
+import conclave.server.etcd.EtcdPort;
+import conclave.server.host.OwnAddresses;
 import conclave.server.http.ActivityPages;
 import conclave.server.http.AdminAccess;
 import conclave.server.http.AdminCommands;

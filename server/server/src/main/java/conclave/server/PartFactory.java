@@ -1,6 +1,5 @@
 package conclave.server;
 
-import conclave.keyspace.Limits;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.MemoryBudget;
 import conclave.server.activity.ActivityInbox;
@@ -15,14 +14,17 @@ import conclave.server.config.HeapShares;
 import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
+import conclave.server.host.ServerFiles;
 import conclave.server.loop.Clock;
 import conclave.server.loop.FatalErrorHandler;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.server.loop.SnapshotKeeper;
+import conclave.server.members.DynamicConfiguration;
 import conclave.server.names.NameService;
 import conclave.server.quorum.QuorumNetwork;
 import conclave.server.quorum.QuorumSettings;
+import conclave.server.status.LoggedNotices;
 import conclave.server.transport.DescriptorBudget;
 import conclave.server.transport.IoLoops;
 import conclave.state.AuthSchemes;
@@ -30,8 +32,6 @@ import conclave.state.Notices;
 import conclave.state.StateConfig;
 import conclave.state.StateLimits;
 import conclave.state.TreeProtection;
-import conclave.storage.Compression;
-import conclave.storage.StorageOptions;
 import conclave.storage.recovery.Member;
 import conclave.storage.recovery.Storage;
 import conclave.storage.replay.Recovered;
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 /** Builds the parts of a {@link ConclaveServer} from its configuration. */
 final class PartFactory {
   /** Operators' logging configurations know the server's startup by this name. */
-  private static final Logger LOG = LoggerFactory.getLogger(ConclaveServer.class);
+  private static final Logger LOG = LoggerFactory.getLogger("conclave.server.ConclaveServer");
 
   private final ServerConfig config;
   private final Storage storage;
@@ -174,13 +174,6 @@ final class PartFactory {
             descriptors));
   }
 
-  /** The longest transaction that this server's settings allow. */
-  private static int maxEntryBytes(ServerConfig config) {
-    Limits keys = config.ports().etcd().requestLimits();
-    return Math.max(
-        config.limits().maxRecordBytes(), keys.allowsLargeChanges() ? keys.txnBytes() : 0);
-  }
-
   ReplicaLoop.Parts replicaParts(
       EventLoop replicaLoop,
       Member member,
@@ -276,21 +269,5 @@ final class PartFactory {
         () -> Math.min(stateBytes, budgetBytes.getAsLong()),
         config.ports().etcd().retention(),
         config.ports().etcd().requestLimits());
-  }
-
-  static StorageOptions storageOptions(ServerConfig config) {
-    ServerConfig.Directories directories = config.directories();
-    return new StorageOptions(
-        directories.dataDir(),
-        directories.dataLogDir(),
-        directories.dataDirAutocreate(),
-        directories.dbAutocreate(),
-        config.snapshots().trustEmpty(),
-        config.storage().forceSync(),
-        config.storage().preAllocKiB() * 1024,
-        maxEntryBytes(config),
-        Compression.valueOf(config.snapshots().compression().name()),
-        config.storage().digestEnabled(),
-        config.snapshots().serializeLastProcessedZxid());
   }
 }

@@ -6,9 +6,11 @@ import conclave.replica.admission.MovableClient;
 import conclave.replica.admission.OtherMembers;
 import conclave.replica.role.LeaderFigures;
 import conclave.server.config.ServerConfig;
+import conclave.server.etcd.EtcdPort;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
 import conclave.server.quorum.QuorumNetwork;
+import conclave.server.status.ServerStatus;
 import conclave.server.transport.ClientRelease;
 import conclave.server.transport.IoLoops;
 import java.util.HashMap;
@@ -18,15 +20,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The server as {@link ClientRelease} sees it. */
-record ReleaseHost(ServerStatus status, ReplicaLoop replica, SharedTree tree, IoLoops loops)
+record ReleaseHost(
+    ServerStatus status,
+    ReplicaLoop replica,
+    SharedTree tree,
+    IoLoops loops,
+    Supplier<@Nullable EtcdPort> etcdPort)
     implements ClientRelease.Host {
 
   @Override
   public Map<Executor, List<MovableClient>> clients() {
     Map<Executor, List<MovableClient>> all = new HashMap<>(loops.clients());
-    EtcdPort etcd = status.etcd();
+    EtcdPort etcd = etcdPort.get();
     if (etcd != null) {
       all.putAll(etcd.clients());
     }

@@ -4,16 +4,14 @@ import conclave.consensus.ElectionSettings;
 import conclave.consensus.LeaderSettings;
 import conclave.consensus.Membership;
 import conclave.consensus.members.FoundingRule;
-import conclave.protocol.EnsembleMember;
-import conclave.protocol.MembershipText;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaConfig;
 import conclave.server.config.EtcdMember;
 import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.LogOptions;
+import conclave.server.members.DynamicConfiguration;
 import conclave.storage.recovery.Member;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the server's configuration to those of the replica and its log. */
@@ -52,7 +50,9 @@ final class ReplicaConfigs {
     boolean observerMasters = config.ports().observerMasterPort() > 0;
     return new ReplicaConfig.Ensemble(
         config.directories().serverId(),
-        changing == null ? new Membership(membership(ensemble)) : changing.current(),
+        changing == null
+            ? new Membership(DynamicConfiguration.membership(ensemble))
+            : changing.current(),
         ensemble.observer(),
         timing.initLimitTicks(),
         timing.syncLimitTicks(),
@@ -98,14 +98,6 @@ final class ReplicaConfigs {
             ? FoundingRule.NEVER
             : FoundingRule.AFTER_LISTENING,
         asEtcd != null || !config.directories().dbAutocreate());
-  }
-
-  static MembershipText membership(ServerConfig.Ensemble ensemble) {
-    TreeMap<Long, EnsembleMember> members = new TreeMap<>();
-    ensemble.servers().forEach((id, server) -> members.put(id, server.toMember()));
-    TreeMap<Long, Long> groups = new TreeMap<>();
-    ensemble.groups().forEach((group, ids) -> ids.forEach(id -> groups.put(id, group)));
-    return new MembershipText(0, members, groups, new TreeMap<>(ensemble.weights()));
   }
 
   static LogOptions logOptions(ServerConfig.Storage storage) {

@@ -3,6 +3,9 @@ package conclave.server;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
 import conclave.server.config.ServerConfig;
+import conclave.server.host.FullDisk;
+import conclave.server.host.MemoryReport;
+import conclave.server.host.Signals;
 import conclave.server.jmx.JmxPublisher;
 import conclave.server.loop.FatalErrorHandler;
 import conclave.storage.RealDisk;
@@ -81,7 +84,8 @@ public final class ServerProcess implements FatalErrorHandler {
     MemoryReport.log(config);
     openEnsemblePorts(config).ifPresent(LOG::warn);
     missingLog(config.directories()).ifPresent(LOG::warn);
-    ConclaveServer server = ConclaveServer.start(config, process, new RealDisk(), supervisor);
+    ConclaveServer server =
+        ConclaveServer.start(config, process, new RealDisk(), supervisor::assessment);
     process.isStarted = true;
     supervisor.started(server, process.stop::countDown);
     started.accept(server);

@@ -9,6 +9,7 @@ import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import conclave.server.config.ZooCfg;
 import conclave.server.loop.FatalErrorHandler;
+import conclave.server.status.FileFigures;
 import conclave.storage.DiskFile;
 import conclave.storage.ForwardingDisk;
 import conclave.storage.RealDisk;

@@ -8,7 +8,7 @@ import conclave.client.ClientOptions;
 import conclave.launch.LaunchException;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.RunningEnsemble;
-import conclave.server.Signals;
+import conclave.server.host.Signals;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -5,7 +5,7 @@ import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Progress;
 import conclave.cli.common.Tty;
-import conclave.server.Signals;
+import conclave.server.host.Signals;
 import conclave.simulator.Fault;
 import conclave.simulator.Options;
 import conclave.simulator.Shrinker;

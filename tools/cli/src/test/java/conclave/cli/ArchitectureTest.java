@@ -273,6 +273,27 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** A part gets what it needs as arguments. A supervisor is outside the server. */
+  @Test
+  void noPartOfTheServerUsesItsWiring() {
+    noClasses()
+        .that()
+        .resideInAPackage("conclave.server.*..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("conclave.server")
+        .check(classes);
+    noClasses()
+        .that()
+        .resideInAPackage("conclave.server")
+        .and()
+        .haveNameNotMatching(".*[.](ConclaveServer|ServerProcess|Supervisor)([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .haveSimpleName("ConclaveServer")
+        .check(classes);
+  }
+
   @Test
   void noPackageIsInACycle() {
     slices().matching("conclave.(**)").should().beFreeOfCycles().check(classes);

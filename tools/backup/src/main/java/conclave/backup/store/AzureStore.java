@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.backup.store.AzureClient.Answer;
 import conclave.http.Upload;
-import conclave.server.Version;
 import conclave.server.admin.Listed;
+import conclave.server.status.Version;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -10,7 +10,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.SizeOption;
-import conclave.server.Signals;
+import conclave.server.host.Signals;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package conclave.cli.coordination;
 
 import conclave.cli.common.CommandFailure;
-import conclave.server.Signals;
+import conclave.server.host.Signals;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -14,7 +14,7 @@ import conclave.failover.FailoverConfig;
 import conclave.failover.FailoverController;
 import conclave.failover.GracefulFailover;
 import conclave.failover.NodeConfig;
-import conclave.server.Signals;
+import conclave.server.host.Signals;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package conclave.cli.files;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.server.MemberReset;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
+import conclave.server.host.MemberReset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

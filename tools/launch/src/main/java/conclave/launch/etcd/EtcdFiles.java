@@ -1,7 +1,7 @@
 package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
-import conclave.server.ShellWords;
+import conclave.server.host.ShellWords;
 import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package conclave.launch.etcd;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import conclave.launch.LaunchException;
-import conclave.server.FileOwners;
 import conclave.server.config.ConfigFile;
 import conclave.server.config.Settings;
+import conclave.server.host.FileOwners;
 import conclave.storage.Disk;
 import conclave.storage.FileNames;
 import conclave.storage.RealDisk;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
-import conclave.server.FileOwners;
 import conclave.server.config.ConfigFile;
 import conclave.server.config.Settings;
 import conclave.server.config.StaticFile;
+import conclave.server.host.FileOwners;
 import conclave.storage.FileNames;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;

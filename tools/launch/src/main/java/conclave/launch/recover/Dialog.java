@@ -2,7 +2,7 @@ package conclave.launch.recover;
 
 import conclave.consensus.Membership;
 import conclave.launch.LaunchException;
-import conclave.server.StoredMembers;
+import conclave.server.members.StoredMembers;
 import java.nio.file.Path;
 import java.util.List;
 

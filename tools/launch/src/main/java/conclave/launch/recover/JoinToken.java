@@ -8,7 +8,7 @@ import conclave.launch.LaunchException;
 import conclave.protocol.Invitation;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Zxid;
-import conclave.server.StoredMembers;
+import conclave.server.members.StoredMembers;
 import conclave.state.Lineage;
 import java.util.HexFormat;
 import java.util.List;

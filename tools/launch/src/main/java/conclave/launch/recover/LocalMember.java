@@ -2,10 +2,10 @@ package conclave.launch.recover;
 
 import conclave.consensus.Membership;
 import conclave.launch.LaunchException;
-import conclave.server.FileOwners;
-import conclave.server.ServerFiles;
-import conclave.server.StoredMembers;
 import conclave.server.config.ServerConfig;
+import conclave.server.host.FileOwners;
+import conclave.server.host.ServerFiles;
+import conclave.server.members.StoredMembers;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;

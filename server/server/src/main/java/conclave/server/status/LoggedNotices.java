@@ -1,0 +1,112 @@
+package conclave.server.status;
+
+import conclave.server.activity.Event;
+import conclave.server.admin.Counter;
+import conclave.server.admin.LogRate;
+import conclave.server.admin.Recorder;
+import conclave.state.Notices;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs and counts what the state machine reports. */
+public final class LoggedNotices implements Notices {
+  private static final Logger LOG = LoggerFactory.getLogger("conclave.server.LoggedNotices");
+
+  /** Limits the messages, because a client may exceed its quota with every request. */
+  private final LogRate quotas;
+
+  private final LogRate limits;
+  private final LongSupplier nanos;
+
+  /**
+   * Used only under its own lock, because recovery, the replica and a restore report from different
+   * threads.
+   */
+  private final Recorder recorder;
+
+  /** Limits the messages, because a replica that has diverged reports every transaction. */
+  private final LogRate digests;
+
+  /**
+   * @param nanos monotonic time
+   */
+  public LoggedNotices(LongSupplier nanos, Recorder recorder) {
+    this.recorder = recorder;
+    this.nanos = nanos;
+    this.quotas = new LogRate(nanos);
+    this.limits = new LogRate(nanos);
+    this.digests = new LogRate(nanos);
+  }
+
+  @Override
+  public void quotaExceeded(String prefix, String what, boolean hard, long wouldBe, long limit) {
+    long others = quotas.next();
+    if (others >= 0) {
+      LOG.warn(
+          "Quota exceeded at {}: {}={}, {} limit {}.{}",
+          prefix,
+          what,
+          wouldBe,
+          hard ? "hard" : "soft",
+          limit,
+          LogRate.andMore(others));
+      list(
+          others,
+          "A write exceeds the %s quota %s=%s of %s"
+              .formatted(hard ? "hard" : "soft", what, limit, prefix));
+    }
+  }
+
+  @Override
+  public void clientQuotaMalformed(String name) {
+    long others = quotas.next();
+    if (others >= 0) {
+      String text =
+          "A part of the client quota for "
+              + name
+              + " is ignored: its key is unknown, or its value is no whole number";
+      LOG.warn("{}. See docs/operate/client-quotas.md.{}", text, LogRate.andMore(others));
+      list(others, text);
+    }
+  }
+
+  @Override
+  public void limitExceeded(long sessionId, String what, long wouldBe, long limit) {
+    long others = limits.next();
+    if (others >= 0) {
+      LOG.warn(
+          "Refused a request of session 0x{}: {} would be {}, the limit is {}{}",
+          Long.toHexString(sessionId),
+          what,
+          wouldBe,
+          limit,
+          others == 0 ? "" : "." + LogRate.andMore(others));
+      list(
+          others,
+          "Refused a request of session 0x%x: the limit is %s for %s"
+              .formatted(sessionId, limit, what));
+    }
+  }
+
+  @Override
+  public void digestMismatch(long zxid, long expected, long actual) {
+    synchronized (recorder) {
+      recorder.count(Counter.DIGEST_MISMATCHES_COUNT);
+    }
+    long others = digests.next();
+    if (others >= 0) {
+      LOG.error(
+          "Data digest mismatch at zxid 0x{}: local {}, expected {}. This replica has diverged, or"
+              + " its files were modified.{}",
+          Long.toHexString(zxid),
+          Long.toHexString(actual),
+          Long.toHexString(expected),
+          LogRate.andMore(others));
+    }
+  }
+
+  private void list(long others, String text) {
+    recorder.activity().happened(Event.at(Event.Kind.LIMIT, nanos.getAsLong(), 1 + others, text));
+  }
+}
