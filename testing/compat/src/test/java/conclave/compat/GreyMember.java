@@ -3,7 +3,7 @@ package conclave.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.connection.FourLetterWord;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.harness.ChildProcess;
 import conclave.harness.ClassArchive;
@@ -160,7 +160,7 @@ final class GreyMember extends ChildProcess {
         .orElseThrow();
   }
 
-  MemberStatus status() {
+  QueriedServer status() {
     return new StateQuery(conclave.admin.connection.Target.of(host), 5_000)
         .ask(new HostPort(host, CLIENT_PORT));
   }

@@ -144,7 +144,7 @@ final class Invariants {
   }
 
   void installing(Member member, long zxid) {
-    MemberState state = member.state();
+    ObservedMember state = member.state();
     check(zxid >= state.checkedZxid, "a server never goes back in time", member, zxid);
     state.installing = zxid;
   }
@@ -157,7 +157,7 @@ final class Invariants {
   /** A new process has read the files. */
   void restarted(Member member, long lastZxid, long accepted, long current, boolean isComplete) {
     MemberLog own = member.log();
-    MemberState state = member.state();
+    ObservedMember state = member.state();
     state.acceptedOnDisk = accepted;
     state.currentOnDisk = current;
     check(isComplete || !state.isComplete, "intact data is never discarded", member, lastZxid);
@@ -202,7 +202,7 @@ final class Invariants {
       return;
     }
     long zxid = packet.zxid();
-    MemberState state = member.state();
+    ObservedMember state = member.state();
     switch (type) {
       case ACK -> {
         if (toLeader && zxid == 0) {
@@ -247,7 +247,7 @@ final class Invariants {
   }
 
   private void acknowledgesNewLeader(Member member, long epoch) {
-    MemberState state = member.state();
+    ObservedMember state = member.state();
     checkOnDisk(member, state.currentOnDisk, epoch);
     state.currentSent = Math.max(state.currentSent, epoch);
     checkHasBeginning(member, epoch);
@@ -265,7 +265,7 @@ final class Invariants {
   }
 
   private void accepts(Member member, long epoch) {
-    MemberState state = member.state();
+    ObservedMember state = member.state();
     checkOnDisk(member, state.acceptedOnDisk, epoch);
     check(epoch >= state.acceptedSent, "an accepted epoch never decreases", member, epoch);
     state.acceptedSent = epoch;

@@ -36,7 +36,7 @@ final class Member implements Network.Listener {
   private final SplittableRandom random;
   private final SplittableRandom diskRandom;
   private final MemberLog log = new MemberLog();
-  private final MemberState state = new MemberState();
+  private final ObservedMember state = new ObservedMember();
   private final long monotonicOffsetMs;
   private final double clockRate;
   private int quorumFeatures;
@@ -110,7 +110,7 @@ final class Member implements Network.Listener {
     return log;
   }
 
-  MemberState state() {
+  ObservedMember state() {
     return state;
   }
 

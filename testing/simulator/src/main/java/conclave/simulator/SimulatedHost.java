@@ -75,7 +75,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   /** What the invariants know of the member's own disk; unused copies for another disk. */
   final MemberLog memberLog;
 
-  final MemberState memberState;
+  final ObservedMember memberState;
 
   private @Nullable Storage storage;
   private @Nullable Replica replica;
@@ -94,7 +94,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     super(member, ensemble.scheduler());
     this.ensemble = ensemble;
     this.memberLog = member.isChecked() ? member.log() : new MemberLog();
-    this.memberState = member.isChecked() ? member.state() : new MemberState();
+    this.memberState = member.isChecked() ? member.state() : new ObservedMember();
     this.log =
         new SimulatedLog(
             this,

@@ -4,7 +4,7 @@ import conclave.admin.Verdict.Finding;
 import conclave.admin.Verdict.Kind;
 import conclave.admin.Verdict.Level;
 import conclave.admin.member.Failure;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.Figure;
 import conclave.protocol.status.MemberState;
 import conclave.protocol.status.Problem.Code;
@@ -73,7 +73,7 @@ final class Diagnosis {
     checkCounters(Code.COUNTER_OVERFLOW, Level.CRITICAL);
     checkCounters(Code.HIGH_COUNTER, Level.WARNING);
     checkClientCertificates();
-    for (MemberStatus server : report.servers()) {
+    for (QueriedServer server : report.servers()) {
       checkService(server);
       checkStalls(server);
       checkData(server);
@@ -103,7 +103,7 @@ final class Diagnosis {
     return new Verdict(report.mayFail(), findings);
   }
 
-  private static boolean hasEtcdPort(MemberStatus server) {
+  private static boolean hasEtcdPort(QueriedServer server) {
     MemberState.Ports ports = server.state().ports();
     return ports != null && ports.etcdUrl() != null;
   }
@@ -153,18 +153,18 @@ final class Diagnosis {
   }
 
   private void checkOutsiders() {
-    List<MemberStatus> outsiders =
+    List<QueriedServer> outsiders =
         report.servers().stream()
             .filter(each -> each.state().has(Code.OUTSIDE_CONFIGURATION))
             .toList();
-    for (MemberStatus server : outsiders) {
+    for (QueriedServer server : outsiders) {
       add(
           Level.WARNING,
           Kind.MEMBER,
           server,
           "runs, but is no member: it was removed, or hasn't been added. Stop it, or add it");
     }
-    MemberStatus leader = report.leader();
+    QueriedServer leader = report.leader();
     long named = outsiders.stream().filter(each -> each.role() == Role.FOLLOWER).count();
     long others = leader == null ? 0 : leader.figure(Figure.SYNCED_NON_VOTING_FOLLOWERS) - named;
     if (others > 0) {
@@ -177,7 +177,7 @@ final class Diagnosis {
     }
   }
 
-  private void checkService(MemberStatus server) {
+  private void checkService(QueriedServer server) {
     Failure failure = server.failure();
     Long lag = report.lag(server);
     if (failure != null && failure.code() == Failure.Code.EXPIRED_SERVER_CERTIFICATE) {
@@ -201,7 +201,7 @@ final class Diagnosis {
         .forEach(time -> add(Level.OK, Kind.MEMBER, server, "is drained " + time));
   }
 
-  private void checkStalls(MemberStatus server) {
+  private void checkStalls(QueriedServer server) {
     server
         .state()
         .texts(Code.DISK_HANGS)
@@ -211,7 +211,7 @@ final class Diagnosis {
     }
   }
 
-  private void checkData(MemberStatus server) {
+  private void checkData(QueriedServer server) {
     if (server.state().has(Code.CONFLICT)) {
       add(Level.CRITICAL, Kind.DIVERGENCE, server, "is in conflict with another server");
     }
@@ -228,7 +228,8 @@ final class Diagnosis {
     }
   }
 
-  private void checkDisk(MemberStatus server, Figure freeBytes, Figure totalBytes, String setting) {
+  private void checkDisk(
+      QueriedServer server, Figure freeBytes, Figure totalBytes, String setting) {
     long free = server.figure(freeBytes);
     long total = server.figure(totalBytes);
     boolean isFull = free < MIN_FREE_DISK_BYTES;
@@ -241,7 +242,7 @@ final class Diagnosis {
     }
   }
 
-  private void checkPurging(MemberStatus server) {
+  private void checkPurging(QueriedServer server) {
     if (server.figure(Figure.PURGE_INTERVAL_HOURS) != 0) {
       return;
     }
@@ -265,7 +266,7 @@ final class Diagnosis {
         text + "; its disk lasts about " + time);
   }
 
-  private void checkLimits(MemberStatus server) {
+  private void checkLimits(QueriedServer server) {
     for (Limit limit : LIMITS) {
       long max = server.figure(limit.max());
       double percent = max > 0 ? 100.0 * server.figure(limit.used()) / max : 0;
@@ -279,7 +280,7 @@ final class Diagnosis {
     }
   }
 
-  private void checkHistory(MemberStatus server) {
+  private void checkHistory(QueriedServer server) {
     if (server.figure(Figure.ETCD_HISTORY_TOO_SHORT) > 0) {
       add(
           Level.WARNING,
@@ -309,7 +310,7 @@ final class Diagnosis {
         .forEach(text -> add(level, Kind.SEQUENCE, null, text));
   }
 
-  private void checkCertificate(MemberStatus server) {
+  private void checkCertificate(QueriedServer server) {
     server
         .state()
         .texts(Code.OUTDATED_TLS_FILES)
@@ -343,12 +344,12 @@ final class Diagnosis {
                         .formatted(expiry.isAfter(now) ? "expires" : "expired", expiry)));
   }
 
-  private void noteUnchecked(String what, Predicate<MemberStatus> applies) {
+  private void noteUnchecked(String what, Predicate<QueriedServer> applies) {
     List<String> servers =
         report.servers().stream()
-            .filter(MemberStatus::isServing)
+            .filter(QueriedServer::isServing)
             .filter(applies)
-            .map(MemberStatus::address)
+            .map(QueriedServer::address)
             .toList();
     if (!servers.isEmpty()) {
       add(
@@ -359,7 +360,7 @@ final class Diagnosis {
     }
   }
 
-  private void add(Level level, Kind kind, @Nullable MemberStatus server, String text) {
+  private void add(Level level, Kind kind, @Nullable QueriedServer server, String text) {
     findings.add(new Finding(level, kind, server == null ? null : server.address(), text));
   }
 }

@@ -1,7 +1,7 @@
 package conclave.admin;
 
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
@@ -39,7 +39,7 @@ public record EnsembleProbe(
   }
 
   /** Probes the leader of the latest epoch, or else any server that follows one. Blocks. */
-  static EnsembleProbe ofAny(List<MemberStatus> servers, StateQuery query) {
+  static EnsembleProbe ofAny(List<QueriedServer> servers, StateQuery query) {
     return Optional.ofNullable(EnsembleReport.leader(servers))
         .or(() -> servers.stream().filter(server -> server.role().followsLeader()).findFirst())
         .map(server -> of(server, query))
@@ -47,7 +47,7 @@ public record EnsembleProbe(
   }
 
   /** Probes a server that serves. Its port for etcd has no sessions, but has named the members. */
-  static EnsembleProbe of(MemberStatus server, StateQuery query) {
+  static EnsembleProbe of(QueriedServer server, StateQuery query) {
     return server.state().isFromEtcdPort()
         ? new EnsembleProbe(
             true, Objects.requireNonNullElse(server.id(), -1L) & 0xff, server.state().members())

@@ -2,7 +2,7 @@ package conclave.admin;
 
 import conclave.admin.connection.Target;
 import conclave.admin.member.Failure;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.admin.text.Table;
 import conclave.protocol.Zxid;
@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * @param probe the result of a session with the leader
  */
 public record EnsembleReport(
-    List<MemberStatus> servers,
+    List<QueriedServer> servers,
     int listed,
-    @Nullable MemberStatus leader,
+    @Nullable QueriedServer leader,
     long voters,
     long votersUp,
     EnsembleProbe probe) {
@@ -49,14 +49,14 @@ public record EnsembleReport(
   }
 
   /** Returns a report without a session. */
-  public static EnsembleReport of(List<MemberStatus> servers) {
+  public static EnsembleReport of(List<QueriedServer> servers) {
     return of(servers, servers.size(), EnsembleProbe.NOTHING);
   }
 
   /** Returns the leader of the latest epoch, or null. */
-  static @Nullable MemberStatus leader(List<MemberStatus> servers) {
-    MemberStatus leader = null;
-    for (MemberStatus server : servers) {
+  static @Nullable QueriedServer leader(List<QueriedServer> servers) {
+    QueriedServer leader = null;
+    for (QueriedServer server : servers) {
       if (server.role() == Role.LEADER && (leader == null || server.epoch() > leader.epoch())) {
         leader = server;
       }
@@ -64,12 +64,12 @@ public record EnsembleReport(
     return leader;
   }
 
-  static EnsembleReport of(List<MemberStatus> servers, int listed, EnsembleProbe probe) {
-    MemberStatus leader = leader(servers);
+  static EnsembleReport of(List<QueriedServer> servers, int listed, EnsembleProbe probe) {
+    QueriedServer leader = leader(servers);
     if (leader == null && servers.size() == 1 && servers.get(0).role() == Role.STANDALONE) {
       return new EnsembleReport(servers, listed, servers.get(0), 1, 1, probe);
     }
-    List<MemberStatus> members =
+    List<QueriedServer> members =
         servers.stream().filter(server -> !server.state().has(Code.OUTSIDE_CONFIGURATION)).toList();
     long voters = members.stream().filter(server -> server.role() != Role.OBSERVER).count();
     long up = members.stream().filter(server -> server.role() == Role.FOLLOWER).count();
@@ -150,7 +150,7 @@ public record EnsembleReport(
     return new IdentityReport(servers, leader);
   }
 
-  private List<String> row(MemberStatus server) {
+  private List<String> row(QueriedServer server) {
     Failure failure = server.failure();
     if (failure != null) {
       DataPosition position = server.state().position();
@@ -174,7 +174,7 @@ public record EnsembleReport(
   }
 
   /** Returns the lag of a server; null for the leader, or without a leader. */
-  public @Nullable Long lag(MemberStatus server) {
+  public @Nullable Long lag(QueriedServer server) {
     return leader == null || leader.equals(server) ? null : server.lagBehind(leader);
   }
 
@@ -220,13 +220,13 @@ public record EnsembleReport(
         return "None of the listed servers is the leader, but one of them follows a leader. List"
             + " all servers.";
       }
-      if (servers.stream().noneMatch(MemberStatus::refusesWrites)
-          || servers.stream().anyMatch(MemberStatus::withholdsState)) {
+      if (servers.stream().noneMatch(QueriedServer::refusesWrites)
+          || servers.stream().anyMatch(QueriedServer::withholdsState)) {
         long silent = servers.stream().filter(each -> !each.hasState()).count();
         return "No leader found: %d of %d listed servers did not report their state."
             .formatted(silent, servers.size());
       }
-      long answered = servers.stream().filter(MemberStatus::isServing).count();
+      long answered = servers.stream().filter(QueriedServer::isServing).count();
       return "No leader: "
           + answered
           + " of "
@@ -310,7 +310,7 @@ public record EnsembleReport(
     return fields;
   }
 
-  private Map<String, @Nullable Object> json(MemberStatus server) {
+  private Map<String, @Nullable Object> json(QueriedServer server) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>(state(server));
     DataPosition position = server.state().position();
     if (position != null) {
@@ -336,7 +336,7 @@ public record EnsembleReport(
     return fields;
   }
 
-  private Map<String, @Nullable Object> state(MemberStatus server) {
+  private Map<String, @Nullable Object> state(QueriedServer server) {
     Failure failure = server.failure();
     if (failure != null) {
       return Json.object("server", server.address(), "error", failure.text());

@@ -3,7 +3,7 @@ package conclave.admin;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
@@ -83,15 +83,15 @@ public final class EnsembleSurvey {
   public EnsembleReport ask(List<HostPort> listed) {
     Target target =
         query.target().at(listed.stream().map(HostPort::toString).collect(Collectors.joining(",")));
-    List<MemberStatus> servers = askKnown(listed);
+    List<QueriedServer> servers = askKnown(listed);
     if (needsProbe(servers)) {
       probe = EnsembleProbe.ofAny(servers, query);
       // The sessions of a search take zxids, which would count as lag of the first answers.
       servers = searchMembers(target, servers) ? askKnown(listed) : servers;
       probedSummaries = summaries(servers);
     }
-    List<MemberStatus> known = withMetrics(servers);
-    List<MemberStatus> all =
+    List<QueriedServer> known = withMetrics(servers);
+    List<QueriedServer> all =
         Stream.concat(
                 known.stream(), absent(target, EnsembleReport.of(known, listed.size(), probe)))
             .map(server -> server.id() == null ? server.withId(idAt(server.at(), target)) : server)
@@ -104,21 +104,21 @@ public final class EnsembleSurvey {
     return EnsembleReport.of(all, listed.size(), probe);
   }
 
-  private List<MemberStatus> askKnown(List<HostPort> listed) {
+  private List<QueriedServer> askKnown(List<HostPort> listed) {
     Stream<HostPort> others =
         unlisted().stream().map(Roster.Found::address).filter(at -> !listed.contains(at));
     return query.askAll(Stream.concat(listed.stream(), others).toList());
   }
 
   /** A server that requires a login warns of each probe, so only a change repeats that one. */
-  private boolean needsProbe(List<MemberStatus> servers) {
+  private boolean needsProbe(List<QueriedServer> servers) {
     return !probesRarely
         || !probe.commits()
         || !summaries(servers).equals(probedSummaries)
         || !probe.needsLogin() && ++rounds % ROUNDS_PER_RARE_PROBE == 0;
   }
 
-  private static List<String> summaries(List<MemberStatus> servers) {
+  private static List<String> summaries(List<QueriedServer> servers) {
     return servers.stream()
         .map(
             server ->
@@ -132,7 +132,7 @@ public final class EnsembleSurvey {
   }
 
   /** Drops the members that have left, and looks for new ones. Returns whether to ask again. */
-  private boolean searchMembers(Target target, List<MemberStatus> answers) {
+  private boolean searchMembers(Target target, List<QueriedServer> answers) {
     MembershipText config = probe.config();
     if (config == null) {
       return false;
@@ -150,20 +150,20 @@ public final class EnsembleSurvey {
 
   /** A list that is long enough may name a removed member in place of its successor. */
   private static boolean mayLackMembers(
-      Target target, List<MemberStatus> answers, MembershipText config) {
+      Target target, List<QueriedServer> answers, MembershipText config) {
     List<HostPort> asked = addresses(answers);
     return asked.size() < config.members().size()
-        || !answers.stream().allMatch(MemberStatus::isServing)
+        || !answers.stream().allMatch(QueriedServer::isServing)
             && config.members().values().stream()
                 .anyMatch(member -> Collections.disjoint(target.clientPortsOf(member), asked));
   }
 
-  private static List<HostPort> addresses(List<MemberStatus> servers) {
-    return servers.stream().map(MemberStatus::at).distinct().toList();
+  private static List<HostPort> addresses(List<QueriedServer> servers) {
+    return servers.stream().map(QueriedServer::at).distinct().toList();
   }
 
   /** Returns the unlisted members that are down. While all voters are up, there are none. */
-  private Stream<MemberStatus> absent(Target target, EnsembleReport report) {
+  private Stream<QueriedServer> absent(Target target, EnsembleReport report) {
     MembershipText config = probe.config();
     List<HostPort> asked = addresses(report.servers());
     if (config == null
@@ -181,7 +181,7 @@ public final class EnsembleSurvey {
     return query.askAll(others).stream().filter(status -> !status.isServing());
   }
 
-  private List<MemberStatus> withMetrics(List<MemberStatus> servers) {
+  private List<QueriedServer> withMetrics(List<QueriedServer> servers) {
     return Queries.askAll(
         servers,
         server ->
@@ -192,7 +192,7 @@ public final class EnsembleSurvey {
   }
 
   /** ZooKeeper and older versions name no port. The usual one fits only one server of a host. */
-  private @Nullable HttpEndpoint adminServerOf(MemberStatus server, List<MemberStatus> all) {
+  private @Nullable HttpEndpoint adminServerOf(QueriedServer server, List<QueriedServer> all) {
     if (server.state().ports() != null) {
       return query.adminServer(server);
     }

@@ -1,6 +1,6 @@
 package conclave.admin;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.Problem.Code;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The part of {@code status} on ensemble ids, and on servers that refuse each other. */
-record IdentityReport(List<MemberStatus> servers, @Nullable MemberStatus leader) {
+record IdentityReport(List<QueriedServer> servers, @Nullable QueriedServer leader) {
 
   /** The id of the servers that serve clients, or else the only one; null if that is unknown. */
   @Nullable String ensembleId() {
@@ -19,13 +19,13 @@ record IdentityReport(List<MemberStatus> servers, @Nullable MemberStatus leader)
     }
     Map<String, List<String>> ids =
         addressesById(
-            leader == null ? servers : servers.stream().filter(MemberStatus::isServing).toList());
+            leader == null ? servers : servers.stream().filter(QueriedServer::isServing).toList());
     return ids.size() == 1 ? ids.keySet().iterator().next() : null;
   }
 
-  private static Map<String, List<String>> addressesById(List<MemberStatus> some) {
+  private static Map<String, List<String>> addressesById(List<QueriedServer> some) {
     Map<String, List<String>> byId = new LinkedHashMap<>();
-    for (MemberStatus server : some) {
+    for (QueriedServer server : some) {
       String id = server.state().ensembleId();
       if (id != null) {
         byId.computeIfAbsent(id, any -> new ArrayList<>()).add(server.address());
@@ -51,7 +51,7 @@ record IdentityReport(List<MemberStatus> servers, @Nullable MemberStatus leader)
 
   private String conflicts() {
     List<String> lines = new ArrayList<>();
-    for (MemberStatus server : servers) {
+    for (QueriedServer server : servers) {
       server
           .state()
           .texts(Code.CONFLICT)

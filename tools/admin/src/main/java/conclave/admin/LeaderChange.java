@@ -1,6 +1,6 @@
 package conclave.admin;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.DeadlineException;
@@ -112,7 +112,7 @@ record LeaderChange(Supplier<Roster> members, Function<Roster, Optional<String>>
         .max(Comparator.comparing(server -> server == id));
   }
 
-  private static Optional<Long> leaderOf(long server, MemberStatus status) {
+  private static Optional<Long> leaderOf(long server, QueriedServer status) {
     return status.role() == Role.LEADER
         ? Optional.of(server)
         : Optional.ofNullable(status.state().leaderId());

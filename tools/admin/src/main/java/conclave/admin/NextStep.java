@@ -1,6 +1,6 @@
 package conclave.admin;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.DataPosition;
 import conclave.protocol.status.Problem.Code;
 import java.util.ArrayList;
@@ -17,9 +17,9 @@ final class NextStep {
   private NextStep() {}
 
   /** Returns the servers' own reasons, a line for each, or else a guess; null without advice. */
-  static @Nullable String of(List<MemberStatus> servers) {
+  static @Nullable String of(List<QueriedServer> servers) {
     Map<String, List<String>> addressesByReason = new LinkedHashMap<>();
-    for (MemberStatus server : servers) {
+    for (QueriedServer server : servers) {
       String reason = server.state().text(Code.WAITS);
       if (reason != null) {
         addressesByReason.computeIfAbsent(reason, any -> new ArrayList<>()).add(server.address());
@@ -36,26 +36,26 @@ final class NextStep {
    * Covers intact servers that only lack a quorum, and older versions. Returns null if a server has
    * a quorum or may have one, or a conflict has its own advice.
    */
-  private static @Nullable String guess(List<MemberStatus> servers) {
-    if (servers.stream().noneMatch(MemberStatus::refusesWrites)
+  private static @Nullable String guess(List<QueriedServer> servers) {
+    if (servers.stream().noneMatch(QueriedServer::refusesWrites)
         || servers.stream().anyMatch(NextStep::needsOtherAdvice)) {
       return null;
     }
     List<String> hung =
         servers.stream()
             .filter(each -> each.state().has(Code.DISK_HANGS))
-            .map(MemberStatus::address)
+            .map(QueriedServer::address)
             .toList();
     if (!hung.isEmpty()) {
       return "Repair the disk of %s, and start any stopped servers. They then elect a leader."
           .formatted(String.join(", ", hung));
     }
-    for (MemberStatus server : servers) {
+    for (QueriedServer server : servers) {
       if (server.state().has(Code.NEXT_STEP)) {
         return server.state().text(Code.NEXT_STEP);
       }
     }
-    List<MemberStatus> known =
+    List<QueriedServer> known =
         servers.stream().filter(each -> each.state().position() != null).toList();
     long incomplete = known.stream().filter(each -> position(each).isIncomplete()).count();
     if (incomplete == 0
@@ -73,7 +73,7 @@ final class NextStep {
     if (2 * incomplete >= servers.size()) {
       first =
           "Members whose files were reset or lost have no vote. If no quorum of voters is intact";
-    } else if (servers.stream().allMatch(MemberStatus::refusesWrites)) {
+    } else if (servers.stream().allMatch(QueriedServer::refusesWrites)) {
       first = "Read in the servers' logs which voters are missing. If a majority is lost for good";
     } else {
       first = "Start the unreachable servers. If a majority is lost for good";
@@ -82,13 +82,13 @@ final class NextStep {
     return "%s, stop %s and run `conclave recover %s` there.".formatted(first, where, file);
   }
 
-  private static boolean needsOtherAdvice(MemberStatus server) {
+  private static boolean needsOtherAdvice(QueriedServer server) {
     return server.isServing() && !server.refusesWrites()
         || server.withholdsState()
         || server.state().has(Code.CONFLICT);
   }
 
-  private static DataPosition position(MemberStatus server) {
+  private static DataPosition position(QueriedServer server) {
     return Objects.requireNonNull(server.state().position());
   }
 }

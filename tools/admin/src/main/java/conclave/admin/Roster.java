@@ -2,7 +2,7 @@ package conclave.admin;
 
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
@@ -29,7 +29,7 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
   static final int ANSWER_WITHIN_MS = 3_000;
 
   /** A member at the client port where it has answered. */
-  public record Found(HostPort address, MemberStatus status) {}
+  public record Found(HostPort address, QueriedServer status) {}
 
   /** Asks the listed servers, and these members at their probable addresses. Blocks. */
   static Roster ask(
@@ -67,9 +67,9 @@ public record Roster(MembershipText config, SortedMap<Long, Found> serving) {
     return roles;
   }
 
-  private record Answer(HostPort address, MemberStatus status, EnsembleProbe session) {
+  private record Answer(HostPort address, QueriedServer status, EnsembleProbe session) {
     static Answer from(HostPort at, StateQuery query) {
-      MemberStatus status = query.ask(at);
+      QueriedServer status = query.ask(at);
       return new Answer(
           at, status, status.isServing() ? EnsembleProbe.of(status, query) : EnsembleProbe.NOTHING);
     }

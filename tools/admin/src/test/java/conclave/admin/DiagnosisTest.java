@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.Verdict.Kind;
 import conclave.admin.Verdict.Level;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiagnosisTest {
   private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
 
-  private static MemberStatus server(String role, long zxid, String... metrics) {
+  private static QueriedServer server(String role, long zxid, String... metrics) {
     Map<String, String> all =
         new HashMap<>(
             Map.of(
@@ -38,11 +38,11 @@ class DiagnosisTest {
     return Statuses.telling(reporting(role, zxid, ""), all);
   }
 
-  private static MemberStatus reporting(String role, long zxid, String ensm) {
+  private static QueriedServer reporting(String role, long zxid, String ensm) {
     return Statuses.parse(role + ":1", "Mode: %s\nZxid: 0x%x".formatted(role, zxid), ensm);
   }
 
-  private static Verdict of(MemberStatus... servers) {
+  private static Verdict of(QueriedServer... servers) {
     return new Diagnosis(EnsembleReport.of(List.of(servers)), NOW).verdict();
   }
 
@@ -74,7 +74,7 @@ class DiagnosisTest {
   @ParameterizedTest
   @CsvSource({"Disk hangs: long, CRITICAL, DISK", "Cut off: alone, WARNING, MEMBER"})
   void aStalledVoterIsAFindingWithoutMntrAndCountsAsFailed(String ensm, Level level, Kind kind) {
-    MemberStatus stalled = reporting("follower", 1, ensm);
+    QueriedServer stalled = reporting("follower", 1, ensm);
     Verdict verdict = of(server("leader", 1), server("follower", 1), stalled);
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.findings()).extracting(Verdict.Finding::kind).contains(kind);
@@ -83,7 +83,7 @@ class DiagnosisTest {
 
   @Test
   void voterThatTheLeaderDoesNotHearIsNotUp() {
-    MemberStatus leader =
+    QueriedServer leader =
         server("leader", 1, "quorum_size=3", "synced_followers=2", "silent_voters=1");
     assertThat(of(leader).text())
         .startsWith("Verdict: warning; no voter may fail.")
@@ -92,7 +92,7 @@ class DiagnosisTest {
 
   @Test
   void leaderThatIsCutOffIsNoLeader() {
-    MemberStatus former =
+    QueriedServer former =
         Statuses.telling(
             reporting("leader", 1, "Cut off: alone"),
             Map.of("quorum_size", "3", "synced_followers", "2"));
@@ -104,7 +104,7 @@ class DiagnosisTest {
 
   @Test
   void hungDiskNeedsARepairAndNoRecovery() {
-    MemberStatus hung = Statuses.parse("a:1", "not currently serving", "Disk hangs: long");
+    QueriedServer hung = Statuses.parse("a:1", "not currently serving", "Disk hangs: long");
     assertThat(NextStep.of(List.of(hung, Statuses.down("b:1"))))
         .startsWith("Repair the disk of a:1")
         .doesNotContain("recover");
@@ -112,7 +112,7 @@ class DiagnosisTest {
 
   @Test
   void syncLimitForASilentLeaderIsNoted() {
-    MemberStatus upgraded = reporting("follower", 1, "Leader timeout: syncLimit");
+    QueriedServer upgraded = reporting("follower", 1, "Leader timeout: syncLimit");
     Verdict verdict = of(server("leader", 1), server("follower", 1), upgraded);
     assertThat(verdict.level()).isEqualTo(Level.OK);
     assertThat(verdict.text()).contains("syncLimit", "two holders");
@@ -180,14 +180,14 @@ class DiagnosisTest {
   @ParameterizedTest
   @CsvSource({"0, only as many new servers", "1, conclave recover"})
   void growingStandaloneServerNeedsNoRecovery(int epoch, String advice) {
-    MemberStatus first =
+    QueriedServer first =
         reporting("read-only", 5, "Server id: 1\nLast zxid: 0x5\nCurrent epoch: " + epoch);
     assertThat(NextStep.of(List.of(first, Statuses.down("b:1")))).contains(advice);
   }
 
   @Test
   void theAdviceOfASupervisorReplacesTheUsualOne() {
-    MemberStatus pod = reporting("read-only", 5, "Next step: Start the pods.");
+    QueriedServer pod = reporting("read-only", 5, "Next step: Start the pods.");
     assertThat(NextStep.of(List.of(Statuses.down("b:1"), pod))).isEqualTo("Start the pods.");
   }
 }

@@ -3,13 +3,13 @@ package conclave.admin;
 import static conclave.admin.Statuses.telling;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class EnsembleReportTest {
-  private static MemberStatus server(String address, String mode, String zxid) {
+  private static QueriedServer server(String address, String mode, String zxid) {
     return Statuses.parse(
         address,
         "Zookeeper version: 3.9.5-0123456789012345678901234567890123456789, built on 2026-01-01 00:00 UTC\n"
@@ -56,8 +56,8 @@ class EnsembleReportTest {
             "etcd_used_bytes", "900",
             "etcd_quota_bytes", "1000",
             "etcd_space_alarm", "1");
-    MemberStatus leader = telling(server("a:1", "leader", "0x200000000"), monitored);
-    MemberStatus follower =
+    QueriedServer leader = telling(server("a:1", "leader", "0x200000000"), monitored);
+    QueriedServer follower =
         telling(server("b:1", "follower", "0x200000000"), Map.of("etcd_watchers", "2"));
     EnsembleReport report = EnsembleReport.of(List.of(leader, follower));
     assertThat(report.table())
@@ -72,7 +72,7 @@ class EnsembleReportTest {
 
   @Test
   void zooKeeperFollowersShowTheOldEpochUntilTheFirstWrite() {
-    MemberStatus leader = server("a:1", "leader", "0x200000000");
+    QueriedServer leader = server("a:1", "leader", "0x200000000");
 
     assertThat(server("b:2", "follower", "0x0").lagBehind(leader)).isZero();
     assertThat(server("b:2", "follower", "0x1000000ff").lagBehind(leader)).isZero();
@@ -97,7 +97,7 @@ class EnsembleReportTest {
 
   @Test
   void votersThatWereNotListedAreCountedFromTheLeadersMetrics() {
-    MemberStatus leader = server("a:1", "leader", "0x100000000");
+    QueriedServer leader = server("a:1", "leader", "0x100000000");
     Map<String, String> full =
         Map.of("quorum_size", "5", "synced_followers", "3", "synced_non_voting_followers", "1");
     Map<String, String> lonely =
@@ -127,9 +127,9 @@ class EnsembleReportTest {
 
   @Test
   void writesAreCalledRefusedOnlyIfTheServersSaySo() {
-    MemberStatus looking = Statuses.parse("a:1", "is not currently serving requests\n");
-    MemberStatus down = Statuses.down("b:2");
-    MemberStatus closed = Statuses.parse("c:3", "");
+    QueriedServer looking = Statuses.parse("a:1", "is not currently serving requests\n");
+    QueriedServer down = Statuses.down("b:2");
+    QueriedServer closed = Statuses.parse("c:3", "");
 
     assertThat(EnsembleReport.of(List.of(looking, down, down)).table())
         .contains("Writes are refused");

@@ -2,7 +2,7 @@ package conclave.admin;
 
 import conclave.admin.connection.Target;
 import conclave.admin.member.Failure;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.HostPort;
 import conclave.protocol.status.Figure;
 import java.util.Map;
@@ -15,20 +15,20 @@ final class Statuses {
     return Target.of(address).listed().get(0);
   }
 
-  static MemberStatus parse(String address, String srvr) {
+  static QueriedServer parse(String address, String srvr) {
     return parse(address, srvr, "");
   }
 
-  static MemberStatus parse(String address, String srvr, String ensm) {
-    return MemberStatus.of(at(address), srvr, ensm);
+  static QueriedServer parse(String address, String srvr, String ensm) {
+    return QueriedServer.of(at(address), srvr, ensm);
   }
 
-  static MemberStatus down(String address) {
-    return MemberStatus.failed(
+  static QueriedServer down(String address) {
+    return QueriedServer.failed(
         at(address), new Failure(Failure.Code.UNREACHABLE, "connection refused"));
   }
 
-  static MemberStatus telling(MemberStatus server, Map<String, String> metrics) {
+  static QueriedServer telling(QueriedServer server, Map<String, String> metrics) {
     return server.with(Figure.among(metrics));
   }
 }

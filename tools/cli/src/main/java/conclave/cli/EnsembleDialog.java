@@ -1,7 +1,7 @@
 package conclave.cli;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
@@ -75,7 +75,7 @@ final class EnsembleDialog {
       }
       ensemble.requireAllAlive();
       EnsembleReport report = ensemble.ask();
-      long serving = report.servers().stream().filter(MemberStatus::isServing).count();
+      long serving = report.servers().stream().filter(QueriedServer::isServing).count();
       if (serving == processes.size() && report.leader() != null) {
         return true;
       }
@@ -207,13 +207,13 @@ final class EnsembleDialog {
   }
 
   private String summary(EnsembleReport report) {
-    MemberStatus leader = report.leader();
+    QueriedServer leader = report.leader();
     List<String> following = new ArrayList<>();
     List<String> observing = new ArrayList<>();
     List<String> idle = new ArrayList<>();
     List<String> down = new ArrayList<>();
     for (int i = 0; i < processes.size(); i++) {
-      MemberStatus status = report.servers().get(i);
+      QueriedServer status = report.servers().get(i);
       String id = Integer.toString(processes.get(i).member().id());
       if (status.equals(leader)) {
         continue;
@@ -236,7 +236,7 @@ final class EnsembleDialog {
     return text.append('.').toString();
   }
 
-  private int idOf(EnsembleReport report, MemberStatus leader) {
+  private int idOf(EnsembleReport report, QueriedServer leader) {
     return processes.get(report.servers().indexOf(leader)).member().id();
   }
 

@@ -1,7 +1,7 @@
 package conclave.cli;
 
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -40,7 +40,7 @@ record ScriptRoleCommand(Path file) implements Callable<Integer> {
           Target.of(
               Consoles.address(Consoles.host(port.host(), Consoles.LOOPBACK), port.port()),
               ClientOptions.defaults().withTls(tls));
-      MemberStatus status = new StateQuery(self, TIMEOUT_MS).askLoad(self.listed().get(0));
+      QueriedServer status = new StateQuery(self, TIMEOUT_MS).askLoad(self.listed().get(0));
       if (!status.isServing()) {
         return ExitCode.NO_CONNECTION;
       }

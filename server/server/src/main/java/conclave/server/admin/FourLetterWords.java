@@ -161,7 +161,7 @@ public final class FourLetterWords {
   private String shortAnswer(String word, ServerView view, boolean isServing) {
     if (word.equals(ENSEMBLE) && enabled.contains("srvr")) {
       return MemberStateText.encode(
-          new MemberStates(view).state(enabled.contains("mntr"), members.get()));
+          new StateReporter(view).state(enabled.contains("mntr"), members.get()));
     }
     if (word.equals(SECURITY) && enabled.contains("srvr")) {
       return security(view);

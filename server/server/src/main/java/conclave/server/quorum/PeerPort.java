@@ -72,10 +72,10 @@ final class PeerPort {
     private void dispatch(ChannelHandlerContext handler, ByteBuf in) {
       Channel channel = handler.channel();
       long first = in.getLong(in.readerIndex());
-      if (first == MemberQuery.MAGIC) {
+      if (first == PeerListQuery.MAGIC) {
         isAnswered = true;
         byte[] answer =
-            MemberQuery.answer(
+            PeerListQuery.answer(
                 clusterToken,
                 context.settings().members().values(),
                 hasData.getAsBoolean(),

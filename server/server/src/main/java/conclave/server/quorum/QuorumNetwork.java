@@ -108,7 +108,7 @@ public final class QuorumNetwork implements Peers {
 
   /**
    * @param member null unless this server is started as etcd
-   * @param hasData for {@link MemberQuery} and {@link ElectionPeers}; is called on the event loop
+   * @param hasData for {@link PeerListQuery} and {@link ElectionPeers}; is called on the event loop
    * @param exit ends the process if it has started under a wrong id
    */
   public QuorumNetwork(

@@ -6,7 +6,7 @@ import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.admin.member.Failure;
 import conclave.admin.member.Item;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.protocol.HostPort;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public record ActivityClient(
 
   /** Returns the client ports of the members that a status has found. */
   public static List<HostPort> serversIn(EnsembleReport status) {
-    return status.servers().stream().map(MemberStatus::at).distinct().toList();
+    return status.servers().stream().map(QueriedServer::at).distinct().toList();
   }
 
   /** Runs a command, which may have a query, on all members side by side. */
@@ -67,7 +67,7 @@ public record ActivityClient(
       return read(name, target.withLogin(named), command.get());
     }
     StateQuery query = new StateQuery(target, timeoutMs);
-    MemberStatus status = query.ask(server);
+    QueriedServer status = query.ask(server);
     Failure failure = status.failure();
     if (failure != null && !status.hasState()) {
       return Answer.failed(name, failure.code() == Failure.Code.CLOSED ? closed() : failure);

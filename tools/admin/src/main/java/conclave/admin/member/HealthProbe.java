@@ -75,7 +75,7 @@ public record HealthProbe(String state, int timeoutMs) {
   /** Asks a client port, or etcd's port, where the server has its probes, and then asks those. */
   public Result ask(Target target, HostPort server) {
     StateQuery query = new StateQuery(target, timeoutMs);
-    MemberStatus status = query.ask(server);
+    QueriedServer status = query.ask(server);
     Failure failure = status.failure();
     if (failure != null && !status.hasState()) {
       return Result.of(List.of("no answer from its client port (" + failure.detail() + ")"));

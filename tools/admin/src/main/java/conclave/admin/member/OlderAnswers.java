@@ -32,6 +32,9 @@ final class OlderAnswers {
 
   /** Returns why an answer to {@code srvr} has no role; null if it has one. */
   static @Nullable Failure failureIn(String srvr) {
+    if (srvr.startsWith(MemberState.ONLY_FOR_KEYS)) {
+      return new Failure(Failure.Code.OTHER, MemberState.ONLY_FOR_KEYS);
+    }
     if (pairs(srvr, ": ").containsKey("Mode")) {
       return null;
     }

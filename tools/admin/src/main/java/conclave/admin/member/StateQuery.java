@@ -29,35 +29,35 @@ import org.jspecify.annotations.Nullable;
 public record StateQuery(Target target, int timeoutMs) {
 
   /** Returns a server's report. It may lack the metrics; see {@link #withMetrics}. */
-  public MemberStatus ask(HostPort server) {
+  public QueriedServer ask(HostPort server) {
     try {
       String srvr = target.ask(server, "srvr", timeoutMs);
-      MemberStatus brief = MemberStatus.of(server, srvr, "");
+      QueriedServer brief = QueriedServer.of(server, srvr, "");
       // ZooKeeper logs a warning about a word that it doesn't know.
       boolean mayBeConclave = brief.isServing() ? brief.isConclave() : brief.hasState();
-      return mayBeConclave ? MemberStatus.of(server, srvr, word(server, "ensm")) : brief;
+      return mayBeConclave ? QueriedServer.of(server, srvr, word(server, "ensm")) : brief;
     } catch (IOException e) {
-      return MemberStatus.failed(server, Failure.of(e, timeoutMs));
+      return QueriedServer.failed(server, Failure.of(e, timeoutMs));
     }
   }
 
   /** Asks servers side by side. */
-  public List<MemberStatus> askAll(Collection<HostPort> servers) {
+  public List<QueriedServer> askAll(Collection<HostPort> servers) {
     return Queries.askAll(servers, this::ask);
   }
 
   /** Returns only the role, the zxid and the load, by one connection. */
-  public MemberStatus askLoad(HostPort server) {
+  public QueriedServer askLoad(HostPort server) {
     try {
-      return MemberStatus.of(server, target.ask(server, "srvr", timeoutMs), "");
+      return QueriedServer.of(server, target.ask(server, "srvr", timeoutMs), "");
     } catch (IOException e) {
-      return MemberStatus.failed(server, Failure.of(e, timeoutMs));
+      return QueriedServer.failed(server, Failure.of(e, timeoutMs));
     }
   }
 
   /** Like {@link #askLoad(HostPort)}, at the server's AdminServer. */
-  public MemberStatus askLoad(HostPort server, HttpEndpoint commands) throws IOException {
-    return MemberStatus.of(server, OlderAnswers.ofServerStats(command(commands, "server_stats")));
+  public QueriedServer askLoad(HostPort server, HttpEndpoint commands) throws IOException {
+    return QueriedServer.of(server, OlderAnswers.ofServerStats(command(commands, "server_stats")));
   }
 
   /**
@@ -66,8 +66,8 @@ public record StateQuery(Target target, int timeoutMs) {
    *
    * @param commands null without an AdminServer
    */
-  public MemberStatus withMetrics(MemberStatus server, @Nullable HttpEndpoint commands) {
-    MemberStatus known = server;
+  public QueriedServer withMetrics(QueriedServer server, @Nullable HttpEndpoint commands) {
+    QueriedServer known = server;
     if (known.isServing() && !known.hasMetrics()) {
       known = known.with(Figure.among(metrics(server.at())));
     }
@@ -83,7 +83,7 @@ public record StateQuery(Target target, int timeoutMs) {
   }
 
   /** Behind a tunnel or a port mapping, the AdminServer may be that of another server. */
-  private Map<Figure, Number> monitored(MemberStatus server, HttpEndpoint commands) {
+  private Map<Figure, Number> monitored(QueriedServer server, HttpEndpoint commands) {
     try {
       Item page = command(commands, "monitor");
       boolean isSame =
@@ -95,7 +95,7 @@ public record StateQuery(Target target, int timeoutMs) {
     }
   }
 
-  private Map<Figure, Number> alarm(MemberStatus server) {
+  private Map<Figure, Number> alarm(QueriedServer server) {
     MemberState.Ports ports = server.state().ports();
     if (ports == null || server.figure(Figure.ETCD_SPACE_ALARM) >= 0) {
       return Map.of();
@@ -124,7 +124,7 @@ public record StateQuery(Target target, int timeoutMs) {
    *
    * @throws IOException also if etcd's port wants an administrator
    */
-  public String security(MemberStatus server) throws IOException {
+  public String security(QueriedServer server) throws IOException {
     HttpEndpoint lists = server.state().isFromEtcdPort() ? lists(server) : null;
     if (lists == null) {
       return target.ask(server.at(), "secu", timeoutMs);
@@ -163,7 +163,7 @@ public record StateQuery(Target target, int timeoutMs) {
    *
    * @return null if it names none that can be reached from here
    */
-  public @Nullable HttpEndpoint adminServer(MemberStatus server) {
+  public @Nullable HttpEndpoint adminServer(QueriedServer server) {
     MemberState.Ports ports = server.state().ports();
     URI bound =
         ports == null || ports.adminUrl() == null ? null : HttpEndpoint.parse(ports.adminUrl());
@@ -185,7 +185,7 @@ public record StateQuery(Target target, int timeoutMs) {
    *
    * @return null if it has no such port that can be reached from here
    */
-  public @Nullable HttpEndpoint lists(MemberStatus server) {
+  public @Nullable HttpEndpoint lists(QueriedServer server) {
     HttpEndpoint port =
         server.state().isFromEtcdPort()
             ? target.endpoint(target.url(server.at()).resolve(MemberState.COMMANDS_PATH))
@@ -195,13 +195,14 @@ public record StateQuery(Target target, int timeoutMs) {
 
   /** Returns the members if the first listed server that answers does so on its port for etcd. */
   public Optional<MembershipText> membersAtEtcdPort() {
-    return Queries.first(target.listed(), at -> Optional.of(ask(at)).filter(MemberStatus::hasState))
+    return Queries.first(
+            target.listed(), at -> Optional.of(ask(at)).filter(QueriedServer::hasState))
         .map(server -> server.state().members());
   }
 
   /** Whether a listed server answers, and all that do have this setting {@code protect.*}. */
   public boolean allProtect(Protected what) {
-    List<MemberStatus> reached =
+    List<QueriedServer> reached =
         askAll(target.listed()).stream()
             .filter(each -> each.failure() == null || !each.failure().isSilence())
             .toList();

@@ -3,7 +3,7 @@ package conclave.admin.security;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.member.Item;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,13 +19,13 @@ final class ExpiringClients {
   private ExpiringClients() {}
 
   /** Blocks. */
-  static List<SecurityFinding> ask(StateQuery query, List<MemberStatus> servers, Instant now) {
+  static List<SecurityFinding> ask(StateQuery query, List<QueriedServer> servers, Instant now) {
     return Queries.askAll(servers, server -> ask(query, server, now)).stream()
         .flatMap(List::stream)
         .toList();
   }
 
-  private static List<SecurityFinding> ask(StateQuery query, MemberStatus server, Instant now) {
+  private static List<SecurityFinding> ask(StateQuery query, QueriedServer server, Instant now) {
     Instant limit = now.plus(MIN_LIFE);
     long firstSeconds = server.state().dueClientExpirySeconds();
     boolean isSoon = firstSeconds > 0 && firstSeconds < limit.getEpochSecond();
@@ -68,7 +68,7 @@ final class ExpiringClients {
   }
 
   private static SecurityFinding finding(
-      MemberStatus server, String what, Instant expiry, Instant now, String cure) {
+      QueriedServer server, String what, Instant expiry, Instant now, String cure) {
     return SecurityFinding.general(
         SecurityFinding.Level.WARNING,
         server.address(),

@@ -3,7 +3,7 @@ package conclave.admin.security;
 import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyException;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.MemberState;
 import java.util.List;
 
@@ -14,8 +14,8 @@ import java.util.List;
 final class IgnoredTokens {
   private IgnoredTokens() {}
 
-  static List<SecurityFinding> check(Target target, List<MemberStatus> servers) {
-    List<MemberStatus> older = servers.stream().filter(IgnoredTokens::isAffected).toList();
+  static List<SecurityFinding> check(Target target, List<QueriedServer> servers) {
+    List<QueriedServer> older = servers.stream().filter(IgnoredTokens::isAffected).toList();
     if (older.isEmpty() || hasUsers(target)) {
       return List.of();
     }
@@ -30,7 +30,7 @@ final class IgnoredTokens {
         .toList();
   }
 
-  private static boolean isAffected(MemberStatus server) {
+  private static boolean isAffected(QueriedServer server) {
     MemberState.Ports ports = server.state().ports();
     return server.version().matches(".*conclave-0\\.[45]\\..*")
         && server.state().protects(MemberState.Protected.KEYS)

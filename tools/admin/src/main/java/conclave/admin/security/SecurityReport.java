@@ -4,7 +4,7 @@ import conclave.admin.EnsembleReport;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.admin.member.Failure;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.admin.security.SecurityFinding.Level;
 import conclave.client.ConclaveClient;
@@ -128,7 +128,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
         : TopAcls.check(target.at(servers), admitsAnonymous, client -> List.of());
   }
 
-  private static List<SecurityFinding> ask(StateQuery query, MemberStatus server) {
+  private static List<SecurityFinding> ask(StateQuery query, QueriedServer server) {
     String name = server.address();
     Failure failure = server.failure();
     if (failure == null && !server.isConclave()) {

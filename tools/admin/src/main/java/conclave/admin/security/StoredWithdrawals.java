@@ -3,7 +3,7 @@ package conclave.admin.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.Node;
@@ -96,7 +96,7 @@ public record StoredWithdrawals(ConclaveClient client) {
   private static List<String> having(EnsembleReport ensemble, Enforcement... kinds) {
     return ensemble.servers().stream()
         .filter(each -> each.hasState() && List.of(kinds).contains(each.state().enforcement()))
-        .map(MemberStatus::address)
+        .map(QueriedServer::address)
         .toList();
   }
 

@@ -1,6 +1,6 @@
 package conclave.admin.security;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.security.SecurityFinding.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -17,14 +17,14 @@ final class UnequalLists {
   /**
    * @param reported a member reports each list as a finding, in the form of its line in zoo.cfg
    */
-  static List<SecurityFinding> check(List<MemberStatus> servers, List<SecurityFinding> reported) {
+  static List<SecurityFinding> check(List<QueriedServer> servers, List<SecurityFinding> reported) {
     return Stream.of("ssl.quorum.allowedNames", "ssl.allowedNames")
         .flatMap(setting -> check(servers, reported, setting).stream())
         .toList();
   }
 
   private static List<SecurityFinding> check(
-      List<MemberStatus> servers, List<SecurityFinding> reported, String setting) {
+      List<QueriedServer> servers, List<SecurityFinding> reported, String setting) {
     Map<String, List<String>> lists = new LinkedHashMap<>();
     for (SecurityFinding each : reported) {
       if (each.text().startsWith(setting + "=")) {
@@ -33,7 +33,7 @@ final class UnequalLists {
       }
     }
     List<SecurityFinding> findings = new ArrayList<>();
-    for (MemberStatus server : lists.isEmpty() ? List.<MemberStatus>of() : servers) {
+    for (QueriedServer server : lists.isEmpty() ? List.<QueriedServer>of() : servers) {
       String address = server.address();
       List<String> own = lists.get(address);
       if (own != null) {
@@ -61,7 +61,7 @@ final class UnequalLists {
     return findings;
   }
 
-  private static boolean isTooOld(MemberStatus server) {
+  private static boolean isTooOld(QueriedServer server) {
     return server.isServing()
         && (!server.isConclave() || server.version().matches(".*conclave-0\\.[1-5]\\..*"));
   }

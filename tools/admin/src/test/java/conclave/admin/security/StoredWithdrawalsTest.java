@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.EnsembleReport;
 import conclave.admin.member.Failure;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.HostPort;
 import conclave.protocol.status.MemberState;
 import conclave.protocol.status.MemberState.Enforcement;
@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** When a withdrawal counts as enforced. */
 class StoredWithdrawalsTest {
-  private static final MemberStatus ENFORCING = member("a", Role.LEADER, Enforcement.ALL_MEMBERS);
-  private static final MemberStatus DOWN =
-      MemberStatus.failed(
+  private static final QueriedServer ENFORCING = member("a", Role.LEADER, Enforcement.ALL_MEMBERS);
+  private static final QueriedServer DOWN =
+      QueriedServer.failed(
           new HostPort("c", 1), new Failure(Failure.Code.UNREACHABLE, "connection refused"));
 
-  private static MemberStatus member(String host, Role role, Enforcement enforcement) {
-    return new MemberStatus(
+  private static QueriedServer member(String host, Role role, Enforcement enforcement) {
+    return new QueriedServer(
         new HostPort(host, 1),
         null,
         role == Role.NONE ? new Failure(Failure.Code.NOT_SERVING, "no quorum") : null,
@@ -45,7 +45,7 @@ class StoredWithdrawalsTest {
             "zoo.cfg"));
   }
 
-  private static EnsembleReport ensemble(MemberStatus... members) {
+  private static EnsembleReport ensemble(QueriedServer... members) {
     return EnsembleReport.of(List.of(members));
   }
 

@@ -4,7 +4,7 @@ import conclave.admin.activity.Answer;
 import conclave.admin.activity.TimeRange;
 import conclave.admin.connection.Queries;
 import conclave.admin.files.PrivateFiles;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -71,7 +71,7 @@ public final class ReportCommand implements Callable<Integer> {
     }
     MemberOptions.Found found = members.findAll();
     List<Answer> lists = found.client().lists(TimeRange.present(System.currentTimeMillis()));
-    if (found.status().servers().stream().noneMatch(MemberStatus::hasState)) {
+    if (found.status().servers().stream().noneMatch(QueriedServer::hasState)) {
       MemberOptions.requireAny(lists);
     }
     List<Answer> diagnostics = found.client().askAll("diagnostics");

@@ -8,7 +8,7 @@ import conclave.admin.member.ClientControl;
 import conclave.admin.member.ClientControl.ControlException;
 import conclave.admin.member.ClientMoves;
 import conclave.admin.member.Failure;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
@@ -113,7 +113,8 @@ abstract class MoveCommand implements Callable<Integer> {
     StateQuery query = new StateQuery(target, TIMEOUT_MS);
     Members members =
         new Members(new TreeMap<>(), new HashSet<>(), new ArrayList<>(), new TreeMap<>());
-    for (MemberStatus server : new EnsembleSurvey(query, (member, found) -> null).ask().servers()) {
+    for (QueriedServer server :
+        new EnsembleSurvey(query, (member, found) -> null).ask().servers()) {
       String obstacle = add(server, query.lists(server), despite, members);
       if (obstacle != null) {
         System.out.printf(
@@ -142,7 +143,7 @@ abstract class MoveCommand implements Callable<Integer> {
 
   /** Returns why the server's clients can't be moved, or null. */
   private static @Nullable String add(
-      MemberStatus server,
+      QueriedServer server,
       @Nullable HttpEndpoint commands,
       Set<ClientTie> despite,
       Members members) {

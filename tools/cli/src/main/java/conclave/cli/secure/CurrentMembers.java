@@ -5,7 +5,7 @@ import static conclave.cli.secure.FolderCommand.warn;
 
 import conclave.admin.MemberChanges;
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.admin.security.StoredWithdrawals;
 import conclave.cli.common.CommandFailure;
@@ -119,8 +119,8 @@ record CurrentMembers(
           new StoredWithdrawals(client).readIfPermitted(),
           new StateQuery(target, target.options().connectTimeoutMs())
               .askAll(target.listed()).stream()
-                  .filter(MemberStatus::isServing)
-                  .map(MemberStatus::state)
+                  .filter(QueriedServer::isServing)
+                  .map(QueriedServer::state)
                   .filter(state -> state.enforcement() != MemberState.Enforcement.NONE)
                   .toList());
     }

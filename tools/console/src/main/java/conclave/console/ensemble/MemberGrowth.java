@@ -1,6 +1,6 @@
 package conclave.console.ensemble;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.Figure;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param before null at its first sample
  */
-record MemberGrowth(@Nullable MemberStatus before, MemberStatus now) {
+record MemberGrowth(@Nullable QueriedServer before, QueriedServer now) {
   /** Sums the counters that the member has, and hasn't reset; -1 without any. */
   long of(Figure... counters) {
     return known(

@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import conclave.admin.EnsembleReport;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.Event;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
@@ -130,8 +130,8 @@ public final class Sampler implements AutoCloseable {
   private List<Event> events(EnsembleReport report) {
     Set<String> up =
         report.servers().stream()
-            .filter(MemberStatus::isConclave)
-            .map(MemberStatus::address)
+            .filter(QueriedServer::isConclave)
+            .map(QueriedServer::address)
             .collect(Collectors.toSet());
     List<Member> all = members.all();
     ActivityApi.clientOf(

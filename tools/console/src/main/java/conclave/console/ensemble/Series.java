@@ -1,6 +1,6 @@
 package conclave.console.ensemble;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.Figure;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ enum Series {
   }
 
   /** Returns -1 for a member without metrics. */
-  static long dataBytes(MemberStatus server) {
+  static long dataBytes(QueriedServer server) {
     long tree = server.figure(Figure.TREE_BYTES);
     return tree < 0
         ? server.figure(Figure.APPROXIMATE_DATA_SIZE)

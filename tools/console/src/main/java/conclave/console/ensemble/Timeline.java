@@ -1,7 +1,7 @@
 package conclave.console.ensemble;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.status.Figure;
 import conclave.protocol.status.Role;
 import conclave.recipes.json.Json;
@@ -77,7 +77,7 @@ final class Timeline {
   private final Deque<Point> coarse = new ArrayDeque<>();
   private final Deque<Point> points = new ArrayDeque<>();
   private final Deque<Election> elections = new ArrayDeque<>();
-  private Map<String, MemberStatus> previous = Map.of();
+  private Map<String, QueriedServer> previous = Map.of();
 
   List<Point> points() {
     return Stream.concat(coarse.stream(), points.stream()).toList();
@@ -89,7 +89,7 @@ final class Timeline {
   }
 
   void add(long timeMs, EnsembleReport report) {
-    List<MemberStatus> servers = report.servers();
+    List<QueriedServer> servers = report.servers();
     age(timeMs);
     long elapsedMs = points.isEmpty() ? 0 : timeMs - points.getLast().timeMs();
     List<MemberGrowth> members =
@@ -125,7 +125,8 @@ final class Timeline {
     previous =
         servers.stream()
             .collect(
-                Collectors.toMap(MemberStatus::address, server -> server, (first, again) -> first));
+                Collectors.toMap(
+                    QueriedServer::address, server -> server, (first, again) -> first));
     noteLeader(timeMs, report.leader());
   }
 
@@ -142,7 +143,7 @@ final class Timeline {
     coarse.removeIf(point -> point.timeMs() < nowMs - RETAINED_MS || point.timeMs() >= nowMs);
   }
 
-  private void noteLeader(long timeMs, @Nullable MemberStatus leader) {
+  private void noteLeader(long timeMs, @Nullable QueriedServer leader) {
     if (leader != null && leader.role() != Role.LEADER) {
       // A standalone server has no elections.
       elections.clear();

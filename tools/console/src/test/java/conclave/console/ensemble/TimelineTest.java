@@ -3,7 +3,7 @@ package conclave.console.ensemble;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.EnsembleReport;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.protocol.HostPort;
 import conclave.protocol.status.Figure;
 import java.util.List;
@@ -20,7 +20,7 @@ class TimelineTest {
   private static EnsembleReport report(String role, long epoch, Map<String, String> metrics) {
     String srvr = "Mode: %s\nZxid: 0x%x".formatted(role, epoch << 32);
     return EnsembleReport.of(
-        List.of(MemberStatus.of(new HostPort("a", 1), srvr, "").with(Figure.among(metrics))));
+        List.of(QueriedServer.of(new HostPort("a", 1), srvr, "").with(Figure.among(metrics))));
   }
 
   @Test

@@ -4,7 +4,7 @@ import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.admin.member.HealthProbe;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.server.config.Environment;
 import java.net.URI;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class WaitingPods {
    * Blocks.
    */
   public static List<String> among(
-      List<MemberStatus> servers, Environment environment, int timeoutMs) {
+      List<QueriedServer> servers, Environment environment, int timeoutMs) {
     String domain = environment.variables().get("CONCLAVE_DOMAIN");
     String port = Objects.requireNonNullElse(environment.setting("admin.serverPort"), "8080");
     List<String> hosts =

@@ -10,7 +10,7 @@ import conclave.server.auth.SaslSetupException;
 import conclave.server.auth.TlsException;
 import conclave.server.config.EtcdUrl;
 import conclave.server.config.ServerConfig.QuorumSecurity;
-import conclave.server.quorum.MemberQuery;
+import conclave.server.quorum.PeerListQuery;
 import conclave.server.quorum.QuorumDialer;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -74,22 +74,22 @@ final class Joining {
   }
 
   /** The flags may have a member's former scheme, or it hasn't restarted with its new one yet. */
-  private static MemberQuery.Answer query(QuorumDialer dialer, EtcdUrl url) throws IOException {
+  private static PeerListQuery.Answer query(QuorumDialer dialer, EtcdUrl url) throws IOException {
     try {
-      return MemberQuery.ask(dialer, url.address(), PeerScheme.of(url.tls()));
+      return PeerListQuery.ask(dialer, url.address(), PeerScheme.of(url.tls()));
     } catch (IOException e) {
       boolean isAbsent =
           e instanceof SocketTimeoutException || e.getCause() instanceof ConnectException;
       if (isAbsent || url.tls() || !dialer.schemes().contains(PeerScheme.HTTPS)) {
         throw e;
       }
-      return MemberQuery.ask(dialer, url.address(), PeerScheme.HTTPS);
+      return PeerListQuery.ask(dialer, url.address(), PeerScheme.HTTPS);
     }
   }
 
   private Optional<Found> ask(QuorumDialer dialer, EtcdUrl url) {
     HostPort peer = url.address();
-    MemberQuery.Answer answer;
+    PeerListQuery.Answer answer;
     try {
       answer = query(dialer, url);
     } catch (IOException e) {

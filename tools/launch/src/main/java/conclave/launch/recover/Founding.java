@@ -1,6 +1,6 @@
 package conclave.launch.recover;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.consensus.Membership;
 import conclave.keyspace.Keyspace;
 import conclave.launch.LaunchException;
@@ -167,7 +167,7 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
     List<Survivor> all = new ArrayList<>(stored);
     Set<Long> answered = new HashSet<>();
     for (MemberFinder.Answer answer : finder.ask(members)) {
-      MemberStatus status = answer.status();
+      QueriedServer status = answer.status();
       if (answer.hasQuorum()) {
         throw Refusals.of(
             "%s has a quorum (its role is %s), so no majority is lost. If this server can't join, see `conclave status`."

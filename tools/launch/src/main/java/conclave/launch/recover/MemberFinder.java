@@ -3,7 +3,7 @@ package conclave.launch.recover;
 import conclave.admin.connection.Hosts;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
@@ -43,7 +43,7 @@ public final class MemberFinder {
   /**
    * @param id null if the server doesn't say it, and its address doesn't show it
    */
-  record Answer(@Nullable Long id, MemberStatus status) {
+  record Answer(@Nullable Long id, QueriedServer status) {
     /**
      * Whether the server leads, follows or observes, or serves the data standalone. A server that
      * is cut off may only be blocked, and doesn't report its last zxid.
@@ -94,7 +94,7 @@ public final class MemberFinder {
   }
 
   private Answer ask(HostPort at, Set<Long> expected) {
-    MemberStatus status = new StateQuery(Target.of(at.toString()), timeoutMs).ask(at);
+    QueriedServer status = new StateQuery(Target.of(at.toString()), timeoutMs).ask(at);
     if (tls != null && !status.hasState()) {
       status =
           new StateQuery(Target.of(at.toString(), ClientOptions.defaults().withTls(tls)), timeoutMs)

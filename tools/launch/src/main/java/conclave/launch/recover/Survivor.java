@@ -2,7 +2,7 @@ package conclave.launch.recover;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.consensus.Membership;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MemberRecord;
@@ -52,7 +52,7 @@ record Survivor(
       MemberRecord record,
       List<String> losses) {}
 
-  static Survivor running(long id, MemberStatus status) {
+  static Survivor running(long id, QueriedServer status) {
     return new Survivor(
         id,
         status.address(),

@@ -3,7 +3,7 @@ package conclave.launch.secure;
 import conclave.admin.EnsembleReport;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.admin.security.StoredWithdrawals;
 import conclave.consensus.Quorum;
@@ -26,14 +26,14 @@ public final class MemberEnforcement {
   private final EnsembleReport ensemble;
 
   /** The members that serve now, and whose certificates the list doesn't refuse. */
-  private final List<MemberStatus> remaining;
+  private final List<QueriedServer> remaining;
 
   public MemberEnforcement(Target target, Withdrawals list) {
     this.target = target;
     this.ensemble = EnsembleReport.ask(target, target.options().connectTimeoutMs());
     this.remaining =
         Queries.askAll(
-                ensemble.servers().stream().filter(MemberStatus::isServing).toList(),
+                ensemble.servers().stream().filter(QueriedServer::isServing).toList(),
                 member ->
                     target
                         .certificateOf(member.at(), target.options().connectTimeoutMs())
@@ -58,7 +58,8 @@ public final class MemberEnforcement {
   public Target remaining() {
     return remaining.isEmpty()
         ? target
-        : target.at(remaining.stream().map(MemberStatus::address).collect(Collectors.joining(",")));
+        : target.at(
+            remaining.stream().map(QueriedServer::address).collect(Collectors.joining(",")));
   }
 
   /** See {@link StoredWithdrawals#gap}. */
@@ -69,18 +70,18 @@ public final class MemberEnforcement {
   /** Waits until the remaining members have applied a change. Returns the members that haven't. */
   public List<String> awaitApplied(long zxid) throws InterruptedException {
     StateQuery query = new StateQuery(target, target.options().connectTimeoutMs());
-    List<HostPort> behind = remaining.stream().map(MemberStatus::at).toList();
+    List<HostPort> behind = remaining.stream().map(QueriedServer::at).toList();
     for (long beganNanos = System.nanoTime(); ; Thread.sleep(PAUSE_MS)) {
       behind =
           Queries.askAll(behind, query::askLoad).stream()
               .filter(each -> each.zxid() < zxid)
-              .map(MemberStatus::at)
+              .map(QueriedServer::at)
               .toList();
       if (behind.isEmpty() || System.nanoTime() - beganNanos > APPLIED_WITHIN_NANOS) {
         List<HostPort> late = behind;
         return ensemble.servers().stream()
             .filter(each -> !each.isServing() || late.contains(each.at()))
-            .map(MemberStatus::address)
+            .map(QueriedServer::address)
             .toList();
       }
     }

@@ -4,7 +4,7 @@ import conclave.admin.EnsembleReport;
 import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import java.io.IOException;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class SuperDigests {
         ensemble.servers(), member -> new OfMember(member.address(), digestOf(query, member)));
   }
 
-  private static String digestOf(StateQuery query, MemberStatus member) {
+  private static String digestOf(StateQuery query, QueriedServer member) {
     HttpEndpoint lists = query.lists(member);
     try {
       return lists == null ? "" : query.command(lists, "certificates").text("super_digest");

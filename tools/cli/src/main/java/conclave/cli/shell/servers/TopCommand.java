@@ -4,7 +4,7 @@ import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.admin.member.Failure;
 import conclave.admin.member.Item;
-import conclave.admin.member.MemberStatus;
+import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.admin.member.TenantLoad;
 import conclave.cli.common.CommandFailure;
@@ -69,7 +69,7 @@ public final class TopCommand implements ShellCommand {
 
   /** The response of a server. */
   private record Sample(
-      @Nullable MemberStatus load,
+      @Nullable QueriedServer load,
       List<TenantLoad> tenants,
       List<SubtreeSize> subtrees,
       String problem,
@@ -156,11 +156,11 @@ public final class TopCommand implements ShellCommand {
           query.askLoad(server, commands),
           tenants ? query.command(commands, "tenants") : Item.of(null));
     } catch (IOException e) {
-      return sample(MemberStatus.failed(server, Failure.of(e, TIMEOUT_MS)), Item.of(null));
+      return sample(QueriedServer.failed(server, Failure.of(e, TIMEOUT_MS)), Item.of(null));
     }
   }
 
-  private static Sample sample(MemberStatus status, Item tenants) {
+  private static Sample sample(QueriedServer status, Item tenants) {
     Failure failure = status.failure();
     return new Sample(
         failure == null ? status : null,
@@ -214,7 +214,7 @@ public final class TopCommand implements ShellCommand {
   private static void printServer(Shell shell, HostPort server, Sample earlier, Sample later)
       throws Console.Stopped {
     String name = server.host() + ":" + server.port();
-    MemberStatus load = later.load;
+    QueriedServer load = later.load;
     if (load == null) {
       if (shell.json()) {
         shell.printJson(Json.object("server", name, "problem", later.problem));
@@ -226,7 +226,7 @@ public final class TopCommand implements ShellCommand {
       return;
     }
     double seconds = Math.max(1e-3, (later.nanos - earlier.nanos) / 1e9);
-    MemberStatus was = earlier.load == null ? load : earlier.load;
+    QueriedServer was = earlier.load == null ? load : earlier.load;
     long in = rate(Figure.PACKETS_RECEIVED, was, load, seconds);
     long out = rate(Figure.PACKETS_SENT, was, load, seconds);
     if (shell.json()) {
@@ -270,11 +270,11 @@ public final class TopCommand implements ShellCommand {
   }
 
   private static long rate(
-      Figure counter, MemberStatus earlier, MemberStatus later, double seconds) {
+      Figure counter, QueriedServer earlier, QueriedServer later, double seconds) {
     return Math.max(0, Math.round((later.figure(counter) - earlier.figure(counter)) / seconds));
   }
 
-  private static Number figure(MemberStatus server, Figure figure) {
+  private static Number figure(QueriedServer server, Figure figure) {
     return server.state().figures().getOrDefault(figure, 0);
   }
 

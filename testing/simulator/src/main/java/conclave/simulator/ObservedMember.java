@@ -6,7 +6,7 @@ import static conclave.protocol.Zxid.hex;
  * What {@link Invariants} know of one member, over all of its processes. Zxids and epochs are 0
  * until there is one.
  */
-final class MemberState {
+final class ObservedMember {
   /** Whether the member has everything that it ever acknowledged, as far as it can know. */
   boolean isComplete = true;
 

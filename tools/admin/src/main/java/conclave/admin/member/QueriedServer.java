@@ -17,40 +17,37 @@ import org.jspecify.annotations.Nullable;
  * @param failure null if it serves clients
  * @param state empty if it hasn't answered
  */
-public record MemberStatus(
+public record QueriedServer(
     HostPort at, @Nullable Long id, @Nullable Failure failure, MemberState state) {
 
-  public static MemberStatus failed(HostPort at, Failure failure) {
-    return new MemberStatus(at, null, failure, MemberStateText.decode(""));
+  public static QueriedServer failed(HostPort at, Failure failure) {
+    return new QueriedServer(at, null, failure, MemberStateText.decode(""));
   }
 
   /** Reads the answers to {@code srvr} and {@code ensm}; the latter is empty without one. */
-  public static MemberStatus of(HostPort at, String srvr, String ensm) {
-    Failure failure =
-        srvr.startsWith(MemberState.ONLY_FOR_KEYS)
-            ? new Failure(Failure.Code.OTHER, MemberState.ONLY_FOR_KEYS)
-            : OlderAnswers.failureIn(srvr);
+  public static QueriedServer of(HostPort at, String srvr, String ensm) {
+    Failure failure = OlderAnswers.failureIn(srvr);
     if (failure != null && failure.code() != Failure.Code.NOT_SERVING) {
       return failed(at, failure);
     }
     return of(at, OlderAnswers.complete(ensm, srvr));
   }
 
-  static MemberStatus of(HostPort at, MemberState state) {
+  static QueriedServer of(HostPort at, MemberState state) {
     Failure failure =
         state.has(Problem.Code.CUT_OFF)
             ? Failure.CUT_OFF
             : state.role() == Role.NONE ? Failure.NOT_SERVING : null;
-    return new MemberStatus(at, state.serverId(), failure, state);
+    return new QueriedServer(at, state.serverId(), failure, state);
   }
 
-  public MemberStatus withId(@Nullable Long known) {
-    return new MemberStatus(at, known, failure, state);
+  public QueriedServer withId(@Nullable Long known) {
+    return new QueriedServer(at, known, failure, state);
   }
 
   /** Returns a copy that also has those of these figures that this status lacks. */
-  public MemberStatus with(Map<Figure, Number> figures) {
-    return new MemberStatus(at, id, failure, state.with(figures));
+  public QueriedServer with(Map<Figure, Number> figures) {
+    return new QueriedServer(at, id, failure, state.with(figures));
   }
 
   /** Returns {@code host:port}. */
@@ -117,7 +114,7 @@ public record MemberStatus(
    * Returns the number of transactions between this server and its leader. A server that serves
    * clients has all transactions of earlier epochs, even if its last zxid is from one of them.
    */
-  public long lagBehind(MemberStatus leader) {
+  public long lagBehind(QueriedServer leader) {
     if (epoch() > leader.epoch()) {
       return 0;
     }

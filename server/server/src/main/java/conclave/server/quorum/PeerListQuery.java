@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * Asks a {@link PeerPort} for the members. A server that starts for the first time knows their
  * URLs, but not their ids.
  */
-public final class MemberQuery {
+public final class PeerListQuery {
   /** The whole question. It is neither an election's greeting nor a quorum packet. */
   static final long MAGIC = ByteBuffer.wrap("members?".getBytes(UTF_8)).getLong();
 
@@ -39,7 +39,7 @@ public final class MemberQuery {
   public record Answer(
       String clusterToken, MembershipText members, boolean hasData, boolean hasLeader) {}
 
-  private MemberQuery() {}
+  private PeerListQuery() {}
 
   static byte[] answer(
       String clusterToken, Collection<EnsembleServer> servers, boolean hasData, boolean hasLeader) {

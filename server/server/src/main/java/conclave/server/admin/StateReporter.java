@@ -25,14 +25,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Fills in a server's report of itself. Reads files. */
-final class MemberStates {
+final class StateReporter {
   private final ServerView view;
   private final ServerView.@Nullable MemberView member;
   private final boolean isServing;
   private final Advice wording;
   private final List<Problem> problems = new ArrayList<>();
 
-  MemberStates(ServerView view) {
+  StateReporter(ServerView view) {
     this.view = view;
     this.member = view.member();
     this.isServing = view.isServing();
