@@ -2,7 +2,10 @@ package conclave.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** The names of the files in {@code version-2}. */
+/**
+ * The names of a server's files, which are in {@code version-2} unless stated otherwise. All marker
+ * files are declared here, and a test compares them with docs/reference/files.md.
+ */
 public final class FileNames {
   public static final String VERSION_DIRECTORY = "version-2";
   public static final String LOG_PREFIX = "log.";
@@ -64,6 +67,18 @@ public final class FileNames {
   public static final String RECOVERING = "conclave.recovering";
 
   public static final String RECOVERED = "conclave.recovered";
+
+  /** In {@code dataDir}: an operator's list of withdrawals, in place of the ensemble's. */
+  public static final String WITHDRAWN = "conclave.withdrawn";
+
+  /** In etcd's folder {@code member}: the last start had {@code --force-new-cluster}. */
+  public static final String FORCED = "conclave.forced";
+
+  /** In the same folder: a restore is unfinished. The image's {@code run.sh} also reads it. */
+  public static final String RESTORING = "conclave.restoring";
+
+  /** In {@code member.etcd}: etcd's data in that folder has been imported. */
+  public static final String IMPORTED = "conclave.imported";
 
   public static final String UNFINISHED_SUFFIX = ".conclave-tmp";
 

@@ -18,6 +18,7 @@ import conclave.server.config.Settings;
 import conclave.server.loop.OwnSession;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
+import conclave.storage.FileNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,8 +34,6 @@ import org.slf4j.LoggerFactory;
  * {@code protect.root}, any client could write these znodes, so they have no effect. Thread-safe.
  */
 public final class StoredIdentities {
-  /** A file in {@code dataDir} that replaces the ensemble's list, so that it can't lock out all. */
-  static final String OWN_LIST = "conclave.withdrawn";
 
   private static final Logger LOG = LoggerFactory.getLogger("conclave.server.StoredIdentities");
   private static final int SECRET_BYTES = 32;
@@ -59,7 +58,7 @@ public final class StoredIdentities {
     this.config = config;
     this.isEnabled = config.get().security().protection().root();
     this.bindsSessions = isEnabled && config.get().get(Settings.PROTECT_SESSIONS);
-    Path file = config.get().directories().dataDir().resolve(OWN_LIST);
+    Path file = config.get().directories().dataDir().resolve(FileNames.WITHDRAWN);
     this.ownList = isEnabled && Files.exists(file) ? file : null;
     if (!isEnabled) {
       if (config.get().get(Settings.PROTECT_SESSIONS)) {

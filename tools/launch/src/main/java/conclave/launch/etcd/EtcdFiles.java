@@ -2,6 +2,7 @@ package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
 import conclave.server.host.ShellWords;
+import conclave.storage.FileNames;
 import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,7 +94,7 @@ record EtcdFiles(MemberDirectory directory, Arguments arguments) {
   }
 
   private Path mark() {
-    return setAside().resolve("conclave.imported");
+    return setAside().resolve(FileNames.IMPORTED);
   }
 
   private String restoreCommand() {

@@ -6,6 +6,7 @@ import conclave.launch.recover.Founding;
 import conclave.launch.recover.LocalMember;
 import conclave.launch.recover.MemberFinder;
 import conclave.server.config.ServerConfig;
+import conclave.storage.FileNames;
 import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,15 +20,13 @@ import org.slf4j.LoggerFactory;
  * starts with the flag acts, because a forgotten flag would split off the members added later.
  */
 record ForcedStart(MemberDirectory directory, Arguments arguments) {
-  /** Exists while the last start had the flag. */
-  static final String MARK = "conclave.forced";
 
   private static final Logger LOG = LoggerFactory.getLogger(ForcedStart.class);
   private static final int QUERY_TIMEOUT_MS = 5_000;
 
   /** Applies the flag or its absence, and returns whether {@code zoo.cfg} may have changed. */
   boolean apply(ServerConfig config) throws LaunchException, IOException {
-    Path mark = directory.home().resolve(MARK);
+    Path mark = directory.home().resolve(FileNames.FORCED);
     if (!arguments.isOn("force-new-cluster")) {
       if (Files.deleteIfExists(mark)) {
         new RealDisk().forceDirectory(directory.home());

@@ -28,7 +28,7 @@ record LayoutMove(MemberDirectory directory, Disk disk) {
   /** A data directory may also have an operator's files. The image writes {@code users-enabled}. */
   private static final String OWN_NAMES =
       "version-2|myid|initialize|users-enabled|zoo\\.cfg.*|(replaced|damaged)-\\d+|"
-          + ForcedStart.MARK
+          + FileNames.FORCED
           + "|"
           + RestoreImport.KEPT;
 

@@ -1,6 +1,7 @@
 package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
+import conclave.storage.FileNames;
 import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,6 @@ record RestoreMark(MemberDirectory directory) {
   }
 
   private Path file() {
-    return directory.home().resolve("conclave.restoring");
+    return directory.home().resolve(FileNames.RESTORING);
   }
 }
