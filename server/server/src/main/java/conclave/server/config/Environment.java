@@ -36,6 +36,7 @@ public final class Environment {
   private final Map<String, String> all;
   private final Map<String, Variable> settings = new TreeMap<>();
   private final List<String> warnings = new ArrayList<>();
+  private final List<UnknownSetting> unknown = new ArrayList<>();
   private long defaultId = ZooCfg.NO_SERVER_ID;
   private long id = ZooCfg.NO_SERVER_ID;
 
@@ -58,6 +59,7 @@ public final class Environment {
     String key = names.keyOf(name.substring(PREFIX.length()));
     if (key == null) {
       Setting<?> near = names.nearest(name.substring(PREFIX.length()));
+      unknown.add(new UnknownSetting(null, name, near == null ? null : near.variable()));
       warnings.add(
           "The variable "
               + name
@@ -124,6 +126,7 @@ public final class Environment {
     Environment copy = new Environment(Map.of());
     copy.all.putAll(all);
     copy.warnings.addAll(warnings);
+    copy.unknown.addAll(unknown);
     copy.settings.putAll(settings);
     copy.defaultId = id;
     copy.id = this.id;
@@ -147,6 +150,10 @@ public final class Environment {
 
   Map<String, Variable> settings() {
     return settings;
+  }
+
+  List<UnknownSetting> unknown() {
+    return unknown;
   }
 
   List<String> warnings() {

@@ -40,6 +40,7 @@ final class SettingLookup {
   private final Environment environment;
   private final List<String> problems;
   private final List<String> warnings = new ArrayList<>();
+  private final List<UnknownSetting> unknownSettings = new ArrayList<>();
   private @Nullable Path base;
 
   SettingLookup(PropertiesText text, Map<String, String> systemProperties) {
@@ -69,6 +70,7 @@ final class SettingLookup {
   private void addVariables() {
     boolean isDynamic = file.containsKey(Settings.DYNAMIC_CONFIG_FILE.name());
     warnings.addAll(environment.warnings());
+    unknownSettings.addAll(environment.unknown());
     environment
         .settings()
         .forEach(
@@ -162,7 +164,7 @@ final class SettingLookup {
   }
 
   SettingValues values() {
-    return new SettingValues(values);
+    return new SettingValues(values, unknownSettings);
   }
 
   /** Returns the text of a setting, with its place for a refusal or a warning. */
@@ -294,6 +296,12 @@ final class SettingLookup {
 
   void problem(String text) {
     problems.add(fileName + ": " + text);
+  }
+
+  void warnOfUnknown(PropertiesText.Entry entry, SettingNames.Hint hint) {
+    unknownSettings.add(
+        new UnknownSetting(fileName + ":" + entry.line(), entry.key(), hint.meant()));
+    warnAtLine(entry.line(), entry.key() + " is not a setting of this server" + hint.text());
   }
 
   void warnAtLine(int line, String text) {

@@ -18,6 +18,9 @@ public final class SettingNames {
   private static final List<String> UNREAD_PROPERTIES =
       List.of("leader.nodelay", "follower.nodelay");
 
+  /** The end of the warning about an unknown key, and the setting that it suggests. */
+  record Hint(String text, @Nullable String meant) {}
+
   private final Map<String, Setting<?>> settings = new HashMap<>();
 
   public SettingNames() {
@@ -60,15 +63,19 @@ public final class SettingNames {
   }
 
   /** Returns the correction for a key that operators often write into the file, or null. */
-  @Nullable String correction(String key) {
+  @Nullable Hint correction(String key) {
     for (Setting<?> setting : settings.values()) {
       if (key.equals(setting.wrongName)) {
-        return "use " + setting + " instead (as in ZooKeeper)";
+        return new Hint(": use " + setting + " instead (as in ZooKeeper)", setting.name());
       }
     }
     if (isOnlyProperty(key) || UNREAD_PROPERTIES.contains(key)) {
-      return "set it on the command line as -D" + key + " (ZooKeeper ignores it in the file, too)";
+      return new Hint(
+          ": set it on the command line as -D" + key + " (ZooKeeper ignores it in the file, too)",
+          null);
     }
-    return key.startsWith(SettingLookup.PREFIX) ? "in the file, omit the prefix zookeeper." : null;
+    return key.startsWith(SettingLookup.PREFIX)
+        ? new Hint(": in the file, omit the prefix zookeeper.", null)
+        : null;
   }
 }

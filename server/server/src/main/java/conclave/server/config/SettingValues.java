@@ -1,17 +1,25 @@
 package conclave.server.config;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The parsed values of the settings that a configuration gives. */
 public final class SettingValues {
-  static final SettingValues DEFAULTS = new SettingValues(Map.of());
+  static final SettingValues DEFAULTS = new SettingValues(Map.of(), List.of());
 
   private final Map<Setting<?>, Object> given;
+  private final List<UnknownSetting> unknown;
 
-  SettingValues(Map<Setting<?>, Object> given) {
+  SettingValues(Map<Setting<?>, Object> given, List<UnknownSetting> unknown) {
     this.given = Map.copyOf(given);
+    this.unknown = List.copyOf(unknown);
+  }
+
+  /** Returns the variables and keys that name no setting. */
+  public List<UnknownSetting> unknown() {
+    return unknown;
   }
 
   @SuppressWarnings("unchecked") // Each value is the result of its key's parser.

@@ -21,6 +21,7 @@ import conclave.server.config.ServerConfig.Snapshots;
 import conclave.server.config.ServerConfig.Storage;
 import conclave.server.config.ServerConfig.Timing;
 import conclave.server.config.ServerConfig.Tls;
+import conclave.server.config.SettingNames.Hint;
 import conclave.state.StateLimits;
 import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
@@ -623,23 +624,22 @@ public final class ZooCfg {
     SortedMap<String, String> extra = new TreeMap<>();
     for (PropertiesText.Entry entry : options.unknown()) {
       extra.put(SettingLookup.PREFIX + entry.key(), entry.value());
-      options.warnAtLine(
-          entry.line(), entry.key() + " is not a setting of this server" + hint(entry.key()));
+      options.warnOfUnknown(entry, hint(entry.key()));
     }
     return Collections.unmodifiableSortedMap(extra);
   }
 
-  private String hint(String key) {
+  private Hint hint(String key) {
     String rightCase = options.inRightCase(key);
     if (rightCase != null) {
-      return ": use " + rightCase + "; names are case-sensitive";
+      return new Hint(": use " + rightCase + "; names are case-sensitive", rightCase);
     }
-    String hint = new SettingNames().correction(key);
+    Hint hint = new SettingNames().correction(key);
     if (hint != null) {
-      return ": " + hint;
+      return hint;
     }
     String near = options.nearest(key);
     String question = near == null ? "" : "; did you mean " + near + "?";
-    return question + "; it is kept as the property " + SettingLookup.PREFIX + key;
+    return new Hint(question + "; it is kept as the property " + SettingLookup.PREFIX + key, near);
   }
 }

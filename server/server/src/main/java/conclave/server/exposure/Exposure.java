@@ -7,13 +7,14 @@ import static conclave.server.exposure.Finding.Level.WARNING;
 import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
+import conclave.server.config.UnknownSetting;
 import java.security.Provider;
 import java.security.Security;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,13 +22,8 @@ import java.util.stream.Stream;
 public final class Exposure {
   private static final Duration MIN_CERTIFICATE_LIFE = Duration.ofDays(30);
 
-  /** The warnings about unknown settings and variables. */
-  private static final Pattern UNKNOWN =
-      Pattern.compile("(.*?)(\\S+) (is not a setting|names no setting) of this server(.*)");
-
   private static final Pattern ABOUT_SECURITY =
       Pattern.compile("(?i)ssl|tls|sasl|auth|protect|super|acl|kerberos|secure|audit|store");
-  private static final Pattern LIKELY_NAME = Pattern.compile("(?:did you mean|: use) ([\\w.]+)");
 
   private final ServerFacts facts;
   private final ServerConfig config;
@@ -141,21 +137,16 @@ public final class Exposure {
 
   /** Repeats a name only if it resembles a setting. Another one may contain a password. */
   private void checkSpelling() {
-    for (String warning : config.warnings()) {
-      Matcher unknown = UNKNOWN.matcher(warning);
-      if (!unknown.matches()) {
-        continue;
-      }
-      Matcher likely = LIKELY_NAME.matcher(unknown.group(4));
-      String meant = likely.find() ? likely.group(1) : "";
-      if (ABOUT_SECURITY.matcher(unknown.group(2) + " " + meant).find()) {
-        boolean isVariable = unknown.group(3).startsWith("names");
-        String name = meant.isEmpty() && !isVariable ? "a key" : unknown.group(2);
+    for (UnknownSetting unknown : config.values().unknown()) {
+      String meant = Objects.requireNonNullElse(unknown.meant(), "");
+      if (ABOUT_SECURITY.matcher(unknown.name() + " " + meant).find()) {
+        String subject =
+            unknown.place() == null
+                ? "the variable " + unknown.name()
+                : unknown.place() + ": " + (meant.isEmpty() ? "a key" : unknown.name());
         add(
             WARNING,
-            (isVariable ? "the variable " : unknown.group(1))
-                + name
-                + " is no setting, and has no effect",
+            subject + " is no setting, and has no effect",
             meant.isEmpty() ? "correct or remove it" : "write " + meant);
       }
     }

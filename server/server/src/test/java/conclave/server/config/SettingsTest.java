@@ -41,6 +41,15 @@ class SettingsTest {
   }
 
   @Test
+  void unknownKeysAreKnownWithoutTheirWarnings() throws ConfigException {
+    ServerConfig config =
+        ZooCfg.parse(MINIMAL + "sslQourum=true\nsslquorum=true\nunheardOfKey=1", Map.of());
+    assertThat(config.withWarnings(List.of()).values().unknown())
+        .map(each -> each.name() + " " + each.meant())
+        .containsExactly("sslQourum sslQuorum", "sslquorum sslQuorum", "unheardOfKey null");
+  }
+
+  @Test
   void aReleasedConstructorGivesTheDefaults() throws ConfigException {
     ServerConfig c = ZooCfg.parse(MINIMAL + "maxAclEntries=5", Map.of());
     ServerConfig made =
