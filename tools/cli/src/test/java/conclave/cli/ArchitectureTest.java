@@ -294,6 +294,18 @@ class ArchitectureTest {
         .check(classes);
   }
 
+  /** The changes of ACLs, users and withdrawals belong to launch.secure. */
+  @Test
+  void theCertificateCommandsDoNotChangeTheEnsembleThemselves() {
+    noClasses()
+        .that()
+        .resideInAPackage("conclave.cli.secure")
+        .should()
+        .accessClassesThat()
+        .resideInAnyPackage("conclave.client", "conclave.admin.keys", "conclave.admin.security")
+        .check(classes);
+  }
+
   @Test
   void noPackageIsInACycle() {
     slices().matching("conclave.(**)").should().beFreeOfCycles().check(classes);

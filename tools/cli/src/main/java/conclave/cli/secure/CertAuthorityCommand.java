@@ -4,13 +4,11 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.AuthorityChange;
-import conclave.launch.secure.AuthorityChange.Step;
-import conclave.launch.secure.ClientCheck;
+import conclave.launch.secure.AuthorityStep;
+import conclave.launch.secure.CurrentMembers;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
-import conclave.launch.secure.Site;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -47,7 +45,7 @@ final class CertAuthorityCommand extends FolderCommand {
 
   @Override
   int run() throws CommandFailure, LaunchException, IOException {
-    Step wanted = word == null ? null : step(word);
+    AuthorityStep wanted = word == null ? null : step(word);
     OperatorFolder folder = OperatorFolder.open(directory);
     AuthorityChange change = folder.authorityChange();
     if (folder.description().sites().isEmpty()) {
@@ -59,13 +57,13 @@ final class CertAuthorityCommand extends FolderCommand {
       change.requireInOrder(wanted);
     }
     CurrentMembers members = CurrentMembers.ask(folder, connection);
-    List<Issued> holders = members.inUse(folder.issued(), directoryOption());
-    Optional<Step> latest = change.step();
+    List<Issued> holders = members.inUse(folder.issued(), directoryOption(), FolderCommand::warn);
+    Optional<AuthorityStep> latest = change.step();
     if (wanted == null) {
       return report(folder, members) ? ExitCode.DONE : ExitCode.REFUSED;
     }
     if (latest.isPresent() && latest.orElseThrow() != wanted) {
-      List<String> obstacles = obstacles(latest.orElseThrow(), folder, members);
+      List<String> obstacles = change.obstacles(latest.orElseThrow(), folder, members, connection);
       if (!obstacles.isEmpty()) {
         warn("Not ready for the step \"%s\":".formatted(wanted.word()));
         obstacles.forEach(each -> warn("  " + each));
@@ -88,8 +86,8 @@ final class CertAuthorityCommand extends FolderCommand {
     return ExitCode.DONE;
   }
 
-  private static Step step(String word) throws CommandFailure {
-    return Stream.of(Step.values())
+  private static AuthorityStep step(String word) throws CommandFailure {
+    return Stream.of(AuthorityStep.values())
         .filter(step -> step.word().equals(word))
         .findFirst()
         .orElseThrow(
@@ -98,7 +96,7 @@ final class CertAuthorityCommand extends FolderCommand {
                     ExitCode.USAGE, "The steps are trust, clients, members and finish."));
   }
 
-  private static String instruction(Step step) {
+  private static String instruction(AuthorityStep step) {
     return switch (step) {
       case TRUST ->
           "Copy members-ca.pem and clients-ca.pem to each member. It loads them without a restart.";
@@ -112,10 +110,10 @@ final class CertAuthorityCommand extends FolderCommand {
 
   /** Prints what is missing for the next step, and returns whether nothing is. */
   private boolean report(OperatorFolder folder, CurrentMembers members)
-      throws CommandFailure, IOException {
+      throws LaunchException, IOException {
     AuthorityChange change = folder.authorityChange();
     String command = "conclave cert authority " + change.due().word() + directoryOption();
-    Step latest = change.step().orElse(null);
+    AuthorityStep latest = change.step().orElse(null);
     if (latest == null) {
       print("No change of the CAs has begun. To begin one, run: " + command);
       return true;
@@ -124,8 +122,8 @@ final class CertAuthorityCommand extends FolderCommand {
       print("The latest step was interrupted. Repeat it: " + command);
       return false;
     }
-    List<String> obstacles = obstacles(latest, folder, members);
-    boolean isLast = latest == Step.FINISH;
+    List<String> obstacles = change.obstacles(latest, folder, members, connection);
+    boolean isLast = latest == AuthorityStep.FINISH;
     if (obstacles.isEmpty()) {
       print(isLast ? "All members trust only the new CAs." : "Ready for the next step: " + command);
     } else {
@@ -137,38 +135,5 @@ final class CertAuthorityCommand extends FolderCommand {
       print("To check again, run: conclave cert authority" + directoryOption());
     }
     return obstacles.isEmpty();
-  }
-
-  /** Returns the hosts and clients that lack the latest step's files. Prints what is unknown. */
-  private List<String> obstacles(Step latest, OperatorFolder folder, CurrentMembers members)
-      throws CommandFailure, IOException {
-    List<Issued> all = folder.issued();
-    List<String> withdrawn = all.stream().filter(Issued::isRevoked).map(Issued::name).toList();
-    List<Site> sites =
-        members.ensemble().present().stream()
-            .filter(site -> !withdrawn.contains(site.name()))
-            .toList();
-    List<String> obstacles =
-        new ArrayList<>(
-            folder.authorityChange().membersBehind(latest, sites, connection.timeoutMs()));
-    if (latest == Step.FINISH) {
-      print("Members can't see whether a client or a backup still trusts the old CA.");
-    } else if (latest != Step.TRUST) {
-      ClientCheck clients =
-          ClientCheck.ask(
-              connection.target(folder), sites, all.stream().filter(members::isInUse).toList());
-      obstacles.addAll(clients.obstacles());
-      printUnlessEmpty("These members don't list their clients' certificates: ", clients.silent());
-      printUnlessEmpty(
-          "No member has seen these within an hour, so check their files yourself: ",
-          clients.unseen());
-    }
-    return obstacles;
-  }
-
-  private static void printUnlessEmpty(String text, List<String> names) {
-    if (!names.isEmpty()) {
-      print(text + String.join(", ", names) + ".");
-    }
   }
 }

@@ -1,21 +1,16 @@
 package conclave.cli.secure;
 
+import static conclave.server.host.ShellWords.quoted;
+
 import conclave.admin.connection.Target;
-import conclave.admin.keys.KeyClient;
-import conclave.admin.keys.KeyException;
-import conclave.admin.keys.KeyText;
-import conclave.admin.keys.KeyUsers;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
-import conclave.cli.common.KeyFailure;
-import conclave.cli.common.TargetOptions;
-import conclave.client.ConclaveClient;
-import conclave.keyspace.KeyRange;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.AccessGrant;
+import conclave.launch.secure.CurrentMembers;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.Site;
-import conclave.launch.secure.SubtreeAccess;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,10 +62,7 @@ final class CertClientCommand extends FolderCommand {
     if (isOnlyForMetrics && !(paths.isEmpty() && prefixes.isEmpty())) {
       throw new CommandFailure(ExitCode.USAGE, "--metrics excludes --path and --prefix.");
     }
-    for (String path : paths) {
-      SubtreeAccess.checkPath(path);
-    }
-    List<KeyRange> ranges = prefixes.stream().map(KeyText::prefix).toList();
+    AccessGrant grant = new AccessGrant(connection, name, paths, prefixes);
     OperatorFolder folder = OperatorFolder.open(directory);
     Target given = connection.target(folder);
     CurrentMembers members = CurrentMembers.ask(folder, connection);
@@ -78,80 +70,10 @@ final class CertClientCommand extends FolderCommand {
     members.record(folder);
     Issued client = folder.addClient(name, isOnlyForMetrics, target.servers(), lifetime.get());
     warnOfKept(folder);
-    CurrentMembers.warnOfRemoved(folder, directoryOption());
-    if (!paths.isEmpty() || !prefixes.isEmpty()) {
-      try (ConclaveClient session = connect(target)) {
-        for (String path : paths) {
-          for (String open : new SubtreeAccess(session.blocking(), name).grant(path)) {
-            warn(
-                "Every application may change %s, and so replace %s. Close it: setAcl %1$s world:anyone:r"
-                    .formatted(open, path));
-          }
-          client = folder.recordAccess(client, List.of(path), List.of());
-          List<String> others = new SubtreeAccess(session.blocking(), name).othersAt(path);
-          if (!others.isEmpty()) {
-            warn(
-                "%1$s shares %2$s with %3$s. To take that back: conclave cert revoke%4$s %1$s --path %5$s"
-                    .formatted(
-                        name, path, String.join(", ", others), directoryOption(), shown(path)));
-          }
-        }
-      }
-    }
-    if (!prefixes.isEmpty()) {
-      grantKeys(ranges, target);
-      client = folder.recordAccess(client, List.of(), prefixes);
-      warnOfSharedKeys(folder.issued());
-    }
+    CurrentMembers.warnOfRemoved(folder, directoryOption(), FolderCommand::warn);
+    client = grant.run(folder, client, target, directoryOption());
     explain(folder, client, target, members.ensemble().present());
     return ExitCode.DONE;
-  }
-
-  private void grantKeys(List<KeyRange> ranges, Target target) throws CommandFailure {
-    KeyUsers users = new KeyUsers(KeyClient.of(target));
-    try {
-      List<String> others = new ArrayList<>(users.roles(name).orElse(List.of()));
-      others.remove(KeyUsers.roleOf(name));
-      if (!others.isEmpty()) {
-        warn(
-            "%s is a user of etcd already. Its certificate also has the roles %s."
-                .formatted(name, String.join(", ", others)));
-      }
-      ranges.forEach(range -> users.grant(name, range));
-      users.enable();
-    } catch (KeyException e) {
-      throw KeyFailure.of(
-          e,
-          "%s has its certificate%s, but no keys yet. Repeat this command."
-              .formatted(name, paths.isEmpty() ? "" : " and its subtrees"));
-    }
-  }
-
-  private void warnOfSharedKeys(List<Issued> all) {
-    for (Issued other : all) {
-      if (!other.isRevoked() && !other.name().equals(name)) {
-        other.prefixes().stream()
-            .filter(
-                its -> prefixes.stream().anyMatch(it -> it.startsWith(its) || its.startsWith(it)))
-            .forEach(
-                its ->
-                    warn(
-                        "%s shares keys with %s, which has %s."
-                            .formatted(name, other.name(), its)));
-      }
-    }
-  }
-
-  private ConclaveClient connect(Target target) throws CommandFailure {
-    try {
-      return TargetOptions.connect(target);
-    } catch (CommandFailure e) {
-      throw new CommandFailure(
-          e.exitCode(),
-          "%s has its certificate, but no access yet. Start the members, and repeat this command.\n%s"
-              .formatted(name, e.text().replaceFirst(" Start a server .*", "")),
-          e);
-    }
   }
 
   private static void explainScraping(List<Site> members, Path trust, Path key) {
@@ -184,7 +106,7 @@ final class CertClientCommand extends FolderCommand {
         (Files.exists(key)
                 ? "Give the folder %s to %s. If you move it, change these paths."
                 : "The folder %s has been moved, and %s keeps its certificate. Change these paths.")
-            .formatted(shown(home), name));
+            .formatted(quoted(home), name));
     if (isOnlyForMetrics) {
       explainScraping(members, trust, key);
     } else if (!client.paths().isEmpty() || client.prefixes().isEmpty()) {
@@ -222,7 +144,7 @@ final class CertClientCommand extends FolderCommand {
       print("Conclave:");
       print(
           "  conclave ls --profile %s %s"
-              .formatted(shown(home.resolve("client.profile")), shown(top)));
+              .formatted(quoted(home.resolve("client.profile")), quoted(top)));
     }
     if (!prefixes.isEmpty()) {
       String endpoints =
@@ -236,7 +158,7 @@ final class CertClientCommand extends FolderCommand {
       print(
           "  etcdctl --endpoints=%s --cacert=%s --cert=%s --key=%3$s get --prefix %s"
               .formatted(
-                  shown(endpoints), shown(trust), shown(key), shown(client.prefixes().get(0))));
+                  quoted(endpoints), quoted(trust), quoted(key), quoted(client.prefixes().get(0))));
     }
   }
 }

@@ -2,6 +2,7 @@ package conclave.cli.secure;
 
 import conclave.cli.common.ExitCode;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.CurrentMembers;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import conclave.recipes.json.Json;
@@ -39,7 +40,7 @@ final class CertListCommand extends FolderCommand {
     all.forEach(
         each -> print(row.formatted(each.name(), kind(each), day(each.expiry()), access(each))));
     print("The CAs expire on " + day(folder.authorityExpiry()) + ".");
-    CurrentMembers.warnOfRemoved(folder, directoryOption());
+    CurrentMembers.warnOfRemoved(folder, directoryOption(), FolderCommand::warn);
     return ExitCode.DONE;
   }
 

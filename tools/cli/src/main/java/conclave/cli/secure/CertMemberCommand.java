@@ -1,8 +1,11 @@
 package conclave.cli.secure;
 
+import static conclave.server.host.ShellWords.quoted;
+
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.CurrentMembers;
 import conclave.launch.secure.EnsembleDescription;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
@@ -76,7 +79,7 @@ final class CertMemberCommand extends FolderCommand {
       writeMember(folder, names.get(0));
     }
     warnOfKept(folder);
-    CurrentMembers.warnOfRemoved(folder, directoryOption());
+    CurrentMembers.warnOfRemoved(folder, directoryOption(), FolderCommand::warn);
     return ExitCode.DONE;
   }
 
@@ -95,7 +98,7 @@ final class CertMemberCommand extends FolderCommand {
     print("Copy the folder to " + host + ", and run there:");
     print(
         "  conclave backup follow --profile %s --config %s REPOSITORY"
-            .formatted(shown(home.resolve("client.profile")), shown(home.resolve("zoo.cfg"))));
+            .formatted(quoted(home.resolve("client.profile")), quoted(home.resolve("zoo.cfg"))));
   }
 
   private Site siteFor(String host, EnsembleDescription ensemble)
@@ -132,9 +135,9 @@ final class CertMemberCommand extends FolderCommand {
           "  conclave member %s --profile %s %s%s"
               .formatted(
                   holder.isPresent() ? "replace" : "add",
-                  shown(folder.profile()),
+                  quoted(folder.profile()),
                   holder.isPresent() ? site.id() + " " : "",
-                  shown(site.line())));
+                  quoted(site.line())));
       print(
           "Afterwards add %s to the servers of your applications, and update the profiles:"
               .formatted(site.clientAddress()));
@@ -170,10 +173,10 @@ final class CertMemberCommand extends FolderCommand {
         .forEach(FolderCommand::printDataDir);
     print("Then start the servers, update the profiles, and check the ensemble:");
     print("  conclave cert rewrite --all" + directoryOption());
-    print("  conclave status --security --profile " + shown(folder.profile()));
+    print("  conclave status --security --profile " + quoted(folder.profile()));
   }
 
   private static String config(OperatorFolder folder, Site site) {
-    return shown(folder.folderOf(site.name()).resolve("zoo.cfg"));
+    return quoted(folder.folderOf(site.name()).resolve("zoo.cfg"));
   }
 }

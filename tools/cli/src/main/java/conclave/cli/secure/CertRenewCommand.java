@@ -4,6 +4,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.CurrentMembers;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import java.io.IOException;
@@ -60,7 +61,10 @@ final class CertRenewCommand extends FolderCommand {
       CurrentMembers members = CurrentMembers.ask(folder, connection);
       chosen =
           names.isEmpty()
-              ? members.inUse(folder.issued().stream().filter(isDue).toList(), directoryOption())
+              ? members.inUse(
+                  folder.issued().stream().filter(isDue).toList(),
+                  directoryOption(),
+                  FolderCommand::warn)
               : members.named(folder, names);
       if (!dryRun) {
         members.record(folder);

@@ -3,12 +3,11 @@ package conclave.cli.secure;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.launch.LaunchException;
+import conclave.launch.secure.CurrentMembers;
 import conclave.launch.secure.EnsembleDescription;
 import conclave.launch.secure.Issued;
 import conclave.launch.secure.OperatorFolder;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -54,26 +53,12 @@ final class CertRewriteCommand extends FolderCommand {
     CurrentMembers members = CurrentMembers.ask(folder, connection);
 
     List<Issued> chosen =
-        all ? members.inUse(folder.issued(), directoryOption()) : members.named(folder, names);
-    List<Issued> elsewhere =
-        chosen.stream()
-            .filter(
-                each -> !Files.exists(folder.keyFile(each)) && each.expiry().isAfter(Instant.now()))
-            .toList();
+        all
+            ? members.inUse(folder.issued(), directoryOption(), FolderCommand::warn)
+            : members.named(folder, names);
     EnsembleDescription ensemble =
         members.ensemble().withShared(extras.over(members.ensemble().shared()));
-    folder.writeMembers(
-        ensemble,
-        chosen.stream().flatMap(each -> ensemble.site(each.name()).stream()).toList(),
-        lifetime.get());
-    for (Issued each : chosen) {
-      if (each.kind() != Issued.Kind.MEMBER) {
-        folder.writeClient(each, members.servers(), lifetime.get());
-      }
-    }
-    for (Issued each : elsewhere) {
-      folder.keepExpiry(each);
-    }
+    folder.rewrite(ensemble, chosen, members.servers(), lifetime.get());
     printWritten(folder);
     return ExitCode.DONE;
   }

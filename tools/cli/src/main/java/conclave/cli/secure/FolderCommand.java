@@ -1,5 +1,7 @@
 package conclave.cli.secure;
 
+import static conclave.server.host.ShellWords.quoted;
+
 import conclave.admin.keys.KeyException;
 import conclave.admin.subtree.SubtreeException;
 import conclave.cli.common.CommandFailure;
@@ -84,18 +86,12 @@ abstract class FolderCommand implements Callable<Integer> {
   /** Says where {@code myid} belongs if a member's data isn't in its folder. */
   static void printDataDir(String dataDir) {
     if (!dataDir.isEmpty()) {
-      print("First copy data/myid from the folder into " + shown(dataDir) + ".");
+      print("First copy data/myid from the folder into " + quoted(dataDir) + ".");
     }
-  }
-
-  /** Returns a word that a shell reads as this text. */
-  static String shown(Object text) {
-    String word = text.toString();
-    return word.matches("[\\w./:,=@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** Returns what a further command needs to work in the same directory. */
   final String directoryOption() {
-    return directory.toString().isEmpty() ? "" : " --dir " + shown(directory);
+    return directory.toString().isEmpty() ? "" : " --dir " + quoted(directory);
   }
 }

@@ -1,5 +1,7 @@
 package conclave.cli.secure;
 
+import static conclave.server.host.ShellWords.quoted;
+
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.launch.LaunchException;
@@ -67,14 +69,14 @@ public final class InitCommand extends FolderCommand {
     print("Copy each member's folder to its host, and start it there:");
     sites.forEach(
         site ->
-            print("  conclave server " + shown(folder.folderOf(site.name()).resolve("zoo.cfg"))));
+            print("  conclave server " + quoted(folder.folderOf(site.name()).resolve("zoo.cfg"))));
     printDataDir(shared.dataDir());
     print("Then check the ensemble, and add an application:");
-    print("  conclave status --security --profile " + shown(folder.profile()));
+    print("  conclave status --security --profile " + quoted(folder.profile()));
     print("  conclave cert client kafka --path /kafka" + directoryOption());
     print("Keep these private, and back them up:");
-    print("  " + shown(folder.folderOf("authority")) + " signs all certificates.");
-    print("  " + shown(folder.folderOf("admin")) + " has the administrator's key and password.");
+    print("  " + quoted(folder.folderOf("authority")) + " signs all certificates.");
+    print("  " + quoted(folder.folderOf("admin")) + " has the administrator's key and password.");
     return ExitCode.DONE;
   }
 }

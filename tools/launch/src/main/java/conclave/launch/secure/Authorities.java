@@ -1,7 +1,6 @@
 package conclave.launch.secure;
 
 import conclave.admin.files.PrivateFiles;
-import conclave.launch.secure.AuthorityChange.Step;
 import conclave.launch.secure.Issued.Kind;
 import conclave.recipes.json.Json;
 import java.io.IOException;
@@ -18,7 +17,7 @@ import java.util.Optional;
  */
 record Authorities(Register register) {
   /** The latest step that has begun, and whether all its files are written. */
-  record Progress(Step step, boolean isWritten) {}
+  record Progress(AuthorityStep step, boolean isWritten) {}
 
   private Path file(String name) {
     return register.directory().resolve("change").resolve(name);
@@ -46,7 +45,7 @@ record Authorities(Register register) {
             file("step.json"),
             json ->
                 new Progress(
-                    Step.valueOf(Register.text(json, "step").toUpperCase(Locale.ROOT)),
+                    AuthorityStep.valueOf(Register.text(json, "step").toUpperCase(Locale.ROOT)),
                     Boolean.TRUE.equals(json.get("written")))));
   }
 
@@ -73,14 +72,15 @@ record Authorities(Register register) {
 
   /** Backups change with the clients, so that their folders are copied only once. */
   Authority signing(Kind kind) throws IOException {
-    return kind == Kind.BACKUP && progress().filter(at -> at.step() == Step.CLIENTS).isPresent()
+    return kind == Kind.BACKUP
+            && progress().filter(at -> at.step() == AuthorityStep.CLIENTS).isPresent()
         ? newer(kind)
         : register.authority(kind);
   }
 
   /** Returns the text of the file by which others recognise this kind of certificate. */
   String trusted(Kind kind) throws IOException {
-    return progress().filter(at -> at.step() != Step.FINISH).isPresent()
+    return progress().filter(at -> at.step() != AuthorityStep.FINISH).isPresent()
         ? older(kind).trusted() + newer(kind).trusted()
         : register.authority(kind).trusted();
   }

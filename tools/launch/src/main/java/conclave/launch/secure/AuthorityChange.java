@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -21,32 +21,6 @@ import java.util.Optional;
  * sees the client's certificate, and both files are copied together.
  */
 public final class AuthorityChange {
-  /** The steps, in their order. */
-  public enum Step {
-    /** Members trust the old and the new authorities. */
-    TRUST,
-    /** Clients and backups trust both, and have new certificates. */
-    CLIENTS,
-    /** Members have new certificates. */
-    MEMBERS,
-    /** All trust only the new authorities. */
-    FINISH;
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** Returns the following step; after the last one, another change begins. */
-    public Step next() {
-      return switch (this) {
-        case TRUST -> CLIENTS;
-        case CLIENTS -> MEMBERS;
-        case MEMBERS -> FINISH;
-        case FINISH -> TRUST;
-      };
-    }
-  }
-
   private final FolderWriter writer;
   private final Authorities authorities;
 
@@ -56,20 +30,20 @@ public final class AuthorityChange {
   }
 
   /** Returns the latest step that has begun; empty before the first change. */
-  public Optional<Step> step() throws IOException {
+  public Optional<AuthorityStep> step() throws IOException {
     return authorities.progress().map(Progress::step);
   }
 
   /** Returns the step that is due: an interrupted one, or else the next. */
-  public Step due() throws IOException {
+  public AuthorityStep due() throws IOException {
     return authorities
         .progress()
         .map(at -> at.isWritten() ? at.step().next() : at.step())
-        .orElse(Step.TRUST);
+        .orElse(AuthorityStep.TRUST);
   }
 
   /** Fails unless the step is due, or is the latest one. */
-  public void requireInOrder(Step wanted) throws LaunchException, IOException {
+  public void requireInOrder(AuthorityStep wanted) throws LaunchException, IOException {
     if (wanted != due() && !step().equals(Optional.of(wanted))) {
       throw usage(
           "The step \"%s\" is due, not \"%s\". Nothing was written."
@@ -82,10 +56,10 @@ public final class AuthorityChange {
    *
    * @param holders the certificates that stay valid
    */
-  public void take(Step step, List<Issued> holders, Duration lifetime)
+  public void take(AuthorityStep step, List<Issued> holders, Duration lifetime)
       throws LaunchException, IOException {
     requireInOrder(step);
-    if (step == Step.TRUST && !step().equals(Optional.of(step))) {
+    if (step == AuthorityStep.TRUST && !step().equals(Optional.of(step))) {
       authorities.createNew(OperatorFolder.randomHex(4), Instant.now());
     }
     // A folder that was moved away after the step has its files already.
@@ -93,17 +67,17 @@ public final class AuthorityChange {
     if (!isRepeated) {
       authorities.save(new Progress(step, false));
     }
-    if (step == Step.CLIENTS || step == Step.MEMBERS) {
-      authorities.useNew(step == Step.CLIENTS ? Kind.CLIENT : Kind.MEMBER);
+    if (step == AuthorityStep.CLIENTS || step == AuthorityStep.MEMBERS) {
+      authorities.useNew(step == AuthorityStep.CLIENTS ? Kind.CLIENT : Kind.MEMBER);
     }
     for (Issued holder : holders) {
       if (isRepeated && !Files.exists(writer.keyFile(holder))) {
         continue;
       }
       boolean isMember = holder.kind() == Kind.MEMBER;
-      if (step == (isMember ? Step.MEMBERS : Step.CLIENTS)) {
+      if (step == (isMember ? AuthorityStep.MEMBERS : AuthorityStep.CLIENTS)) {
         writer.writeCertificates(holder, lifetime);
-      } else if (step == Step.FINISH || step == Step.TRUST && isMember) {
+      } else if (step == AuthorityStep.FINISH || step == AuthorityStep.TRUST && isMember) {
         writer.writeTrust(holder);
       }
     }
@@ -111,7 +85,7 @@ public final class AuthorityChange {
   }
 
   /** Connects to the members, and returns a sentence for each that lacks the files of a step. */
-  public List<String> membersBehind(Step step, List<Site> members, int timeoutMs)
+  List<String> membersBehind(AuthorityStep step, List<Site> members, int timeoutMs)
       throws IOException {
     MemberCheck check =
         new MemberCheck(
@@ -120,5 +94,39 @@ public final class AuthorityChange {
             new MemberCheck.Pair(authorities.older(Kind.CLIENT), authorities.newer(Kind.CLIENT)),
             timeoutMs);
     return members.parallelStream().map(check::obstacle).flatMap(Optional::stream).toList();
+  }
+
+  /** Returns the hosts and clients that lack the latest step's files. Prints what is unknown. */
+  public List<String> obstacles(
+      AuthorityStep latest, OperatorFolder folder, CurrentMembers members, CommandContext context)
+      throws LaunchException, IOException {
+    List<Issued> all = folder.issued();
+    List<String> withdrawn = all.stream().filter(Issued::isRevoked).map(Issued::name).toList();
+    List<Site> sites =
+        members.ensemble().present().stream()
+            .filter(site -> !withdrawn.contains(site.name()))
+            .toList();
+    List<String> obstacles = new ArrayList<>(membersBehind(latest, sites, context.timeoutMs()));
+    if (latest == AuthorityStep.FINISH) {
+      context.print("Members can't see whether a client or a backup still trusts the old CA.");
+    } else if (latest != AuthorityStep.TRUST) {
+      ClientCheck clients =
+          ClientCheck.ask(
+              context.target(folder), sites, all.stream().filter(members::isInUse).toList());
+      obstacles.addAll(clients.obstacles());
+      printUnlessEmpty(
+          context, "These members don't list their clients' certificates: ", clients.silent());
+      printUnlessEmpty(
+          context,
+          "No member has seen these within an hour, so check their files yourself: ",
+          clients.unseen());
+    }
+    return obstacles;
+  }
+
+  private static void printUnlessEmpty(CommandContext context, String text, List<String> names) {
+    if (!names.isEmpty()) {
+      context.print(text + String.join(", ", names) + ".");
+    }
   }
 }

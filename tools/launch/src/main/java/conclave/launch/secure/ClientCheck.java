@@ -19,13 +19,13 @@ import java.util.Optional;
  * @param unseen the clients that no member has seen
  * @param silent the members that don't list certificates
  */
-public record ClientCheck(List<String> obstacles, List<String> unseen, List<String> silent) {
+record ClientCheck(List<String> obstacles, List<String> unseen, List<String> silent) {
 
   /** A certificate that a member has seen. */
   record Use(String member, String subject, Instant expiry, boolean isConnected) {}
 
   /** Asks the members as the administrator. Blocks. */
-  public static ClientCheck ask(Target admin, List<Site> members, List<Issued> holders) {
+  static ClientCheck ask(Target admin, List<Site> members, List<Issued> holders) {
     StateQuery query = new StateQuery(admin, admin.options().connectTimeoutMs());
     List<Optional<List<Use>>> answers = Queries.askAll(members, site -> ask(query, site));
     List<Use> uses = new ArrayList<>();

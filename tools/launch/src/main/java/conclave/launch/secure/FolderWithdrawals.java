@@ -20,18 +20,18 @@ import java.util.TreeSet;
  * What the operator has withdrawn. It follows from the issued certificates, so it covers the
  * withdrawals of 0.4.0. The file adds successors and passwords, and has the whole list for members.
  */
-public record FolderWithdrawals(OperatorFolder folder) {
+record FolderWithdrawals(OperatorFolder folder) {
   /** The name that all backups of 0.4.0 have as clients. */
   private static final String SHARED_BY_BACKUPS = "Backup";
 
   private static final Instant FIRST_GENERATION = Instant.parse("2026-01-01T00:00:00Z");
 
   /** Returns the file that a member reads as {@code conclave.withdrawn}. */
-  public Path file() {
+  Path file() {
     return folder.register().withdrawalsFile();
   }
 
-  public Withdrawals list() throws IOException {
+  Withdrawals list() throws IOException {
     Withdrawals derived = Withdrawals.NONE;
     for (Issued issued : folder.issued()) {
       int firstValid = issued.generation() + (issued.isRevoked() ? 1 : 0);
@@ -43,7 +43,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
   }
 
   /** Returns the entries for all certificates in a folder; a backup has two. */
-  public Withdrawals entries(Issued issued, Entry entry) throws IOException {
+  Withdrawals entries(Issued issued, Entry entry) throws IOException {
     Withdrawals all = Withdrawals.NONE;
     for (String name : namesOf(issued)) {
       all = all.with(Withdrawals.ofCertificate(name, entry));
@@ -54,7 +54,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
   }
 
   /** Returns the common names of the certificates in a folder. */
-  public static List<String> namesOf(Issued issued) {
+  static List<String> namesOf(Issued issued) {
     String own = CertificateMarks.commonName(issued.name());
     return issued.kind() == Kind.BACKUP
         ? List.of(own, CertificateMarks.commonName(SHARED_BY_BACKUPS + " " + issued.name()))
@@ -62,7 +62,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
   }
 
   /** Returns the other valid backups whose certificates 0.4.0 has issued. */
-  public List<String> sharingBackups(Issued backup) throws IOException {
+  List<String> sharingBackups(Issued backup) throws IOException {
     List<String> names = new ArrayList<>();
     for (Issued other : folder.issued()) {
       if (other.kind() == Kind.BACKUP
@@ -79,7 +79,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
    * Returns the first generation that a withdrawal leaves valid. It follows the clock, so that it
    * is also above those that another copy of this folder has issued.
    */
-  public int nextGeneration(Issued issued, Withdrawals ofEnsemble) throws IOException {
+  int nextGeneration(Issued issued, Withdrawals ofEnsemble) throws IOException {
     String name = namesOf(issued).get(0);
     int known = Math.max(issued.generation(), list().with(ofEnsemble).firstValid(name));
     long seconds = Duration.between(FIRST_GENERATION, Instant.now()).toSeconds();
@@ -87,7 +87,7 @@ public record FolderWithdrawals(OperatorFolder folder) {
   }
 
   /** Takes over the keys that another copy of this folder has replaced. */
-  public void learn(Withdrawals ofEnsemble) throws IOException {
+  void learn(Withdrawals ofEnsemble) throws IOException {
     SortedMap<String, Entry> replaced = new TreeMap<>(ofEnsemble.beyond(list()).certificates());
     replaced
         .values()
@@ -98,12 +98,12 @@ public record FolderWithdrawals(OperatorFolder folder) {
     }
   }
 
-  public void add(Withdrawals more) throws IOException {
+  void add(Withdrawals more) throws IOException {
     PrivateFiles.replace(file(), list().with(more).text());
   }
 
   /** Withdraws the super user's password, and returns the digest of a new one. */
-  public String replacePassword() throws IOException {
+  String replacePassword() throws IOException {
     Register.Settings settings = folder.register().settings();
     add(Withdrawals.ofPassword(settings.superDigest()));
     String password = OperatorFolder.randomHex(16);

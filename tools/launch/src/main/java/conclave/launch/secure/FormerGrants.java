@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * The subtrees and prefixes that were taken from a valid application. An undo or a restore can
  * bring them back, so the operator's folder remembers them.
  */
-public record FormerGrants(List<String> paths, List<String> prefixes) {
+record FormerGrants(List<String> paths, List<String> prefixes) {
   private static Path file(OperatorFolder folder, Issued application) {
     return folder.register().directory().resolve("former/" + application.name() + ".json");
   }
 
   /** Leaves out what the application has been given again. */
-  public static FormerGrants of(OperatorFolder folder, Issued application) throws IOException {
+  static FormerGrants of(OperatorFolder folder, Issued application) throws IOException {
     Path file = file(folder, application);
     return !Files.exists(file)
         ? new FormerGrants(List.of(), List.of())
@@ -35,7 +35,7 @@ public record FormerGrants(List<String> paths, List<String> prefixes) {
   }
 
   /** Moves these grants from the application's record into its former ones. */
-  public Issued takeFrom(OperatorFolder folder, Issued application) throws IOException {
+  Issued takeFrom(OperatorFolder folder, Issued application) throws IOException {
     FormerGrants earlier = of(folder, application);
     PrivateFiles.replace(
         file(folder, application),
@@ -54,7 +54,7 @@ public record FormerGrants(List<String> paths, List<String> prefixes) {
   }
 
   /** Returns the prefixes for which etcd's user has a permission. Blocks. */
-  public List<String> prefixesInForce(KeyUsers users, Issued application) {
+  List<String> prefixesInForce(KeyUsers users, Issued application) {
     List<KeyRange> granted = users.readableRanges(application.name());
     return prefixes.stream()
         .filter(prefix -> granted.stream().anyMatch(range -> isSame(range, KeyText.prefix(prefix))))

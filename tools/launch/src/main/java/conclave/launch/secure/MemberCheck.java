@@ -5,7 +5,6 @@ import static conclave.launch.secure.ConfigTexts.MEMBERS_TRUST;
 import static conclave.launch.secure.ConfigTexts.MEMBER_KEY;
 
 import conclave.admin.connection.TlsOffer;
-import conclave.launch.secure.AuthorityChange.Step;
 import conclave.protocol.HostPort;
 import java.io.IOException;
 import java.util.LinkedHashSet;
@@ -14,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Finds out by handshakes whether a running member has loaded the files of a step. */
-record MemberCheck(Step step, Pair members, Pair clients, int timeoutMs) {
+record MemberCheck(AuthorityStep step, Pair members, Pair clients, int timeoutMs) {
 
   /** An authority and its successor. */
   record Pair(Authority older, Authority newer) {}
@@ -45,10 +44,11 @@ record MemberCheck(Step step, Pair members, Pair clients, int timeoutMs) {
             port, List.of(members.older.certificate(), members.newer.certificate()), timeoutMs);
     // Before the last step, peers and clients may still have certificates of the old authority.
     if (!offer.trusted().contains(accepted.newer.name())
-        || offer.trusted().contains(accepted.older.name()) == (step == Step.FINISH)) {
+        || offer.trusted().contains(accepted.older.name()) == (step == AuthorityStep.FINISH)) {
       stale.add(trustFile);
     }
-    if (step.compareTo(Step.MEMBERS) >= 0 && !members.newer.isIssuerOf(offer.certificate())) {
+    if (step.compareTo(AuthorityStep.MEMBERS) >= 0
+        && !members.newer.isIssuerOf(offer.certificate())) {
       stale.add(MEMBER_KEY);
     }
   }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** What a list of withdrawals means for the running members. Methods block. */
-public final class MemberEnforcement {
+final class MemberEnforcement {
   private static final long APPLIED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long PAUSE_MS = 50;
 
@@ -28,7 +28,7 @@ public final class MemberEnforcement {
   /** The members that serve now, and whose certificates the list doesn't refuse. */
   private final List<QueriedServer> remaining;
 
-  public MemberEnforcement(Target target, Withdrawals list) {
+  MemberEnforcement(Target target, Withdrawals list) {
     this.target = target;
     this.ensemble = EnsembleReport.ask(target, target.options().connectTimeoutMs());
     this.remaining =
@@ -45,7 +45,7 @@ public final class MemberEnforcement {
   }
 
   /** Whether the members that remain are a quorum. */
-  public boolean leavesQuorum() {
+  boolean leavesQuorum() {
     MembershipText config = ensemble.probe().config();
     Set<Long> ids =
         remaining.stream()
@@ -55,7 +55,7 @@ public final class MemberEnforcement {
   }
 
   /** Returns the target with the members that remain, or with its own servers if none does. */
-  public Target remaining() {
+  Target remaining() {
     return remaining.isEmpty()
         ? target
         : target.at(
@@ -63,12 +63,12 @@ public final class MemberEnforcement {
   }
 
   /** See {@link StoredWithdrawals#gap}. */
-  public Optional<String> gap() {
+  Optional<String> gap() {
     return StoredWithdrawals.gap(ensemble);
   }
 
   /** Waits until the remaining members have applied a change. Returns the members that haven't. */
-  public List<String> awaitApplied(long zxid) throws InterruptedException {
+  List<String> awaitApplied(long zxid) throws InterruptedException {
     StateQuery query = new StateQuery(target, target.options().connectTimeoutMs());
     List<HostPort> behind = remaining.stream().map(QueriedServer::at).toList();
     for (long beganNanos = System.nanoTime(); ; Thread.sleep(PAUSE_MS)) {

@@ -155,7 +155,7 @@ public final class OperatorFolder {
   }
 
   /** Decides whether a member's new {@code zoo.cfg} has {@code protect.sessions}. */
-  public void protectSessions(boolean isWanted) throws IOException {
+  void protectSessions(boolean isWanted) throws IOException {
     Register.Settings settings = register.settings();
     if (settings.protectsSessions() != isWanted) {
       register.save(new Register.Settings(settings.ports(), settings.superDigest(), isWanted));
@@ -282,7 +282,7 @@ public final class OperatorFolder {
   }
 
   /** Writes the whole folder of a backup, an application or the administrator. */
-  public Issued writeClient(Issued client, String servers, Duration lifetime)
+  Issued writeClient(Issued client, String servers, Duration lifetime)
       throws LaunchException, IOException {
     requireValid(client);
     Issued issued = writer.writeCertificates(client, lifetime);
@@ -290,9 +290,30 @@ public final class OperatorFolder {
     return issued;
   }
 
+  /** Stores a description, and writes what is missing or outdated in the chosen folders. */
+  public void rewrite(
+      EnsembleDescription ensemble, List<Issued> chosen, String servers, Duration lifetime)
+      throws LaunchException, IOException {
+    List<Issued> elsewhere =
+        chosen.stream()
+            .filter(each -> !Files.exists(keyFile(each)) && each.expiry().isAfter(Instant.now()))
+            .toList();
+    writeMembers(
+        ensemble,
+        chosen.stream().flatMap(each -> ensemble.site(each.name()).stream()).toList(),
+        lifetime);
+    for (Issued each : chosen) {
+      if (each.kind() != Kind.MEMBER) {
+        writeClient(each, servers, lifetime);
+      }
+    }
+    for (Issued each : elsewhere) {
+      keepExpiry(each);
+    }
+  }
+
   /** Records access that has been granted. */
-  public Issued recordAccess(Issued client, List<String> paths, List<String> prefixes)
-      throws IOException {
+  Issued recordAccess(Issued client, List<String> paths, List<String> prefixes) throws IOException {
     Issued more =
         client.with(
             FormerGrants.both(client.paths(), paths),
@@ -302,16 +323,16 @@ public final class OperatorFolder {
   }
 
   /** Keeps the expiry of a key that is still in use elsewhere, although it has a successor here. */
-  public void keepExpiry(Issued earlier) throws IOException {
+  void keepExpiry(Issued earlier) throws IOException {
     register.save(register.find(earlier.name()).orElseThrow().expiringAt(earlier.expiry()));
   }
 
-  public static boolean isAdministrator(Issued issued) {
+  static boolean isAdministrator(Issued issued) {
     return issued.name().equals(Register.ADMINISTRATOR);
   }
 
   /** Fails unless the certificate is an application's. */
-  public static void requireApplication(Issued issued) throws LaunchException {
+  static void requireApplication(Issued issued) throws LaunchException {
     if (issued.kind() != Kind.CLIENT || isAdministrator(issued) || issued.isOnlyForMetrics()) {
       throw usage(
           "\"%s\" is no application, so it has no subtrees and prefixes.".formatted(issued.name()));
@@ -362,6 +383,11 @@ public final class OperatorFolder {
 
   static LaunchException usage(String message) {
     return new LaunchException(ExitCode.BAD_INVOCATION, message);
+  }
+
+  /** Has the exit code 1, like every command that the ensemble refuses. */
+  static LaunchException refused(String message) {
+    return new LaunchException(1, message);
   }
 
   static String randomHex(int bytes) {

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param administrator a session of the super user
  */
-public record SubtreeAccess(BlockingClient administrator, String application) {
+record SubtreeAccess(BlockingClient administrator, String application) {
   private static final Acl OWNER = new Acl(Acl.ALL, identity(Register.ADMINISTRATOR));
 
   /** Of a znode such as {@code /apps}, through which several applications reach their own. */
@@ -29,7 +29,7 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
   }
 
   /** Fails unless the text can be the top of an application's subtree. */
-  public static void checkPath(String path) throws LaunchException {
+  static void checkPath(String path) throws LaunchException {
     String problem = Paths.problem(path);
     if (problem == null
         && (path.equals(Paths.ROOT) || (path + "/").startsWith(Paths.ZOOKEEPER + "/"))) {
@@ -45,7 +45,7 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
    *
    * @return the ancestors that every client may change
    */
-  public List<String> grant(String path) throws LaunchException {
+  List<String> grant(String path) throws LaunchException {
     List<String> missing = new ArrayList<>();
     List<String> open = new ArrayList<>();
     for (String above = Paths.parent(path);
@@ -87,7 +87,7 @@ public record SubtreeAccess(BlockingClient administrator, String application) {
   }
 
   /** Returns the other applications that the ACL of a subtree's top names. */
-  public List<String> othersAt(String path) {
+  List<String> othersAt(String path) {
     return administrator.getAcl(path).stream()
         .filter(
             entry ->

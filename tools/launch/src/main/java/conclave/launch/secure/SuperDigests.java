@@ -10,17 +10,17 @@ import java.io.IOException;
 import java.util.List;
 
 /** Asks the members for their {@code superDigest}, which an operator may have set by hand. */
-public final class SuperDigests {
+final class SuperDigests {
 
   /**
    * @param digest empty if the member has none, or hasn't answered
    */
-  public record OfMember(String address, String digest) {}
+  record OfMember(String address, String digest) {}
 
   private SuperDigests() {}
 
   /** Needs the super user. Blocks. */
-  public static List<OfMember> ask(Target target) {
+  static List<OfMember> ask(Target target) {
     return ask(target, EnsembleReport.ask(target, target.options().connectTimeoutMs()));
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Takes an application out of the ACLs. It searches the whole tree, because ACLs can name the
  * application without the operator's directory knowing of it. Can be repeated.
  */
-public final class Withdrawal {
+final class Withdrawal {
 
   /**
    * What the search has left.
@@ -30,7 +30,7 @@ public final class Withdrawal {
    *     stay, so that they can be given to a successor.
    * @param unread znodes whose ACL the session may not read
    */
-  public record Rest(long unreachable, long unread) {}
+  record Rest(long unreachable, long unread) {}
 
   private final Target target;
   private final ConclaveClient client;
@@ -41,7 +41,7 @@ public final class Withdrawal {
   /**
    * @param successor the application that takes its place in each ACL; null for none
    */
-  public Withdrawal(
+  Withdrawal(
       Target target,
       ConclaveClient client,
       String application,
@@ -55,7 +55,7 @@ public final class Withdrawal {
   }
 
   /** Changes the ACL of one znode, and returns whether it has named the application. */
-  public boolean at(String path) {
+  boolean at(String path) {
     while (true) {
       try {
         Optional<Stat> stat = client.blocking().exists(path);
@@ -84,7 +84,7 @@ public final class Withdrawal {
   }
 
   /** Changes the ACLs of the whole tree, and passes on each changed path, parents first. */
-  public Rest everywhere(Consumer<String> changed) {
+  Rest everywhere(Consumer<String> changed) {
     boolean mayKeep =
         successor == null
             && new StateQuery(target, target.options().connectTimeoutMs())

@@ -7,7 +7,6 @@ import static conclave.launch.secure.ConfigTexts.MEMBER_KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import conclave.launch.secure.AuthorityChange.Step;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -57,7 +56,7 @@ class AuthorityChangeTest {
   void filesOfConsecutiveStepsWorkTogetherAndTheOldKeysEndWithTheLast() throws Exception {
     Deployed first = deployed();
     Deployed before = first;
-    for (Step step : Step.values()) {
+    for (AuthorityStep step : AuthorityStep.values()) {
       take(step);
       Deployed after = deployed();
       assertThat(after.accepts(after)).as(step.word()).containsOnly(true);
@@ -71,16 +70,17 @@ class AuthorityChangeTest {
 
   @Test
   void aRepeatedStepChangesNothingAndASkippedOneIsRefused() throws Exception {
-    take(Step.TRUST);
+    take(AuthorityStep.TRUST);
     Deployed trusting = deployed();
 
-    take(Step.TRUST);
-    assertThatThrownBy(() -> take(Step.MEMBERS)).hasMessageContaining("\"clients\" is due");
+    take(AuthorityStep.TRUST);
+    assertThatThrownBy(() -> take(AuthorityStep.MEMBERS))
+        .hasMessageContaining("\"clients\" is due");
 
     assertThat(deployed()).isEqualTo(trusting);
   }
 
-  private void take(Step step) throws Exception {
+  private void take(AuthorityStep step) throws Exception {
     folder.authorityChange().take(step, folder.issued(), LIFETIME);
   }
 

@@ -1,31 +1,23 @@
-package conclave.cli.secure;
-
-import static conclave.cli.secure.FolderCommand.shown;
-import static conclave.cli.secure.FolderCommand.warn;
+package conclave.launch.secure;
 
 import conclave.admin.MemberChanges;
 import conclave.admin.connection.Target;
 import conclave.admin.member.QueriedServer;
 import conclave.admin.member.StateQuery;
 import conclave.admin.security.StoredWithdrawals;
-import conclave.cli.common.CommandFailure;
-import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.launch.LaunchException;
-import conclave.launch.secure.EnsembleDescription;
 import conclave.launch.secure.EnsembleDescription.Standing;
-import conclave.launch.secure.FolderWithdrawals;
-import conclave.launch.secure.Issued;
-import conclave.launch.secure.OperatorFolder;
-import conclave.launch.secure.Site;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.security.Withdrawals;
 import conclave.protocol.status.MemberState;
+import conclave.server.host.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -35,7 +27,7 @@ import java.util.stream.Collectors;
  * @param servers the connection string for new profiles
  * @param answer has no members if the ensemble hasn't answered
  */
-record CurrentMembers(
+public record CurrentMembers(
     EnsembleDescription ensemble, boolean isConfirmed, String servers, Answer answer) {
 
   /**
@@ -49,8 +41,9 @@ record CurrentMembers(
   /**
    * Asks the ensemble, and warns if it doesn't answer. Stores only what new keys and files need.
    */
-  static CurrentMembers ask(OperatorFolder folder, AdminConnection connection) throws IOException {
-    CurrentMembers members = find(folder, connection);
+  public static CurrentMembers ask(OperatorFolder folder, CommandContext context)
+      throws IOException {
+    CurrentMembers members = find(folder, context);
     // Otherwise an outdated copy of the folder would issue keys that the ensemble refuses.
     new FolderWithdrawals(folder).learn(members.answer.withdrawals());
     List<MemberState> states = members.answer.states();
@@ -61,30 +54,30 @@ record CurrentMembers(
     return members;
   }
 
-  private static CurrentMembers find(OperatorFolder folder, AdminConnection connection)
+  private static CurrentMembers find(OperatorFolder folder, CommandContext context)
       throws IOException {
     EnsembleDescription known = folder.description();
     String chosen = "";
     try {
-      Target target = connection.target(folder);
+      Target target = context.target(folder);
       // Other servers are the operator's choice, such as a balancer or a forwarded port.
       boolean followsMembers =
-          connection.options.typedServers() == null
+          !context.namesServers()
               && !target.servers().contains("/")
-              && !TargetOptions.listed(target).isEmpty()
-              && TargetOptions.listed(target).stream().allMatch(known::isClientPort);
+              && !context.listed(target).isEmpty()
+              && context.listed(target).stream().allMatch(known::isClientPort);
       chosen = followsMembers ? "" : target.servers();
-      Answer answer = followsMembers ? askKnown(target, known) : askAt(target);
+      Answer answer = followsMembers ? askKnown(context, target, known) : askAt(context, target);
       Collection<EnsembleMember> members = answer.members();
       return of(
           members.isEmpty() ? known : known.withMembers(members),
           !members.isEmpty(),
           chosen,
           answer);
-    } catch (CommandFailure e) {
-      warnOfSilence(known, e.text().replaceFirst(" Start a server .*", ""));
+    } catch (LaunchException e) {
+      warnOfSilence(context, known, e.text().replaceFirst(" Start a server .*", ""));
     } catch (ConclaveException e) {
-      warnOfSilence(known, e.getMessage() + ".");
+      warnOfSilence(context, known, e.getMessage() + ".");
     }
     return of(known, false, chosen, Answer.NONE);
   }
@@ -96,15 +89,16 @@ record CurrentMembers(
   }
 
   /** Joining servers may have replaced all members that the folder knows. */
-  private static Answer askKnown(Target target, EnsembleDescription known) throws CommandFailure {
+  private static Answer askKnown(CommandContext context, Target target, EnsembleDescription known)
+      throws LaunchException {
     try {
-      return askAt(target.at(known.servers()));
-    } catch (CommandFailure e) {
+      return askAt(context, target.at(known.servers()));
+    } catch (LaunchException e) {
       List<Site> joining = known.sites(Standing.JOINING);
       if (!joining.isEmpty()) {
         try {
-          return askAt(target.at(EnsembleDescription.servers(joining)));
-        } catch (CommandFailure alsoSilent) {
+          return askAt(context, target.at(EnsembleDescription.servers(joining)));
+        } catch (LaunchException alsoSilent) {
           e.addSuppressed(alsoSilent);
         }
       }
@@ -112,8 +106,8 @@ record CurrentMembers(
     }
   }
 
-  private static Answer askAt(Target target) throws CommandFailure {
-    try (ConclaveClient client = TargetOptions.connect(target)) {
+  private static Answer askAt(CommandContext context, Target target) throws LaunchException {
+    try (ConclaveClient client = context.connect(target)) {
       return new Answer(
           new MemberChanges(client, target, step -> {}).config().members().values(),
           new StoredWithdrawals(client).readIfPermitted(),
@@ -126,8 +120,9 @@ record CurrentMembers(
     }
   }
 
-  private static void warnOfSilence(EnsembleDescription known, String reason) {
-    warn(
+  private static void warnOfSilence(
+      CommandContext context, EnsembleDescription known, String reason) {
+    context.warn(
         "The ensemble doesn't answer, so the members are those in this folder: %s. %s"
             .formatted(
                 known.members().isEmpty()
@@ -137,7 +132,7 @@ record CurrentMembers(
   }
 
   /** Returns the certificates with these names. Fails if the ensemble refuses all of a name. */
-  List<Issued> named(OperatorFolder folder, List<String> names)
+  public List<Issued> named(OperatorFolder folder, List<String> names)
       throws LaunchException, IOException {
     List<Issued> named = new ArrayList<>();
     for (String name : names) {
@@ -156,14 +151,14 @@ record CurrentMembers(
   }
 
   /** Stores the ensemble's answer in the folder. */
-  void record(OperatorFolder folder) throws IOException {
+  public void record(OperatorFolder folder) throws IOException {
     if (isConfirmed) {
       folder.describe(ensemble);
     }
   }
 
   /** Returns the target with the servers for new profiles. */
-  Target at(Target target) {
+  public Target at(Target target) {
     return target.at(servers).withEtcd(target.etcd());
   }
 
@@ -176,12 +171,13 @@ record CurrentMembers(
   }
 
   /** Returns the certificates in use, and says what to do about those of other hosts. */
-  List<Issued> inUse(List<Issued> all, String directoryOption) {
+  public List<Issued> inUse(List<Issued> all, String directoryOption, Consumer<String> warnings) {
     for (Issued each : all) {
       if (!each.isRevoked() && hasEnded(each)) {
-        warn("%s is left out, because the ensemble has withdrawn it.".formatted(each.name()));
+        warnings.accept(
+            "%s is left out, because the ensemble has withdrawn it.".formatted(each.name()));
       } else if (!each.isRevoked() && !isInUse(each)) {
-        warn(
+        warnings.accept(
             "%s is left out, because it isn't a member. %s"
                 .formatted(each.name(), advice(each, directoryOption)));
       }
@@ -190,18 +186,20 @@ record CurrentMembers(
   }
 
   /** Says what to do about the certificates of removed members. */
-  static void warnOfRemoved(OperatorFolder folder, String directoryOption) throws IOException {
+  public static void warnOfRemoved(
+      OperatorFolder folder, String directoryOption, Consumer<String> warnings) throws IOException {
     EnsembleDescription ensemble = folder.description();
     for (Issued each : folder.issued()) {
       if (!each.isRevoked() && ensemble.has(each.name(), Standing.REMOVED)) {
-        warn("%s isn't a member. %s".formatted(each.name(), advice(each, directoryOption)));
+        warnings.accept(
+            "%s isn't a member. %s".formatted(each.name(), advice(each, directoryOption)));
       }
     }
   }
 
   private static String advice(Issued member, String directoryOption) {
     return "Its certificate can read all data. Unless you are adding it, run: conclave cert revoke "
-        + shown(member.name())
+        + ShellWords.quoted(member.name())
         + directoryOption;
   }
 }

@@ -1,18 +1,11 @@
-package conclave.cli.secure;
+package conclave.launch.secure;
 
-import static conclave.cli.secure.FolderCommand.print;
-import static conclave.cli.secure.FolderCommand.warn;
+import static conclave.launch.secure.OperatorFolder.refused;
 
 import conclave.admin.connection.Target;
 import conclave.admin.security.StoredWithdrawals;
-import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
-import conclave.cli.common.TargetOptions;
 import conclave.client.ConclaveClient;
-import conclave.launch.secure.FolderWithdrawals;
-import conclave.launch.secure.Issued;
-import conclave.launch.secure.MemberEnforcement;
-import conclave.launch.secure.OperatorFolder;
+import conclave.launch.LaunchException;
 import conclave.protocol.security.Withdrawals;
 import java.io.IOException;
 import java.util.List;
@@ -20,6 +13,7 @@ import java.util.Optional;
 
 /** Adds withdrawals to an ensemble's list, and reports which members enforce them. */
 final class ListChange {
+  private final CommandContext context;
   private final Withdrawals entries;
   private final boolean replacesList;
   private final Withdrawals added;
@@ -30,12 +24,18 @@ final class ListChange {
   /**
    * @param replacesList whether all other entries end
    */
-  ListChange(Target target, OperatorFolder folder, Withdrawals entries, boolean replacesList)
-      throws CommandFailure, IOException {
+  ListChange(
+      CommandContext context,
+      Target target,
+      OperatorFolder folder,
+      Withdrawals entries,
+      boolean replacesList)
+      throws LaunchException, IOException {
+    this.context = context;
     this.entries = entries;
     this.replacesList = replacesList;
     Withdrawals stored;
-    try (ConclaveClient session = TargetOptions.connect(target)) {
+    try (ConclaveClient session = context.connect(target)) {
       stored = new StoredWithdrawals(session).read();
     }
     Withdrawals missing = entries.beyond(stored);
@@ -55,34 +55,32 @@ final class ListChange {
   }
 
   /** Fails if the members whose certificates stay valid are no quorum. */
-  void requireQuorum(String advice) throws CommandFailure {
+  void requireQuorum(String advice) throws LaunchException {
     if (concernsMember && !members.leavesQuorum()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw refused(
           "The members that run and keep a valid certificate would be no quorum. " + advice);
     }
   }
 
   /** Fails unless all members enforce the list. */
-  void requireEnforcement() throws CommandFailure {
+  void requireEnforcement() throws LaunchException {
     Optional<String> gap = members.gap();
     if (gap.isPresent()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw refused(
           "The old key would keep working: %s. Upgrade first, or use another name. Nothing was changed."
               .formatted(gap.get()));
     }
   }
 
   /** Writes the list. Returns false if a member has a version or settings that ignore it. */
-  boolean write(boolean isDryRun) throws CommandFailure {
+  boolean write(boolean isDryRun) throws LaunchException {
     List<String> late = List.of();
     if (!isDryRun) {
-      try (ConclaveClient session = TargetOptions.connect(members.remaining())) {
+      try (ConclaveClient session = context.connect(members.remaining())) {
         late = members.awaitApplied(new StoredWithdrawals(session).change(this::applyTo));
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CommandFailure(ExitCode.REFUSED, "Interrupted. Repeat this command.", e);
+        throw refused("Interrupted. Repeat this command.");
       }
     }
     String verb = isDryRun ? "Would withdraw " : "Withdrew ";
@@ -90,28 +88,32 @@ final class ListChange {
         .certificates()
         .forEach(
             (name, entry) ->
-                print(
+                context.print(
                     verb
                         + (entry.isReplaced()
                             ? "the earlier certificates of "
                             : "the certificates of ")
                         + name
                         + "."));
-    added.passwords().forEach(digest -> print(verb + "a password of the administrator."));
+    added.passwords().forEach(digest -> context.print(verb + "a password of the administrator."));
     ended
         .certificates()
         .keySet()
         .forEach(
-            name -> print((isDryRun ? "Would end" : "Ended") + " a withdrawal of " + name + "."));
+            name ->
+                context.print(
+                    (isDryRun ? "Would end" : "Ended") + " a withdrawal of " + name + "."));
     if (entries.isEmpty()) {
       return true;
     }
     if (!late.isEmpty()) {
-      warn(
+      context.warn(
           String.join(", ", late)
               + ": not confirmed. A member learns of a withdrawal when it has caught up.");
     }
-    members.gap().ifPresent(gap -> warn("Withdrawn certificates can still connect: " + gap + "."));
+    members
+        .gap()
+        .ifPresent(gap -> context.warn("Withdrawn certificates can still connect: " + gap + "."));
     return members.gap().isEmpty();
   }
 }

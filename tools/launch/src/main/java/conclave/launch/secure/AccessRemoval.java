@@ -1,23 +1,14 @@
-package conclave.cli.secure;
+package conclave.launch.secure;
 
-import static conclave.cli.secure.FolderCommand.print;
-import static conclave.cli.secure.FolderCommand.warn;
+import static conclave.launch.secure.OperatorFolder.refused;
 
 import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyException;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
-import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
-import conclave.cli.common.KeyFailure;
 import conclave.client.ConclaveClient;
 import conclave.launch.LaunchException;
-import conclave.launch.secure.FormerGrants;
-import conclave.launch.secure.Issued;
-import conclave.launch.secure.OperatorFolder;
-import conclave.launch.secure.SubtreeAccess;
-import conclave.launch.secure.Withdrawal;
 import conclave.protocol.PathMap;
 import conclave.protocol.Paths;
 import java.io.IOException;
@@ -29,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes an application out of the ACLs and of etcd's users, and reports that. Can be repeated. */
 final class AccessRemoval {
+  private final CommandContext context;
   private final Target target;
   private final Issued client;
   private final String name;
@@ -45,7 +37,9 @@ final class AccessRemoval {
   /**
    * @param next the application that gets its subtrees and prefixes; null for none
    */
-  AccessRemoval(Target target, Issued client, @Nullable Issued next, boolean dryRun) {
+  AccessRemoval(
+      CommandContext context, Target target, Issued client, @Nullable Issued next, boolean dryRun) {
+    this.context = context;
     this.target = target;
     this.client = client;
     this.name = client.name();
@@ -55,7 +49,7 @@ final class AccessRemoval {
   }
 
   /** Removes all access. */
-  void run(OperatorFolder folder, ConclaveClient session) throws CommandFailure, IOException {
+  void run(OperatorFolder folder, ConclaveClient session) throws LaunchException, IOException {
     // What the successor has lost since stays lost.
     FormerGrants former =
         next == null ? new FormerGrants(List.of(), List.of()) : FormerGrants.of(folder, next);
@@ -81,10 +75,10 @@ final class AccessRemoval {
     }
     requireComplete(rest, keysFailure);
     if (lost.isEmpty() && !wasUser) {
-      print(name + " has no access.");
+      context.print(name + " has no access.");
     }
     if (rest.unreachable() > 0) {
-      print(
+      context.print(
           "%d znodes that %s can't reach still name it. To pass them on, repeat this with --give-to."
               .formatted(rest.unreachable(), name));
     }
@@ -103,7 +97,7 @@ final class AccessRemoval {
       if (!dryRun) {
         users.takeBack(name, KeyText.prefix(prefix));
       }
-      print(loses() + "the keys that begin with " + prefix + ".");
+      context.print(loses() + "the keys that begin with " + prefix + ".");
     }
   }
 
@@ -127,7 +121,7 @@ final class AccessRemoval {
       if (!dryRun) {
         users.grant(successor, KeyText.prefix(prefix));
       }
-      print(loses() + "the keys that begin with " + prefix + " to " + successor + ".");
+      context.print(loses() + "the keys that begin with " + prefix + " to " + successor + ".");
     }
   }
 
@@ -139,7 +133,8 @@ final class AccessRemoval {
       lostSubtrees.put(path, path);
     }
     lost.add(path);
-    print(loses() + "the subtree " + path + (successor == null ? "." : " to " + successor + "."));
+    context.print(
+        loses() + "the subtree " + path + (successor == null ? "." : " to " + successor + "."));
   }
 
   private String loses() {
@@ -153,23 +148,22 @@ final class AccessRemoval {
       if (!dryRun) {
         users.delete(name);
       }
-      print(loses() + "its user of etcd, with the roles " + roles.get() + ".");
+      context.print(loses() + "its user of etcd, with the roles " + roles.get() + ".");
     }
     return roles.isPresent();
   }
 
   private void requireComplete(Withdrawal.Rest rest, @Nullable KeyException keys)
-      throws CommandFailure {
+      throws LaunchException {
     if (keys != null) {
       boolean hasNoPort = keys.kind() == KeyException.Kind.INVALID;
       if (!hasNoPort || !client.prefixes().isEmpty()) {
-        throw KeyFailure.of(keys, name + " may still use keys. Repeat this command.");
+        throw context.failure(keys, name + " may still use keys. Repeat this command.");
       }
-      warn("The users of etcd weren't checked: " + keys.text());
+      context.warn("The users of etcd weren't checked: " + keys.text());
     }
     if (rest.unread() > 0) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
+      throw refused(
           "%d znodes can't be read, and may still name %s. Repeat this as the super user."
               .formatted(rest.unread(), name));
     }
