@@ -34,11 +34,6 @@ public record Compare(KeyRange range, Target target, Result result, long number,
     return new Compare(KeyRange.of(key), target, result, number, NO_BYTES);
   }
 
-  /** A condition on the value of one key. */
-  public static Compare value(byte[] key, Result result, byte[] value) {
-    return new Compare(KeyRange.of(key), Target.VALUE, result, 0, value);
-  }
-
   /** Whether it holds for the keys in its range. */
   boolean holds(List<KeyValue> kvs) {
     if (kvs.isEmpty()) {

@@ -81,21 +81,8 @@ public final class LeaseExpiry {
 
   /**
    * Returns the newly expired leases, each once, in the order of their deadlines. The leader
-   * revokes them; until that is committed they exist, but can't be kept alive.
-   */
-  public List<Long> expire(long nowMs) {
-    return expire(nowMs, 0);
-  }
-
-  /**
-   * As {@link #expire(long)}, without the leases that have become due within the last milliseconds.
-   */
-  public List<Long> expire(long nowMs, long exceptLastMs) {
-    return expire(nowMs, exceptLastMs, id -> false);
-  }
-
-  /**
-   * As {@link #expire(long, long)}.
+   * revokes them; until that is committed they exist, but can't be kept alive. Leases that have
+   * become due within {@code exceptLastMs} are left out.
    *
    * @param isLast is asked once for each expired lease, and leaves the later ones to the next call
    */

@@ -271,7 +271,8 @@ public abstract class KeyspaceContract {
       assertThat(((Reply.Txn) run(new Request.Txn(List.of(isZero), List.of(), List.of()))))
           .isEqualTo(new Reply.Txn(start, true, List.of()));
     }
-    Compare differs = Compare.value(bytes("a"), Result.NOT_EQUAL, bytes("1"));
+    Compare differs =
+        new Compare(KeyRange.of(bytes("a")), Compare.Target.VALUE, Result.NOT_EQUAL, 0, bytes("1"));
     assertThat(run(new Request.Txn(List.of(differs), List.of(), List.of())))
         .isEqualTo(new Reply.Txn(start, false, List.of()));
   }

@@ -14,17 +14,17 @@ class LeaseExpiryTest {
   /** Time passes in steps that are no pauses. */
   private List<Long> expireAfter(long fromMs, long toMs) {
     for (long now = fromMs; now < toMs; now += 1_000) {
-      assertThat(expiry.expire(now)).isEmpty();
+      assertThat(expiry.expire(now, 0, lease -> false)).isEmpty();
     }
-    return expiry.expire(toMs);
+    return expiry.expire(toMs, 0, lease -> false);
   }
 
   @Test
   void leaseExpiresOnceAfterItsTimeToLive() {
     assertThat(expiry.remainingMs(1, 101_000)).isEqualTo(9_000);
     assertThat(expireAfter(101_000, 109_999)).isEmpty();
-    assertThat(expiry.expire(110_000)).containsExactly(1L);
-    assertThat(expiry.expire(110_001)).isEmpty();
+    assertThat(expiry.expire(110_000, 0, lease -> false)).containsExactly(1L);
+    assertThat(expiry.expire(110_001, 0, lease -> false)).isEmpty();
     assertThat(expiry.remainingMs(1, 110_001)).isEqualTo(-1);
     assertThat(expiry.keepAlive(1, 110_001)).isNull();
     assertThat(expireAfter(111_000, 120_000)).containsExactly(2L);
@@ -35,7 +35,7 @@ class LeaseExpiryTest {
     expireAfter(101_000, 109_000);
     assertThat(expiry.keepAlive(1, 109_000)).isEqualTo(SHORT);
     assertThat(expireAfter(110_000, 118_999)).isEmpty();
-    assertThat(expiry.expire(119_000)).containsExactly(1L);
+    assertThat(expiry.expire(119_000, 0, lease -> false)).containsExactly(1L);
   }
 
   @Test
@@ -49,9 +49,9 @@ class LeaseExpiryTest {
   /** A leader that was paused couldn't receive keep-alives. */
   @Test
   void pauseDoesNotExpireLeases() {
-    assertThat(expiry.expire(999_000)).isEmpty();
+    assertThat(expiry.expire(999_000, 0, lease -> false)).isEmpty();
     assertThat(expiry.remainingMs(1, 999_000)).isEqualTo(5_000);
-    assertThat(expiry.expire(1_004_000)).containsExactly(1L);
+    assertThat(expiry.expire(1_004_000, 0, lease -> false)).containsExactly(1L);
   }
 
   @Test

@@ -29,11 +29,6 @@ public final class AclRules {
 
   private AclRules() {}
 
-  /** Like {@link #fixup(List, List, AuthSchemes)} with the default schemes. */
-  public static @Nullable List<Acl> fixup(List<Acl> requested, List<Id> authIds) {
-    return fixup(requested, authIds, AuthSchemes.DEFAULT);
-  }
-
   /**
    * The ACL to store for a requested one: without duplicates, and with {@code auth} replaced by the
    * session's authenticated ids.

@@ -160,11 +160,6 @@ final class AclTable {
     return order;
   }
 
-  /** The number of ACLs in use, without the open one. */
-  int size() {
-    return numbers.size();
-  }
-
   /** A copy of all ACLs in use, by ascending number, which takes only a reference for each. */
   Map<Long, List<Acl>> inUse() {
     return new NumberedAcls(Arrays.copyOf(lists, used), numbers.size());

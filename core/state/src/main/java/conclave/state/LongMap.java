@@ -1,7 +1,6 @@
 package conclave.state;
 
 import java.util.Arrays;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,15 +111,6 @@ final class LongMap<V> {
       }
     }
     return n == all.length ? all : Arrays.copyOf(all, n);
-  }
-
-  @SuppressWarnings("unchecked") // Only values of type V are stored.
-  void forEachValue(Consumer<V> action) {
-    for (Object value : values) {
-      if (value != null) {
-        action.accept((V) value);
-      }
-    }
   }
 
   @SuppressWarnings("unchecked") // Only values of type V are stored.

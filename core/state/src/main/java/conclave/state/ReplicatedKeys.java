@@ -114,13 +114,6 @@ public final class ReplicatedKeys {
   /**
    * Turns a request into a transaction, as {@link StateMachine#prepare} does. The request is
    * decided after all changes in flight.
-   */
-  public Prepared prepare(Request request, Caller caller, long zxid, long timeMs) {
-    return prepare(request, limits(), caller, zxid, timeMs);
-  }
-
-  /**
-   * Like {@link #prepare(Request, Caller, long, long)}.
    *
    * @param limits {@link #limits} or {@link #largeLimits}
    */

@@ -107,13 +107,6 @@ public final class Restore {
     }
   }
 
-  /** Adds a znode; the root has the empty path. */
-  public void node(String path, byte @Nullable [] data, long acl, StoredStat stat) {
-    byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
-    byte[] some = data == null ? bytes : data;
-    node(bytes, 0, bytes.length, some, 0, data == null ? -1 : data.length, acl, stat);
-  }
-
   /**
    * Reads all complete znodes (path, data, ACL number, metadata) between the two indexes, up to the
    * end mark.

@@ -29,7 +29,6 @@ public final class SessionExpiry {
 
   private final long tickMs;
   private final TreeMap<Long, Set<Handle>> buckets = new TreeMap<>();
-  private int size;
   private boolean checked;
   private long lastCheckMs;
 
@@ -93,15 +92,10 @@ public final class SessionExpiry {
     this.tickMs = tickMs;
   }
 
-  public int size() {
-    return size;
-  }
-
   /** Starts monitoring a session. */
   public Handle add(long sessionId, int timeoutMs, long nowMs) {
     Handle handle = new Handle(sessionId, timeoutMs, nowMs);
     put(handle, deadline(handle));
-    size++;
     return handle;
   }
 
@@ -109,7 +103,6 @@ public final class SessionExpiry {
   public void adopt(Handle handle, long nowMs) {
     handle.touch(nowMs);
     put(handle, deadline(handle));
-    size++;
   }
 
   /** Stops monitoring a session; does nothing if it has expired or was removed. */
@@ -117,7 +110,6 @@ public final class SessionExpiry {
     long deadlineMs = handle.deadlineMs;
     Set<Handle> bucket = buckets.get(deadlineMs);
     if (bucket != null && bucket.remove(handle)) {
-      size--;
       handle.deadlineMs = 0;
       if (bucket.isEmpty()) {
         buckets.remove(deadlineMs);
@@ -130,13 +122,6 @@ public final class SessionExpiry {
    * executed between the ends of thousands of sessions. {@link #isDue} tells about the rest. Must
    * be called twice a tick. A gap of more than a tick means that the process was paused and
    * couldn't receive heartbeats, so the delay doesn't count towards the timeouts.
-   */
-  public List<Long> expire(long nowMs) {
-    return expire(nowMs, handle -> false, id -> false);
-  }
-
-  /**
-   * Like {@link #expire(long)}.
    *
    * @param isPostponed whether a silent session is checked again by the next call
    * @param isLast is asked once for each expired session, and leaves the later ones to the next
@@ -159,7 +144,6 @@ public final class SessionExpiry {
           put(handle, nowMs + 1);
         } else {
           handle.deadlineMs = 0;
-          size--;
           expired.add(handle.sessionId);
           isFull = isLast.test(handle.sessionId) || expired.size() == MAX_AT_ONCE;
         }
@@ -174,11 +158,6 @@ public final class SessionExpiry {
   /** Whether {@link #expire} has something to do. */
   public boolean isDue(long nowMs) {
     return !buckets.isEmpty() && buckets.firstKey() <= nowMs;
-  }
-
-  /** The time of the next bucket, or {@code Long.MAX_VALUE}. */
-  public long nextDeadlineMs() {
-    return buckets.isEmpty() ? Long.MAX_VALUE : buckets.firstKey();
   }
 
   private void noticePause(long nowMs) {

@@ -32,64 +32,21 @@ public record StateConfig(
   /** ZooKeeper's defaults. */
   public static final StateConfig DEFAULT =
       new StateConfig(
-          false, false, false, true, true, false, false, AuthSchemes.DEFAULT, StateLimits.DEFAULT);
-
-  /** Without the settings {@code protect.*}. */
-  public StateConfig(
-      boolean extendedTypesEnabled,
-      boolean enforceQuota,
-      boolean skipAcl,
-      boolean closeSessionPaths,
-      boolean digestEnabled,
-      boolean reconfigEnabled,
-      boolean localSessionsEnabled,
-      AuthSchemes authSchemes,
-      StateLimits limits) {
-    this(
-        extendedTypesEnabled,
-        enforceQuota,
-        skipAcl,
-        closeSessionPaths,
-        digestEnabled,
-        reconfigEnabled,
-        localSessionsEnabled,
-        authSchemes,
-        limits,
-        TreeProtection.NONE);
-  }
-
-  public StateConfig withProtection(TreeProtection value) {
-    return new StateConfig(
-        extendedTypesEnabled,
-        enforceQuota,
-        skipAcl,
-        closeSessionPaths,
-        digestEnabled,
-        reconfigEnabled,
-        localSessionsEnabled,
-        authSchemes,
-        limits,
-        value);
-  }
+          false,
+          false,
+          false,
+          true,
+          true,
+          false,
+          false,
+          AuthSchemes.DEFAULT,
+          StateLimits.DEFAULT,
+          TreeProtection.NONE);
 
   public StateConfig withExtendedTypes(boolean value) {
     return new StateConfig(
         value,
         enforceQuota,
-        skipAcl,
-        closeSessionPaths,
-        digestEnabled,
-        reconfigEnabled,
-        localSessionsEnabled,
-        authSchemes,
-        limits,
-        protection);
-  }
-
-  public StateConfig withEnforceQuota(boolean value) {
-    return new StateConfig(
-        extendedTypesEnabled,
-        value,
         skipAcl,
         closeSessionPaths,
         digestEnabled,
@@ -114,34 +71,6 @@ public record StateConfig(
         protection);
   }
 
-  public StateConfig withCloseSessionPaths(boolean value) {
-    return new StateConfig(
-        extendedTypesEnabled,
-        enforceQuota,
-        skipAcl,
-        value,
-        digestEnabled,
-        reconfigEnabled,
-        localSessionsEnabled,
-        authSchemes,
-        limits,
-        protection);
-  }
-
-  public StateConfig withDigest(boolean value) {
-    return new StateConfig(
-        extendedTypesEnabled,
-        enforceQuota,
-        skipAcl,
-        closeSessionPaths,
-        value,
-        reconfigEnabled,
-        localSessionsEnabled,
-        authSchemes,
-        limits,
-        protection);
-  }
-
   public StateConfig withReconfig(boolean value) {
     return new StateConfig(
         extendedTypesEnabled,
@@ -152,20 +81,6 @@ public record StateConfig(
         value,
         localSessionsEnabled,
         authSchemes,
-        limits,
-        protection);
-  }
-
-  public StateConfig withAuthSchemes(AuthSchemes value) {
-    return new StateConfig(
-        extendedTypesEnabled,
-        enforceQuota,
-        skipAcl,
-        closeSessionPaths,
-        digestEnabled,
-        reconfigEnabled,
-        localSessionsEnabled,
-        value,
         limits,
         protection);
   }
@@ -181,20 +96,6 @@ public record StateConfig(
         value,
         authSchemes,
         limits,
-        protection);
-  }
-
-  public StateConfig withLimits(StateLimits value) {
-    return new StateConfig(
-        extendedTypesEnabled,
-        enforceQuota,
-        skipAcl,
-        closeSessionPaths,
-        digestEnabled,
-        reconfigEnabled,
-        localSessionsEnabled,
-        authSchemes,
-        value,
         protection);
   }
 }

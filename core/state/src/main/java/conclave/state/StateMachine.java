@@ -607,11 +607,6 @@ public final class StateMachine {
     return node == null ? null : Subtrees.Size.of(path, node);
   }
 
-  /** The number of distinct ACLs, without the open one. */
-  public int aclCount() {
-    return tree.acls.size();
-  }
-
   /** The highest sequence counters that have used half of their range, in descending order. */
   public List<HighCounter> highCounters(int limit) {
     return tree.highCounters(limit, config.authSchemes());

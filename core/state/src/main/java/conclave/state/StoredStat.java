@@ -1,7 +1,6 @@
 package conclave.state;
 
 import conclave.protocol.BigEndian;
-import conclave.protocol.JuteWriter;
 
 /**
  * A znode's metadata in snapshots: 60 bytes, in this order.
@@ -23,19 +22,7 @@ public record StoredStat(
 
   static final StoredStat ZERO = new StoredStat(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-  public void write(JuteWriter out) {
-    out.writeLong(czxid);
-    out.writeLong(mzxid);
-    out.writeLong(ctimeMs);
-    out.writeLong(mtimeMs);
-    out.writeInt(version);
-    out.writeInt(cversion);
-    out.writeInt(aversion);
-    out.writeLong(ephemeralOwner);
-    out.writeLong(pzxid);
-  }
-
-  /** Reads the format of {@link #write}. */
+  /** Reads the format of a snapshot. */
   public static StoredStat read(byte[] bytes, int at) {
     return new StoredStat(
         BigEndian.getLong(bytes, at),

@@ -29,22 +29,22 @@ class AclRulesTest {
     Acl first = new Acl(Acl.READ, ANN);
     Acl second = new Acl(Acl.WRITE, Id.ANYONE);
 
-    assertThat(AclRules.fixup(List.of(first, second, first), List.of()))
+    assertThat(AclRules.fixup(List.of(first, second, first), List.of(), AuthSchemes.DEFAULT))
         .containsExactly(first, second);
   }
 
   @Test
   void emptyListIsInvalid() {
-    assertThat(AclRules.fixup(List.of(), List.of(ANN))).isNull();
+    assertThat(AclRules.fixup(List.of(), List.of(ANN), AuthSchemes.DEFAULT)).isNull();
   }
 
   @Test
   void authBecomesTheAuthenticatedIds() {
     List<Id> session = List.of(HERE, ANN, new Id("super", ""), BOB);
 
-    assertThat(AclRules.fixup(list(Acl.CREATE, ME), session))
+    assertThat(AclRules.fixup(list(Acl.CREATE, ME), session, AuthSchemes.DEFAULT))
         .containsExactly(new Acl(Acl.CREATE, ANN), new Acl(Acl.CREATE, BOB));
-    assertThat(AclRules.fixup(list(Acl.ALL, ME), List.of(HERE))).isNull();
+    assertThat(AclRules.fixup(list(Acl.ALL, ME), List.of(HERE), AuthSchemes.DEFAULT)).isNull();
     assertThat(AclRules.fixup(list(Acl.ALL, ME), List.of(ANN), new AuthSchemes(Set.of("ip"), null)))
         .isNull();
   }
@@ -53,7 +53,11 @@ class AclRulesTest {
   void oneInvalidEntryMakesTheAclInvalid() {
     Acl good = new Acl(Acl.ALL, Id.ANYONE);
 
-    assertThat(AclRules.fixup(List.of(good, new Acl(Acl.ALL, new Id("ip", "nowhere"))), List.of()))
+    assertThat(
+            AclRules.fixup(
+                List.of(good, new Acl(Acl.ALL, new Id("ip", "nowhere"))),
+                List.of(),
+                AuthSchemes.DEFAULT))
         .isNull();
   }
 
@@ -107,7 +111,7 @@ class AclRulesTest {
   void disabledSchemesAreInvalidAndPermitNothing(String scheme) {
     Id id = new Id(scheme, "CN=ann");
 
-    assertThat(AclRules.fixup(list(Acl.ALL, id), List.of())).isNull();
+    assertThat(AclRules.fixup(list(Acl.ALL, id), List.of(), AuthSchemes.DEFAULT)).isNull();
     assertThat(AclRules.permits(list(Acl.ALL, id), Acl.READ, List.of(id))).isFalse();
   }
 

@@ -36,7 +36,7 @@ class ChecksTest {
   private static final List<Acl> NOBODY = List.of(new Acl(Acl.ALL, new Id("digest", "x:y")));
   private static final List<Acl> BAD_ACL = List.of(new Acl(Acl.ALL, new Id("nonsense", "x")));
 
-  private final Harness h = new Harness(StateConfig.DEFAULT.withEnforceQuota(true));
+  private final Harness h = new Harness(StateConfigs.withEnforceQuota(StateConfig.DEFAULT, true));
 
   ChecksTest() {
     h.create("/t");

@@ -37,7 +37,12 @@ class CompactionReasonTest {
     LoggedTxn txn =
         leader
             .keys()
-            .prepare(request, caller, leader.lastAppliedZxid() + 1, minute * 60_000L)
+            .prepare(
+                request,
+                leader.keys().limits(),
+                caller,
+                leader.lastAppliedZxid() + 1,
+                minute * 60_000L)
             .txn();
     leader.apply(txn, EventSink.NONE);
     follower.apply(txn, EventSink.NONE);

@@ -29,9 +29,9 @@ class DeepPathTest {
 
   private final StateMachine state =
       new StateMachine(
-          StateConfig.DEFAULT
-              .withEnforceQuota(true)
-              .withProtection(new TreeProtection(false, false, true)),
+          StateConfigs.withProtection(
+              StateConfigs.withEnforceQuota(StateConfig.DEFAULT, true),
+              new TreeProtection(false, false, true)),
           new Notices() {});
   private final Harness tree = new Harness(state);
 

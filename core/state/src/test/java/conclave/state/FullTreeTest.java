@@ -34,7 +34,8 @@ class FullTreeTest {
 
   private final Harness client =
       new Harness(
-          StateConfig.DEFAULT.withLimits(
+          StateConfigs.withLimits(
+              StateConfig.DEFAULT,
               new StateLimits(1 << 20, Long.MAX_VALUE, 10, LIMIT / 2, LIMIT, LIMIT)));
 
   FullTreeTest() {
@@ -135,7 +136,8 @@ class FullTreeTest {
     int count = fill(TreeWrites.KILOBYTE);
     StateLimits lower = new StateLimits(1 << 20, Long.MAX_VALUE, 10, LIMIT, LIMIT / 4);
     Harness smaller =
-        new Harness(Images.reload(client.state, StateConfig.DEFAULT.withLimits(lower)));
+        new Harness(
+            Images.reload(client.state, StateConfigs.withLimits(StateConfig.DEFAULT, lower)));
     smaller.open(7);
     smaller.as(7);
 
@@ -206,7 +208,10 @@ class FullTreeTest {
 
   private Reply execute(conclave.keyspace.Request request) {
     ReplicatedKeys.Prepared prepared =
-        client.state.keys().prepare(request, client.caller, ++client.zxid, 0);
+        client
+            .state
+            .keys()
+            .prepare(request, client.state.keys().limits(), client.caller, ++client.zxid, 0);
     client.apply(prepared.txn());
     return prepared.reply();
   }

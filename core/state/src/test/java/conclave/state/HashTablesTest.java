@@ -39,7 +39,8 @@ class HashTablesTest {
 
   private static StateMachine load(List<String> paths) {
     Restore restore = StateMachine.restore(StateConfig.DEFAULT, Notices.NONE);
-    paths.forEach(path -> restore.node(path, null, SnapshotImage.OPEN_ACL, StoredStat.ZERO));
+    paths.forEach(
+        path -> Images.addNode(restore, path, null, SnapshotImage.OPEN_ACL, StoredStat.ZERO));
     return restore.finish(0);
   }
 
@@ -78,7 +79,8 @@ class HashTablesTest {
   }
 
   private static void createAndDelete(IntFunction<Request.Create> creates) {
-    Harness client = new Harness(StateConfig.DEFAULT.withLimits(StateLimits.of(1 << 30)));
+    Harness client =
+        new Harness(StateConfigs.withLimits(StateConfig.DEFAULT, StateLimits.of(1 << 30)));
     List<Request.Create> all = IntStream.range(0, 40_000).mapToObj(creates).toList();
     client.run(new Request.Multi(List.copyOf(all)));
     for (Request.Create create : all) {

@@ -68,4 +68,23 @@ final class Images {
     restore.digest(image.zxid(), 2, image.digest());
     return restore.finish(image.zxid());
   }
+
+  /** Adds a znode in the format of a snapshot; the root has the empty path. */
+  static void addNode(Restore restore, String path, byte[] data, long acl, StoredStat stat) {
+    JuteWriter out = new JuteWriter();
+    out.writeString(path);
+    out.writeBuffer(data);
+    out.writeLong(acl);
+    out.writeLong(stat.czxid());
+    out.writeLong(stat.mzxid());
+    out.writeLong(stat.ctimeMs());
+    out.writeLong(stat.mtimeMs());
+    out.writeInt(stat.version());
+    out.writeInt(stat.cversion());
+    out.writeInt(stat.aversion());
+    out.writeLong(stat.ephemeralOwner());
+    out.writeLong(stat.pzxid());
+    byte[] bytes = out.toByteArray();
+    restore.nodes(bytes, 0, bytes.length);
+  }
 }

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
  * rest.
  */
 class KeeperOperationsTest {
-  private final Harness h = new Harness(StateConfig.DEFAULT.withLimits(StateLimits.of(4000)));
+  private final Harness h =
+      new Harness(StateConfigs.withLimits(StateConfig.DEFAULT, StateLimits.of(4000)));
 
   KeeperOperationsTest() {
     h.create("/t");
@@ -114,7 +115,7 @@ class KeeperOperationsTest {
 
   @Test
   void quotaCountsOnlyWhatChanges() {
-    Harness q = new Harness(StateConfig.DEFAULT.withEnforceQuota(true));
+    Harness q = new Harness(StateConfigs.withEnforceQuota(StateConfig.DEFAULT, true));
     List.of(
             "/t",
             "/t/a",

@@ -148,7 +148,7 @@ class LineageTest {
   @Test
   void aTermFitsASmallLimitOfTransactions() {
     StateLimits limits = new StateLimits(2048, Long.MAX_VALUE, 100, 1 << 20, 1 << 20);
-    Harness tree = new Harness(StateConfig.DEFAULT.withLimits(limits));
+    Harness tree = new Harness(StateConfigs.withLimits(StateConfig.DEFAULT, limits));
     for (int i = 1; i < 100; i++) {
       LoggedTxn txn = tree.state.prepareTerm(-i, ++tree.zxid, 1);
       JuteWriter out = new JuteWriter();
@@ -162,7 +162,8 @@ class LineageTest {
   void aTransactionContradictsOnlyAnotherTree(@ForAll long seed) {
     Requests random = new Requests(seed);
     StateConfig config =
-        StateConfig.DEFAULT.withExtendedTypes(true).withCloseSessionPaths(random.below(2) == 0);
+        StateConfigs.withCloseSessionPaths(
+            StateConfig.DEFAULT.withExtendedTypes(true), random.below(2) == 0);
     StateMachine leader = new StateMachine(config);
     StateMachine follower = new StateMachine(config);
     Harness stranger = new Harness(config);

@@ -21,9 +21,8 @@ class ProtectionTest {
 
   private final Harness tree =
       new Harness(
-          StateConfig.DEFAULT
-              .withReconfig(true)
-              .withProtection(new TreeProtection(true, true, true)));
+          StateConfigs.withProtection(
+              StateConfig.DEFAULT.withReconfig(true), new TreeProtection(true, true, true)));
 
   private Harness as(Id id) {
     return tree.as(Harness.SESSION, id);
@@ -84,9 +83,8 @@ class ProtectionTest {
   void skipAclOpensSubtreesButNotTheRoot() {
     Harness open =
         new Harness(
-            StateConfig.DEFAULT
-                .withSkipAcl(true)
-                .withProtection(new TreeProtection(true, true, true)));
+            StateConfigs.withProtection(
+                StateConfig.DEFAULT.withSkipAcl(true), new TreeProtection(true, true, true)));
     open.as(Harness.SESSION, SUPER).run(create("/app", only(ANN)));
     assertThat(open.as(Harness.SESSION, BOB).error(create("/app/a", Acl.OPEN)))
         .isEqualTo(ErrorCode.OK);

@@ -19,7 +19,7 @@ class QuotaTest {
   private final List<String> notices = new ArrayList<>();
   private final StateMachine state =
       new StateMachine(
-          StateConfig.DEFAULT.withEnforceQuota(true),
+          StateConfigs.withEnforceQuota(StateConfig.DEFAULT, true),
           new Notices() {
             @Override
             public void quotaExceeded(

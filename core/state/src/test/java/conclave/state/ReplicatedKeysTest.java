@@ -32,7 +32,8 @@ class ReplicatedKeysTest {
 
   static ReplicatedKeys.Prepared put(Harness on, String key, String value) {
     Put put = Put.of(key.getBytes(UTF_8), value.getBytes(UTF_8));
-    ReplicatedKeys.Prepared prepared = on.state.keys().prepare(put, SERVER, ++on.zxid, ++on.timeMs);
+    ReplicatedKeys.Prepared prepared =
+        on.state.keys().prepare(put, on.state.keys().limits(), SERVER, ++on.zxid, ++on.timeMs);
     on.log.add(prepared.txn());
     return prepared;
   }

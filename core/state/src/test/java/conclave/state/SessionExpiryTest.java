@@ -21,12 +21,12 @@ class SessionExpiryTest {
     for (long id = 1; id <= 1_200; id++) {
       expiry.add(id, 3_000, 0);
     }
-    assertThat(expiry.expire(4_000)).hasSize(SessionExpiry.MAX_AT_ONCE);
+    assertThat(expire(expiry, 4_000)).hasSize(SessionExpiry.MAX_AT_ONCE);
     assertThat(expiry.isDue(4_000)).isTrue();
-    assertThat(expiry.expire(4_001)).hasSize(SessionExpiry.MAX_AT_ONCE);
-    assertThat(expiry.expire(4_002)).hasSize(200);
+    assertThat(expire(expiry, 4_001)).hasSize(SessionExpiry.MAX_AT_ONCE);
+    assertThat(expire(expiry, 4_002)).hasSize(200);
     assertThat(expiry.isDue(4_002)).isFalse();
-    assertThat(expiry.size()).isZero();
+    assertThat(expiry.isDue(1_000_000)).isFalse();
   }
 
   @Example
@@ -34,12 +34,12 @@ class SessionExpiryTest {
     SessionExpiry expiry = new SessionExpiry(TICK);
     expiry.add(7, 4_000, 500);
     // (500 + 4000) / 2000 + 1 = 3 ticks
-    assertThat(expiry.expire(2_000)).isEmpty();
-    assertThat(expiry.expire(4_000)).isEmpty();
-    assertThat(expiry.expire(5_999)).isEmpty();
-    assertThat(expiry.expire(6_000)).containsExactly(7L);
-    assertThat(expiry.expire(8_000)).isEmpty();
-    assertThat(expiry.size()).isZero();
+    assertThat(expire(expiry, 2_000)).isEmpty();
+    assertThat(expire(expiry, 4_000)).isEmpty();
+    assertThat(expire(expiry, 5_999)).isEmpty();
+    assertThat(expire(expiry, 6_000)).containsExactly(7L);
+    assertThat(expire(expiry, 8_000)).isEmpty();
+    assertThat(expiry.isDue(1_000_000)).isFalse();
   }
 
   @Example
@@ -49,11 +49,11 @@ class SessionExpiryTest {
     long now = 0;
     for (; now < 100_000; now += 1_000) {
       handle.touch(now);
-      assertThat(expiry.expire(now)).isEmpty();
+      assertThat(expire(expiry, now)).isEmpty();
     }
-    assertThat(expiry.expire(now + 1_000)).isEmpty();
-    assertThat(expiry.expire(now + 3_000)).isEmpty();
-    assertThat(expiry.expire(now + 5_000)).containsExactly(7L);
+    assertThat(expire(expiry, now + 1_000)).isEmpty();
+    assertThat(expire(expiry, now + 3_000)).isEmpty();
+    assertThat(expire(expiry, now + 5_000)).containsExactly(7L);
   }
 
   @Example
@@ -63,12 +63,11 @@ class SessionExpiryTest {
     expiry.add(8, 4_000, 0);
     expiry.remove(gone);
     expiry.remove(gone);
-    assertThat(expiry.size()).isEqualTo(1);
     for (long now = 0; now < 6_000; now += 1_000) {
-      assertThat(expiry.expire(now)).isEmpty();
+      assertThat(expire(expiry, now)).isEmpty();
     }
-    assertThat(expiry.expire(6_000)).containsExactly(8L);
-    assertThat(expiry.nextDeadlineMs()).isEqualTo(Long.MAX_VALUE);
+    assertThat(expire(expiry, 6_000)).containsExactly(8L);
+    assertThat(expiry.isDue(1_000_000)).isFalse();
   }
 
   @Example
@@ -77,9 +76,9 @@ class SessionExpiryTest {
     Handle handle = expiry.add(7, 4_000, 0);
     handle.timeoutMs(10_000);
     for (long now = 0; now < 12_000; now += 1_000) {
-      assertThat(expiry.expire(now)).as("%d", now).isEmpty();
+      assertThat(expire(expiry, now)).as("%d", now).isEmpty();
     }
-    assertThat(expiry.expire(12_000)).containsExactly(7L);
+    assertThat(expire(expiry, 12_000)).containsExactly(7L);
   }
 
   @Example
@@ -87,22 +86,21 @@ class SessionExpiryTest {
     SessionExpiry expiry = new SessionExpiry(TICK);
     expiry.add(7, 4_000, 0);
     Handle spoke = expiry.add(8, 4_000, 0);
-    assertThat(expiry.expire(2_000)).isEmpty();
+    assertThat(expire(expiry, 2_000)).isEmpty();
     // The process is paused for a minute. Then it reads a heartbeat of one session, and checks.
     long now = 62_000;
     spoke.touch(now);
-    assertThat(expiry.expire(now)).isEmpty();
+    assertThat(expire(expiry, now)).isEmpty();
     // The other session has as much time left as before the pause.
     List<Long> expired = new ArrayList<>();
     long at = 0;
     for (; expired.isEmpty(); now += 1_000) {
-      expired.addAll(expiry.expire(now));
+      expired.addAll(expire(expiry, now));
       at = now;
     }
     assertThat(expired).containsExactly(7L);
     assertThat(at).isBetween(64_000L, 68_000L);
     assertThat(spoke.heardMs()).isEqualTo(62_000);
-    assertThat(expiry.size()).isEqualTo(1);
   }
 
   /** Compares with a direct computation of the deadline, for any order of heartbeats and checks. */
@@ -134,10 +132,13 @@ class SessionExpiryTest {
           expected.add(known);
         }
       }
-      List<Long> expired = expiry.expire(now);
+      List<Long> expired = expire(expiry, now);
       assertThat(expired).containsExactlyInAnyOrderElementsOf(expected);
       handles.keySet().removeAll(expired);
-      assertThat(expiry.size()).isEqualTo(handles.size());
     }
+  }
+
+  private static List<Long> expire(SessionExpiry expiry, long nowMs) {
+    return expiry.expire(nowMs, handle -> false, id -> false);
   }
 }

@@ -131,14 +131,14 @@ class SnapshotTest {
     Restore rootless = StateMachine.restore(StateConfig.DEFAULT, Notices.NONE);
     assertThatThrownBy(() -> rootless.finish(1)).isInstanceOf(MalformedRecordException.class);
     Restore orphan = StateMachine.restore(StateConfig.DEFAULT, Notices.NONE);
-    orphan.node("", null, -1, StoredStat.ZERO);
+    Images.addNode(orphan, "", null, -1, StoredStat.ZERO);
     for (String path : new String[] {"/a/b", "a", "/a/", "//a"}) {
-      assertThatThrownBy(() -> orphan.node(path, null, -1, StoredStat.ZERO))
+      assertThatThrownBy(() -> Images.addNode(orphan, path, null, -1, StoredStat.ZERO))
           .as(path)
           .isInstanceOf(MalformedRecordException.class);
     }
-    orphan.node("/a", null, -1, StoredStat.ZERO);
-    assertThatThrownBy(() -> orphan.node("/a", null, -1, StoredStat.ZERO))
+    Images.addNode(orphan, "/a", null, -1, StoredStat.ZERO);
+    assertThatThrownBy(() -> Images.addNode(orphan, "/a", null, -1, StoredStat.ZERO))
         .isInstanceOf(MalformedRecordException.class);
     assertThatThrownBy(() -> orphan.nodes(new byte[] {-1, -1, -1, -1, 0, 0, 0, 0}, 0, 8))
         .isInstanceOf(MalformedRecordException.class);
@@ -158,7 +158,7 @@ class SnapshotTest {
                 told.append(zxid).append(' ').append(expected);
               }
             });
-    restore.node("", new byte[0], -1, StoredStat.ZERO);
+    Images.addNode(restore, "", new byte[0], -1, StoredStat.ZERO);
     restore.digest(7, 2, 42);
     StateMachine state = restore.finish(7);
     state.endReplay();

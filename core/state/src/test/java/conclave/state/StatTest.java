@@ -158,8 +158,8 @@ class StatTest {
 
   private static StateMachine load(int creates, int version) {
     Restore restore = StateMachine.restore(StateConfig.DEFAULT, Notices.NONE);
-    restore.node("", new byte[0], -1, StoredStat.ZERO);
-    restore.node("/a", null, -1, new StoredStat(1, 1, 1, 1, version, creates, 0, 0, 1));
+    Images.addNode(restore, "", new byte[0], -1, StoredStat.ZERO);
+    Images.addNode(restore, "/a", null, -1, new StoredStat(1, 1, 1, 1, version, creates, 0, 0, 1));
     return restore.finish(1);
   }
 }

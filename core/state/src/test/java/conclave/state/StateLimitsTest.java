@@ -26,7 +26,7 @@ class StateLimitsTest {
   private Harness harness(StateLimits limits) {
     return new Harness(
         new StateMachine(
-            StateConfig.DEFAULT.withLimits(limits),
+            StateConfigs.withLimits(StateConfig.DEFAULT, limits),
             new Notices() {
               @Override
               public void limitExceeded(long session, String what, long wouldBe, long limit) {
@@ -151,7 +151,8 @@ class StateLimitsTest {
   @Test
   void reconfigurationsBeyondTheReadableLengthAreRefused() {
     StateConfig config =
-        StateConfig.DEFAULT.withReconfig(true).withSkipAcl(true).withLimits(StateLimits.of(1000));
+        StateConfigs.withLimits(
+            StateConfig.DEFAULT.withReconfig(true).withSkipAcl(true), StateLimits.of(1000));
     Harness h = new Harness(config);
 
     Txn decided = new Txn.SetData(OpCode.RECONFIG, "/zookeeper/config", new byte[1000], 1);

@@ -25,7 +25,7 @@ class TreeBytesTest {
   private int count;
 
   private void begin() {
-    client = new Harness(StateConfig.DEFAULT.withLimits(StateLimits.of(1 << 30)));
+    client = new Harness(StateConfigs.withLimits(StateConfig.DEFAULT, StateLimits.of(1 << 30)));
     client.create("/app");
     emptyBytes = liveBytes();
   }

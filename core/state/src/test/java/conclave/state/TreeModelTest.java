@@ -26,7 +26,8 @@ class TreeModelTest {
     Requests random = new Requests(seed);
     boolean extended = random.below(2) == 0;
     StateConfig config =
-        StateConfig.DEFAULT.withExtendedTypes(extended).withCloseSessionPaths(random.below(4) > 0);
+        StateConfigs.withCloseSessionPaths(
+            StateConfig.DEFAULT.withExtendedTypes(extended), random.below(4) > 0);
     StateMachine state = new StateMachine(config);
     Model model = new Model(extended);
     if (random.below(2) == 0) {

@@ -15,11 +15,6 @@ public enum Compression {
     this.method = method;
   }
 
-  /** The setting's value, which is also the file's extension. */
-  public String method() {
-    return method;
-  }
-
   public String suffix() {
     return method.isEmpty() ? "" : "." + method;
   }

@@ -68,7 +68,7 @@ public final class FileNames {
 
   public static final String RECOVERED = "conclave.recovered";
 
-  /** In {@code dataDir}: an operator's list of withdrawals, in place of the ensemble's. */
+  /** In {@code dataDir}: replaces the ensemble's withdrawals, so that they can't lock out all. */
   public static final String WITHDRAWN = "conclave.withdrawn";
 
   /** In etcd's folder {@code member}: the last start had {@code --force-new-cluster}. */

@@ -70,19 +70,7 @@ public record StorageOptions(
     return logDirectory().resolve(FileNames.SYNCED_MARK);
   }
 
-  public StorageOptions withDataLogDir(Path newDataLogDir) {
-    return withDirectories(dataDir, newDataLogDir);
-  }
-
   public StorageOptions withDirectories(Path newDataDir, Path newDataLogDir) {
-    return with(newDataDir, newDataLogDir, compression);
-  }
-
-  public StorageOptions withCompression(Compression newCompression) {
-    return with(dataDir, dataLogDir, newCompression);
-  }
-
-  private StorageOptions with(Path newDataDir, Path newDataLogDir, Compression newCompression) {
     return new StorageOptions(
         newDataDir,
         newDataLogDir,
@@ -92,7 +80,7 @@ public record StorageOptions(
         forceSync,
         preallocateBytes,
         maxEntryBytes,
-        newCompression,
+        compression,
         writeDigest,
         writeLastZxid);
   }

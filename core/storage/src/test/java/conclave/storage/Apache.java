@@ -41,7 +41,8 @@ public final class Apache implements AutoCloseable {
   }
 
   public static void compression(Compression compression) {
-    SnapStream.setStreamMode(SnapStream.StreamMode.fromString(compression.method()));
+    SnapStream.setStreamMode(
+        SnapStream.StreamMode.fromString(compression.suffix().replace(".", "")));
   }
 
   public void append(LoggedTxn txn) throws IOException {

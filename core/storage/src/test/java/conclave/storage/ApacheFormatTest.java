@@ -69,7 +69,7 @@ class ApacheFormatTest {
     static final Settings DEFAULT = new Settings(Compression.NONE, true, true);
 
     StateConfig state() {
-      return Workload.CONFIG.withDigest(digest);
+      return withDigest(Workload.CONFIG, digest);
     }
   }
 
@@ -270,7 +270,7 @@ class ApacheFormatTest {
       storage.recover(Workload.CONFIG, Notices.NONE);
       try (SnapshotIntake intake = storage.intake()) {
         intake.write(ByteBuffer.wrap(backup));
-        StateMachine restored = intake.read(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE);
+        StateMachine restored = intake.load(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE);
         assertThat(restored.differsFromSnapshotDigest()).isTrue();
         assertThat(restored.stat("/first")).isNotNull();
       }
@@ -390,5 +390,19 @@ class ApacheFormatTest {
       System.setOut(before);
     }
     return bytes.toString(StandardCharsets.UTF_8);
+  }
+
+  private static StateConfig withDigest(StateConfig base, boolean value) {
+    return new StateConfig(
+        base.extendedTypesEnabled(),
+        base.enforceQuota(),
+        base.skipAcl(),
+        base.closeSessionPaths(),
+        value,
+        base.reconfigEnabled(),
+        base.localSessionsEnabled(),
+        base.authSchemes(),
+        base.limits(),
+        base.protection());
   }
 }

@@ -62,7 +62,7 @@ public final class KeyHistory {
           default -> Request.Put.of(key, new byte[random.nextInt(valueBytes)]);
         };
     Caller server = new Caller(0, 0, List.of());
-    return state.keys().prepare(request, server, zxid, zxid).txn();
+    return state.keys().prepare(request, state.keys().limits(), server, zxid, zxid).txn();
   }
 
   /**

@@ -78,4 +78,19 @@ public final class TestStorage {
       }
     }
   }
+
+  public static StorageOptions withCompression(StorageOptions base, Compression newCompression) {
+    return new StorageOptions(
+        base.dataDir(),
+        base.dataLogDir(),
+        base.createDirectories(),
+        base.createDatabase(),
+        base.trustEmptySnapshot(),
+        base.forceSync(),
+        base.preallocateBytes(),
+        base.maxEntryBytes(),
+        newCompression,
+        base.writeDigest(),
+        base.writeLastZxid());
+  }
 }

@@ -61,7 +61,7 @@ final class MemoryFiller {
     }
     calm.ok(create("/app/lock", 10, 1));
     calm.ok(new Request.GetData("/app/lock", false));
-    FourLetterWord.ask("zk", 2181, "mntr", 60_000)
+    FourLetterWord.ask("zk", 2181, null, "mntr", 60_000)
         .lines()
         .filter(line -> line.matches("zk_(max_memory|memory|tree|unread)_bytes.*"))
         .forEach(System.out::println);

@@ -130,12 +130,6 @@ public record FailoverConfig(
             .collect(Collectors.toSet()));
   }
 
-  FailoverConfig withElection(Election other) {
-    return new FailoverConfig(
-        file, ensemble, parent, session, self, nodes, health, hooks, fencing, other, secret,
-        client);
-  }
-
   MachineOptions machineOptions(Roster roster) {
     long preferred = nodes.stream().filter(node -> node.priority() > self.priority()).count();
     return new MachineOptions(

@@ -8,6 +8,4 @@ package conclave.failover;
  * @param breadcrumbVersion the version of the breadcrumb; -1 for none
  * @param active the data of the lock's holder; empty if unknown
  */
-record HookContext(long token, int breadcrumbVersion, String active) {
-  static final HookContext NOTHING = new HookContext(0, -1, "");
-}
+record HookContext(long token, int breadcrumbVersion, String active) {}

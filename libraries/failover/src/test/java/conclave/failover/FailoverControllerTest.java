@@ -642,7 +642,7 @@ class FailoverControllerTest {
     FailoverController b = start("b");
     awaitState(b, ElectorState.ACTIVE);
     FailoverConfig config =
-        load("a", "").withElection(new FailoverConfig.Election(200, 400, 100, 1_000, 5_000));
+        withElection(load("a", ""), new FailoverConfig.Election(200, 400, 100, 1_000, 5_000));
     FailoverController a = FailoverController.start(config);
     controllers.add(a);
     awaitState(a, ElectorState.ACTIVE);
@@ -702,5 +702,21 @@ class FailoverControllerTest {
 
   private String get(String path) throws Exception {
     return Http.at(ports[0]).get(path).body();
+  }
+
+  private static FailoverConfig withElection(FailoverConfig base, FailoverConfig.Election other) {
+    return new FailoverConfig(
+        base.file(),
+        base.ensemble(),
+        base.parent(),
+        base.session(),
+        base.self(),
+        base.nodes(),
+        base.health(),
+        base.hooks(),
+        base.fencing(),
+        other,
+        base.secret(),
+        base.client());
   }
 }

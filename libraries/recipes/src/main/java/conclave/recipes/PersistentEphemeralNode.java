@@ -64,13 +64,6 @@ final class PersistentEphemeralNode {
 
   /**
    * @param onChange runs on the client's thread when the znode begins or ceases to exist
-   */
-  PersistentEphemeralNode(
-      ConclaveClient client, String path, byte @Nullable [] data, Runnable onChange) {
-    this(client, path, data, client.defaultAcl(), onChange);
-  }
-
-  /**
    * @param acl of the znode and its missing parents
    */
   PersistentEphemeralNode(

@@ -56,32 +56,12 @@ public final class EtcdServer implements AutoCloseable {
       new PageThread(new DefaultThreadFactory("conclave-metrics", true));
 
   /**
-   * Opens the port.
+   * Opens the port. Its connections take their descriptors from {@code descriptors}.
    *
    * @param tls null for connections without TLS
    * @param eventLoops for the connections; the caller closes them after this server
    * @throws IOException if the address can't be used
    */
-  public EtcdServer(
-      KeyspaceService service,
-      EtcdOptions options,
-      InetSocketAddress address,
-      @Nullable TlsHandlers tls,
-      EventLoopGroup eventLoops,
-      Class<? extends ServerChannel> channelType)
-      throws IOException {
-    this(
-        service,
-        options,
-        address,
-        tls,
-        eventLoops,
-        channelType,
-        SocketShare.unlimited(),
-        EtcdHost.none());
-  }
-
-  /** Opens the port, whose connections take their descriptors from {@code descriptors}. */
   public EtcdServer(
       KeyspaceService service,
       EtcdOptions options,

@@ -153,7 +153,8 @@ class CertificateLoginTest {
       etcdctl.run("--user=root:old", "snapshot", "save", snapshot.toString());
     }
     assertThat(
-            RootLogin.isValid(EtcdSnapshotReader.read(snapshot).keyspace().auth(), "root", "old"))
+            RootLogin.isValid(
+                EtcdSnapshotReader.read(snapshot, null).keyspace().auth(), "root", "old"))
         .isTrue();
     try (TestServer etcd =
         TestServer.etcdFrom(

@@ -12,6 +12,7 @@ import conclave.etcd.wire.RangeResponse;
 import conclave.etcd.wire.WatchCreateRequest;
 import conclave.etcd.wire.WatchRequest;
 import conclave.etcd.wire.WatchResponse;
+import conclave.http.SocketShare;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Limits;
 import conclave.keyspace.Request;
@@ -57,7 +58,16 @@ class InterruptedCallsTest {
   @BeforeEach
   void start() throws IOException {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    server = new EtcdServer(keyspace, OPTIONS, address, null, loop, NioServerSocketChannel.class);
+    server =
+        new EtcdServer(
+            keyspace,
+            OPTIONS,
+            address,
+            null,
+            loop,
+            NioServerSocketChannel.class,
+            SocketShare.unlimited(),
+            TestServer.hostWithCommonNames());
     client = new ApiClient(server.address().getPort());
   }
 

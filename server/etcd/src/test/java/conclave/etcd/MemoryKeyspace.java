@@ -57,7 +57,7 @@ public final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
     thread.scheduleWithFixedDelay(
         () ->
             expiry
-                .expire(nowMs())
+                .expire(nowMs(), 0, lease -> false)
                 .forEach(id -> change(new Request.As(null, new Request.LeaseRevoke(id)))),
         TICK_MS,
         TICK_MS,

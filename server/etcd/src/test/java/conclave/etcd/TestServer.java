@@ -1,7 +1,9 @@
 package conclave.etcd;
 
+import conclave.etcd.host.CallObserver;
 import conclave.etcd.host.EtcdHost;
 import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.host.MemberChange;
 import conclave.etcd.host.PortSecurity;
 import conclave.harness.ChildServer;
 import conclave.harness.Command;
@@ -9,6 +11,9 @@ import conclave.harness.EtcdCommand;
 import conclave.harness.MemberPorts;
 import conclave.http.SocketShare;
 import conclave.protocol.security.Subjects;
+import conclave.replica.admission.Admission;
+import conclave.replica.admission.ConnectionThrottle;
+import conclave.replica.admission.ServerLimits;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -18,6 +23,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -65,8 +72,7 @@ public interface TestServer extends AutoCloseable {
   }
 
   /** Names users as a server with the default settings does. */
-  private static EtcdHost hostWithCommonNames() {
-    EtcdHost none = EtcdHost.none();
+  static EtcdHost hostWithCommonNames() {
     PortSecurity security =
         new PortSecurity(
             false,
@@ -79,12 +85,16 @@ public interface TestServer extends AutoCloseable {
             },
             null);
     return new EtcdHost(
-        none.metrics(),
-        none.members(),
-        none.admission(),
-        none.quotas(),
-        none.maxRequestBytes(),
-        security);
+        text -> {},
+        (change, user) ->
+            CompletableFuture.completedStage(new MemberChange.Refused("the members are fixed")),
+        new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0),
+        Map::of,
+        Long.MAX_VALUE,
+        security,
+        null,
+        new CallObserver() {},
+        routes -> {});
   }
 
   /** Whether the version is installed whose behaviour is expected. */

@@ -67,12 +67,6 @@ public final class ServerProcess implements FatalErrorHandler {
    * @return the exit code
    * @throws IOException if a port can't be bound or the disk can't be read
    */
-  public static int run(ServerConfig config, Consumer<ConclaveServer> started)
-      throws IOException, InterruptedException {
-    return run(config, Supervisor.NONE, started);
-  }
-
-  /** As {@link #run(ServerConfig, Consumer)}, with a supervisor. */
   public static int run(
       ServerConfig config, Supervisor supervisor, Consumer<ConclaveServer> started)
       throws IOException, InterruptedException {

@@ -86,7 +86,8 @@ class EtcdSnapshotTest {
     KeyClient client =
         KeyClient.of(
             conclave.admin.connection.Target.of("http://127.0.0.1:" + store.ports().get(0)));
-    List<ImportStep> steps = ImportStep.of(EtcdSnapshotReader.read(snapshot).keyspace(), 150_000);
+    List<ImportStep> steps =
+        ImportStep.of(EtcdSnapshotReader.read(snapshot, null).keyspace(), 150_000);
     for (ImportStep step : steps.subList(0, steps.size() - 1)) {
       client.importStep(step);
     }

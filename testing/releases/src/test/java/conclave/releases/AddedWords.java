@@ -64,6 +64,6 @@ final class AddedWords implements Surface {
   }
 
   static String ask(int port, String word) throws IOException {
-    return FourLetterWord.ask("127.0.0.1", port, word, 30_000);
+    return FourLetterWord.ask("127.0.0.1", port, null, word, 30_000);
   }
 }

@@ -28,7 +28,9 @@ class KeyModelTest {
 
   private Reply commit(Request request) {
     ReplicatedKeys.Prepared prepared =
-        state.keys().prepare(request, new Caller(0, 0, List.of()), ++zxid, zxid);
+        state
+            .keys()
+            .prepare(request, state.keys().limits(), new Caller(0, 0, List.of()), ++zxid, zxid);
     state.apply(prepared.txn(), EventSink.NONE);
     model.commit(prepared.txn(), zxid);
     return prepared.reply();

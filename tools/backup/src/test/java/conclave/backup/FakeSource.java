@@ -51,7 +51,12 @@ public final class FakeSource implements Source {
           zxid % 2 == 0
               ? state
                   .keys()
-                  .prepare(conclave.keyspace.Request.Put.of(text, text), CALLER, zxid, timeMs)
+                  .prepare(
+                      conclave.keyspace.Request.Put.of(text, text),
+                      state.keys().limits(),
+                      CALLER,
+                      zxid,
+                      timeMs)
                   .txn()
               : state.prepare(
                   new Request.Create(OpCode.CREATE, "/n" + zxid, text, Acl.OPEN, 0, 0),

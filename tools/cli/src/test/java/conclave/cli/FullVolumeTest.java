@@ -76,9 +76,10 @@ class FullVolumeTest {
 
   private void writeSnapshots(Compression compression) throws IOException {
     StorageOptions options =
-        StorageOptions.in(volume.resolve("data"))
-            .withDataLogDir(volume.resolve("log"))
-            .withCompression(compression);
+        withCompression(
+            StorageOptions.in(volume.resolve("data"))
+                .withDirectories(volume.resolve("data"), volume.resolve("log")),
+            compression);
     try (Storage storage = Storage.open(options, new RealDisk())) {
       StateMachine state = storage.recover(StateConfig.DEFAULT, Notices.NONE).state();
       for (long zxid = 1; zxid <= 10; zxid++) {
@@ -166,5 +167,20 @@ class FullVolumeTest {
     }
     assertThat(server.log().lines().filter(line -> line.contains("Snapshot written")))
         .hasSizeBetween(3, 60);
+  }
+
+  private static StorageOptions withCompression(StorageOptions base, Compression newCompression) {
+    return new StorageOptions(
+        base.dataDir(),
+        base.dataLogDir(),
+        base.createDirectories(),
+        base.createDatabase(),
+        base.trustEmptySnapshot(),
+        base.forceSync(),
+        base.preallocateBytes(),
+        base.maxEntryBytes(),
+        newCompression,
+        base.writeDigest(),
+        base.writeLastZxid());
   }
 }

@@ -46,7 +46,7 @@ class HistoryCommandTest {
 
   @BeforeEach
   void write() throws IOException {
-    StorageOptions options = StorageOptions.in(data).withDataLogDir(logs);
+    StorageOptions options = StorageOptions.in(data).withDirectories(data, logs);
     try (Storage storage = Storage.open(options, new RealDisk())) {
       StateMachine state = storage.recover(StateConfig.DEFAULT, Notices.NONE).state();
       for (long zxid = 1; zxid <= 10; zxid++) {
@@ -66,7 +66,7 @@ class HistoryCommandTest {
     if (zxid % 2 == 0) {
       var put =
           conclave.keyspace.Request.Put.of((zxid == 10 ? "/k2" : "/k/a").getBytes(UTF_8), value);
-      return state.keys().prepare(put, CALLER, zxid, zxid * 60_000).txn();
+      return state.keys().prepare(put, state.keys().limits(), CALLER, zxid, zxid * 60_000).txn();
     }
     Request request =
         zxid == 1

@@ -158,10 +158,10 @@ class ReadersOfStateTest {
   void theReportHasMetricsOnlyWithMntr() throws Exception {
     try (TestServer closed = TestServer.start("4lw.commands.whitelist=srvr");
         TestServer open = TestServer.start("4lw.commands.whitelist=mntr")) {
-      assertThat(FourLetterWord.ask("127.0.0.1", closed.port(), "ensm", 60_000))
+      assertThat(FourLetterWord.ask("127.0.0.1", closed.port(), null, "ensm", 60_000))
           .contains("Role: standalone", "Figure: znode_count=")
           .doesNotContain("_bytes", "uptime", "Member");
-      assertThat(FourLetterWord.ask("127.0.0.1", open.port(), "ensm", 60_000))
+      assertThat(FourLetterWord.ask("127.0.0.1", open.port(), null, "ensm", 60_000))
           .contains("Figure: data_dir_free_bytes=", "Figure: sum_fsynctime=");
     }
   }

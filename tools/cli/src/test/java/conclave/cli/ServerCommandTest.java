@@ -130,9 +130,9 @@ class ServerCommandTest {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try (ConclaveServer server =
         ConclaveServer.start(config, (code, what, cause) -> fail(what, cause))) {
-      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), "ruok", 10_000))
+      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), null, "ruok", 10_000))
           .isEqualTo("imok");
-      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), "srst", 10_000))
+      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), null, "srst", 10_000))
           .contains("not in the whitelist");
       ServerCommand.printBanner(config, server, new PrintStream(text, true, UTF_8));
       assertThat(text.toString(UTF_8)).doesNotContain("warning");
@@ -157,7 +157,7 @@ class ServerCommandTest {
 
       ServerCommand.openEtcdPortIfFree(server, 0);
       assertThat(server.etcdClientPort()).isPositive();
-      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), "mntr", 10_000))
+      assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), null, "mntr", 10_000))
           .contains("etcd_keys\t0");
       Main.execute("status", "--security", "--timeout", "20s", "127.0.0.1:" + server.clientPort());
       assertThat(captured.out()).contains("127.0.0.1:" + server.etcdClientPort());

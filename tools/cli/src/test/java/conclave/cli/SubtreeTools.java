@@ -3,6 +3,7 @@ package conclave.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.Target;
 import conclave.cli.common.Captured;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
@@ -79,8 +80,9 @@ final class SubtreeTools implements AutoCloseable {
         console =
             new Console(
                 new ConsoleOptions(
-                    ConsoleOptions.Port.onLoopback(0),
-                    Backend.of(server.connectString()),
+                    new ConsoleOptions.Port(
+                        new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+                    new Backend(Target.of(server.connectString()), "SHA1", 0xfffff),
                     () -> List.of(member),
                     null,
                     DataDirectory.open(server.dataDir(), server.dataDir())));

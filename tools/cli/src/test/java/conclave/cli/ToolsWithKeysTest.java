@@ -90,7 +90,8 @@ class ToolsWithKeysTest {
     byte[] key = ("k" + zxid).getBytes(UTF_8);
     return state
         .keys()
-        .prepare(conclave.keyspace.Request.Put.of(key, key), CALLER, zxid, zxid)
+        .prepare(
+            conclave.keyspace.Request.Put.of(key, key), state.keys().limits(), CALLER, zxid, zxid)
         .txn();
   }
 

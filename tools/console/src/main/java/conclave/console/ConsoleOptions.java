@@ -62,9 +62,6 @@ public record ConsoleOptions(
       boolean isReadOnly,
       List<URI> origins,
       List<URI> corsOrigins) {
-    public static Port onLoopback(int port) {
-      return new Port(new InetSocketAddress("127.0.0.1", port), null, false, List.of(), List.of());
-    }
 
     String scheme() {
       return tls == null ? "http" : "https";

@@ -1,10 +1,12 @@
 package conclave.console;
 
+import conclave.admin.connection.Target;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.harness.ChildServer;
 import conclave.harness.FreePorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +27,9 @@ final class ApacheServer implements AutoCloseable {
     console =
         new Console(
             new ConsoleOptions(
-                ConsoleOptions.Port.onLoopback(0),
-                Backend.of(server.connectString()),
+                new ConsoleOptions.Port(
+                    new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+                new Backend(Target.of(server.connectString()), "SHA1", 0xfffff),
                 () -> List.of(new Member(server.address(), null)),
                 null,
                 null));

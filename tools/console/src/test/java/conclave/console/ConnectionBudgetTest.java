@@ -2,6 +2,7 @@ package conclave.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.Target;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.harness.Await;
@@ -52,8 +53,9 @@ class ConnectionBudgetTest {
         new Member(new InetSocketAddress("127.0.0.1", fixture.server.port()), null);
     Api api =
         fixture.open(
-            ConsoleOptions.Port.onLoopback(0),
-            Backend.of(fixture.server.connectString()),
+            new ConsoleOptions.Port(
+                new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+            new Backend(Target.of(fixture.server.connectString()), "SHA1", 0xfffff),
             List.of(withoutAdminServer));
     assertThat(exhaust(api)).hasSizeBetween(6, 8);
     seesTheQuorum(api);

@@ -2,11 +2,13 @@ package conclave.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.Target;
 import conclave.client.ConclaveClient;
 import conclave.client.Transaction;
 import conclave.console.access.Backend;
 import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +43,16 @@ class CoordinationPageTest extends PageFixture {
       locks(new Programs(client, ""), "/large0/n", 16);
       browser
           .open(
-              fixture.open(ConsoleOptions.Port.onLoopback(0), relay.connectString()).url()
+              fixture
+                      .open(
+                          new ConsoleOptions.Port(
+                              new InetSocketAddress("127.0.0.1", 0),
+                              null,
+                              false,
+                              List.of(),
+                              List.of()),
+                          relay.connectString())
+                      .url()
                   + "#/coordination")
           .sees("worker-16", "Queues are not listed")
           .until("two refreshes", () -> listings() >= 3);
@@ -96,7 +107,10 @@ class CoordinationPageTest extends PageFixture {
       locks(new Programs(client, ""), "/unlisted/job-", 2);
       Api blind =
           fixture.open(
-              ConsoleOptions.Port.onLoopback(0), Backend.of(relay.connectString()), List.of());
+              new ConsoleOptions.Port(
+                  new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+              new Backend(Target.of(relay.connectString()), "SHA1", 0xfffff),
+              List.of());
       browser
           .open(blind.url() + "#/coordination?path=/unlisted")
           .sees("This list is not live", "worker-2");

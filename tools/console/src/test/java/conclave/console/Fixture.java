@@ -48,7 +48,11 @@ final class Fixture implements AutoCloseable {
                 .flatMap(List::stream)
                 .toArray(String[]::new));
     etcd = endpoint(server.server().etcdClientPort(), "");
-    api = open(ConsoleOptions.Port.onLoopback(0), server.connectString());
+    api =
+        open(
+            new ConsoleOptions.Port(
+                new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+            server.connectString());
   }
 
   static String digest(String userAndPassword) {
@@ -88,7 +92,7 @@ final class Fixture implements AutoCloseable {
         new Member(
             new InetSocketAddress("127.0.0.1", server.port()),
             endpoint(server.server().adminPort(), "/commands"));
-    return open(port, Backend.of(servers), List.of(member));
+    return open(port, new Backend(Target.of(servers), "SHA1", 0xfffff), List.of(member));
   }
 
   Api open(ConsoleOptions.Port port, Backend backend, List<Member> members) {

@@ -146,7 +146,11 @@ class GuardsTest {
   @Test
   void aLostAnswerHasAnUnknownOutcomeAndEndsStreams() throws IOException {
     try (FrameRelay relay = new FrameRelay(FIXTURE.server::port)) {
-      Api relayed = FIXTURE.open(ConsoleOptions.Port.onLoopback(0), relay.connectString());
+      Api relayed =
+          FIXTURE.open(
+              new ConsoleOptions.Port(
+                  new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+              relay.connectString());
       try (Events events = new Events(relayed, "path=/other")) {
         events.next();
         relay.cutAtNext(OpCode.MULTI, FrameRelay.Where.BEFORE_THE_CLIENT, false);

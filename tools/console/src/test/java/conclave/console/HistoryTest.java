@@ -2,12 +2,14 @@ package conclave.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.Target;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
 import conclave.harness.Await;
 import conclave.harness.Directories;
 import conclave.protocol.HostPort;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +47,9 @@ class HistoryTest {
     try (Console stale =
         new Console(
             new ConsoleOptions(
-                ConsoleOptions.Port.onLoopback(0),
-                Backend.of(fixture.server.connectString()),
+                new ConsoleOptions.Port(
+                    new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+                new Backend(Target.of(fixture.server.connectString()), "SHA1", 0xfffff),
                 () ->
                     List.of(
                         new Member(

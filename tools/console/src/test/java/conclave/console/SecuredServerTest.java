@@ -12,6 +12,7 @@ import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.harness.Certificates;
 import conclave.protocol.HostPort;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,8 @@ class SecuredServerTest {
     HostPort port = new HostPort("127.0.0.1", fixture.server.server().secureClientPort());
     Target own = Target.of(port.toString(), ClientOptions.defaults().withTls(tls));
     return fixture.open(
-        ConsoleOptions.Port.onLoopback(0),
+        new ConsoleOptions.Port(
+            new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
         new Backend(own, "SHA1", 0xfffff),
         knowsMembers ? List.of(new Member(port, null, true)) : List.of());
   }

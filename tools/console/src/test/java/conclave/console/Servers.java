@@ -3,6 +3,7 @@ package conclave.console;
 import conclave.harness.Command;
 import conclave.harness.Jvm;
 import conclave.server.ServerProcess;
+import conclave.server.Supervisor;
 import conclave.server.config.ZooCfg;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class Servers {
 
   /** Runs a server of Conclave. */
   public static void main(String[] args) throws Exception {
-    System.exit(ServerProcess.run(ZooCfg.load(Path.of(args[0]), Map.of()), server -> {}));
+    System.exit(
+        ServerProcess.run(ZooCfg.load(Path.of(args[0]), Map.of()), Supervisor.NONE, server -> {}));
   }
 }

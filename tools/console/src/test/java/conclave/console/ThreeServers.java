@@ -1,5 +1,6 @@
 package conclave.console;
 
+import conclave.admin.connection.Target;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.history.BoundedArchive;
@@ -62,7 +63,7 @@ final class ThreeServers implements AutoCloseable {
         new Console(
             new ConsoleOptions(
                 port,
-                Backend.of(ensemble.connectString()),
+                new Backend(Target.of(ensemble.connectString()), "SHA1", 0xfffff),
                 () -> members,
                 Fixture.keysAt(etcd),
                 new BoundedArchive(data, data)));

@@ -295,7 +295,8 @@ class LeaderCheckTest extends OneMember {
   void memberWithKeysFollowsNoLeaderThatWouldDropThem() {
     Request put = Request.Put.of(new byte[] {'k'}, new byte[0]);
     Caller caller = new Caller(7, 9, List.of());
-    state.apply(state.keys().prepare(put, caller, z(1, 5), 0).txn(), EventSink.NONE);
+    state.apply(
+        state.keys().prepare(put, state.keys().limits(), caller, z(1, 5), 0).txn(), EventSink.NONE);
     start(mark);
 
     assertThat(meetZooKeeper(2)).isNotNull();

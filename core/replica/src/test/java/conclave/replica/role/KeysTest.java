@@ -238,7 +238,7 @@ class KeysTest extends OneMember {
   @Test
   void keysBeyondTheQuotaRaiseTheAlarmAndTheHistoryMakesRoom() {
     StateLimits limits = new StateLimits(2_000_000, 1_000, 10, 50_000);
-    state = new StateMachine(StateConfig.DEFAULT.withLimits(limits));
+    state = new StateMachine(withLimits(StateConfig.DEFAULT, limits));
     Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
     Request large = Request.Put.of("large".getBytes(UTF_8), new byte[20_000]);
     for (int i = 0; i < 10; i++) {
@@ -348,5 +348,19 @@ class KeysTest extends OneMember {
       ack(leader, LINK, zxid);
     }
     assertThat(leader.state().keys().pending().leaseCount()).isZero();
+  }
+
+  private static StateConfig withLimits(StateConfig base, StateLimits value) {
+    return new StateConfig(
+        base.extendedTypesEnabled(),
+        base.enforceQuota(),
+        base.skipAcl(),
+        base.closeSessionPaths(),
+        base.digestEnabled(),
+        base.reconfigEnabled(),
+        base.localSessionsEnabled(),
+        base.authSchemes(),
+        value,
+        base.protection());
   }
 }

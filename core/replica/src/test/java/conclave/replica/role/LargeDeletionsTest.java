@@ -126,7 +126,11 @@ class LargeDeletionsTest extends OneMember {
   void replicaThatHasNotPreparedADeletionOfKeysReportsItsProgress() {
     addLeases();
     var range = new DeleteRange(new KeyRange(new byte[] {'1'}, new byte[] {'2'}), false);
-    LoggedTxn txn = state.keys().prepare(range, caller(0), state.lastAppliedZxid() + 1, 0).txn();
+    LoggedTxn txn =
+        state
+            .keys()
+            .prepare(range, state.keys().limits(), caller(0), state.lastAppliedZxid() + 1, 0)
+            .txn();
     state.discardPrepared();
     AtomicInteger reports = new AtomicInteger();
     state.onProgress(reports::incrementAndGet);
@@ -173,7 +177,9 @@ class LargeDeletionsTest extends OneMember {
 
   private void changeKeys(conclave.keyspace.Request request) {
     long zxid = state.lastAppliedZxid() + 1;
-    state.apply(state.keys().prepare(request, caller(0), zxid, 0).txn(), EventSink.NONE);
+    state.apply(
+        state.keys().prepare(request, state.keys().limits(), caller(0), zxid, 0).txn(),
+        EventSink.NONE);
   }
 
   /** Server 3 leads, and server 1 follows with the same history. */

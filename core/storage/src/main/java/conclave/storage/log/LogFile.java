@@ -75,11 +75,6 @@ public final class LogFile implements AutoCloseable {
     return new LogItem.Damage(from, scanner.position(), what, torn && !more, more);
   }
 
-  /** The file's length in bytes, including preallocated space. */
-  public long length() {
-    return scanner.fileLength();
-  }
-
   /** The last transaction before this file; 0 if unknown, as in ZooKeeper's files. */
   public long zxidBefore() {
     return scanner.zxidBefore();

@@ -36,18 +36,12 @@ public final class SnapshotCadence {
   private long fileBytes;
 
   /**
+   * Creates a cadence that may defer snapshots beyond {@code snapCount}.
+   *
    * @param snapCount transactions per snapshot, at least 2 ({@code snapCount})
    * @param sizeLimitBytes bytes of log per snapshot; 0 or less for no limit ({@code
    *     snapSizeLimitInKb})
    * @param random returns a random number from 0 to the argument, exclusive
-   */
-  public SnapshotCadence(long snapCount, long sizeLimitBytes, LongUnaryOperator random) {
-    this(snapCount, sizeLimitBytes, random, null);
-  }
-
-  /**
-   * Creates a cadence that may defer snapshots beyond {@code snapCount}.
-   *
    * @param checkpointBytes returns the size of the last snapshot with its key file; null never to
    *     defer
    */

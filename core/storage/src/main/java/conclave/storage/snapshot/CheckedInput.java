@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.Adler32;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads jute primitives from a stream and computes its Adler32 checksum. Memory grows with the
@@ -16,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class CheckedInput {
   private static final int CHUNK_BYTES = 256 << 10;
   private static final int FIRST_BYTES = 512;
-  private static final byte[] NO_BYTES = {};
 
   private final InputStream in;
   private final Adler32 adler = new Adler32();
@@ -77,18 +75,6 @@ final class CheckedInput {
     need(8);
     long value = BigEndian.getLong(window, position);
     position += 8;
-    return value;
-  }
-
-  byte @Nullable [] readBuffer() throws IOException {
-    int length = readLength();
-    if (length <= 0) {
-      return length < 0 ? null : NO_BYTES;
-    }
-    need(length);
-    byte[] value = new byte[length];
-    System.arraycopy(window, position, value, 0, length);
-    position += length;
     return value;
   }
 

@@ -18,9 +18,9 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * An uploaded snapshot. It is written to a temporary file, and {@linkplain #read read} and verified
- * when it is complete. No other file changes. The next start deletes the file of an interrupted
- * upload.
+ * An uploaded snapshot. It is written to a temporary file, and {@linkplain #outline read} and
+ * verified when it is complete. No other file changes. The next start deletes the file of an
+ * interrupted upload.
  */
 public final class SnapshotIntake implements AutoCloseable {
   private final Disk disk;
@@ -81,36 +81,24 @@ public final class SnapshotIntake implements AutoCloseable {
 
   /**
    * Verifies the snapshot's checksums, and returns its {@linkplain Restore#outline outline}.
-   * Parameters and exceptions are those of {@link #read}.
+   *
+   * @param mostBytes limit for the uncompressed size
+   * @param znodes receives the metadata of every znode
+   * @throws DamagedException if the snapshot is incomplete, damaged or too large
    */
-  public StateMachine outline(StateConfig config, long mostBytes) throws IOException {
-    return outline(config, mostBytes, stat -> {});
-  }
-
-  /** As {@link #outline(StateConfig, long)}, and passes on the metadata of every znode. */
   public StateMachine outline(StateConfig config, long mostBytes, Consumer<StoredStat> znodes)
       throws IOException {
     return read(Restore.outline(config).reportingTo(znodes), mostBytes);
   }
 
   /**
-   * Loads the state from the snapshot.
+   * Loads the state from a snapshot whose {@link #outline} was read.
    *
    * <p>A snapshot that ZooKeeper takes under load is fuzzy, and no log completes it here. So it may
    * differ from its digest. As in ZooKeeper, it is accepted; checksums detect a damaged file.
    *
-   * @param mostBytes limit for the uncompressed size
-   * @throws DamagedException if the snapshot is incomplete, damaged or too large
-   */
-  public StateMachine read(StateConfig config, Notices notices, long mostBytes) throws IOException {
-    return read(StateMachine.restore(config, notices), mostBytes);
-  }
-
-  /**
-   * Like {@link #read}, for a snapshot whose {@link #outline} was read.
-   *
    * @param mostTreeBytes limit for the memory of its znodes
-   * @throws DamagedException also if the file can't be read
+   * @throws DamagedException if the snapshot is damaged or too large, or can't be read
    */
   public StateMachine load(StateConfig config, Notices notices, long mostTreeBytes) {
     try {

@@ -87,11 +87,6 @@ public final class SnapshotStreamDecoder {
     return section == Section.DONE;
   }
 
-  /** The number of bytes received. */
-  public long bytesTaken() {
-    return bytesTaken;
-  }
-
   /**
    * Returns the state machine.
    *

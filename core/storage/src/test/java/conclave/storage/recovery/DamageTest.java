@@ -41,7 +41,7 @@ class DamageTest {
   private static final int TXNS = 75;
 
   private static StorageOptions options(Compression compression) {
-    return TestStorage.options("/logs").withCompression(compression);
+    return TestStorage.withCompression(TestStorage.options("/logs"), compression);
   }
 
   /** The files of a killed server: snapshots at 0, 20, 40 and 60, and a log up to 75. */

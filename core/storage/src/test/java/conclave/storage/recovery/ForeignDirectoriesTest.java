@@ -40,7 +40,8 @@ class ForeignDirectoriesTest {
   }
 
   private StorageOptions options() {
-    return StorageOptions.in(dir.resolve("data")).withDataLogDir(dir.resolve("log"));
+    return StorageOptions.in(dir.resolve("data"))
+        .withDirectories(dir.resolve("data"), dir.resolve("log"));
   }
 
   private Member recover() {

@@ -275,9 +275,10 @@ class InstallationTest {
     System.setProperty("zookeeper.extendedTypesEnabled", "true");
     try {
       StorageOptions options =
-          StorageOptions.in(dir.resolve("data"))
-              .withDataLogDir(dir.resolve("log"))
-              .withCompression(Compression.GZIP);
+          TestStorage.withCompression(
+              StorageOptions.in(dir.resolve("data"))
+                  .withDirectories(dir.resolve("data"), dir.resolve("log")),
+              Compression.GZIP);
       try (Apache apache = new Apache(dir.resolve("data"), dir.resolve("log"))) {
         StateMachine maker = new StateMachine(Workload.CONFIG);
         Workload workload = new Workload(3);

@@ -11,6 +11,7 @@ import conclave.storage.Compression;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
+import conclave.storage.TestStorage;
 import conclave.storage.Workload;
 import conclave.storage.Workload.Picture;
 import conclave.storage.replay.Recovered;
@@ -71,7 +72,7 @@ class StorageTest {
   @ParameterizedTest
   @EnumSource
   void snapshotsReplaceTheLogAndOldOnesArePurged(Compression compression) throws IOException {
-    StorageOptions options = StorageOptions.in(dir).withCompression(compression);
+    StorageOptions options = TestStorage.withCompression(StorageOptions.in(dir), compression);
     Picture before;
     try (Storage storage = Storage.open(options, new RealDisk())) {
       StateMachine state = recover(storage).state();
@@ -144,12 +145,14 @@ class StorageTest {
 
   @Test
   void swappedDirectoriesAreRefused() throws IOException {
-    StorageOptions options = StorageOptions.in(dir.resolve("a")).withDataLogDir(dir.resolve("b"));
+    StorageOptions options =
+        StorageOptions.in(dir.resolve("a")).withDirectories(dir.resolve("a"), dir.resolve("b"));
     try (Storage storage = Storage.open(options, new RealDisk())) {
       StateMachine state = recover(storage).state();
       storage.log().append(Workload.create(state, 1, 1));
     }
-    StorageOptions mixed = StorageOptions.in(dir.resolve("b")).withDataLogDir(dir.resolve("a"));
+    StorageOptions mixed =
+        StorageOptions.in(dir.resolve("b")).withDirectories(dir.resolve("b"), dir.resolve("a"));
     assertThatThrownBy(() -> Storage.open(mixed, new RealDisk()))
         .isInstanceOf(DataDirectoryException.class)
         .hasMessageContaining("snapshot.0");

@@ -12,7 +12,7 @@ class SnapshotCadenceTest {
   @Test
   void snapshotIsDueBetweenHalfAndAllOfSnapCount() {
     Random random = new Random(1);
-    SnapshotCadence cadence = new SnapshotCadence(100, 0, n -> random.nextInt((int) n));
+    SnapshotCadence cadence = new SnapshotCadence(100, 0, n -> random.nextInt((int) n), null);
     Set<Integer> counts = new TreeSet<>();
     for (int round = 0; round < 500; round++) {
       int count = 1;
@@ -28,17 +28,17 @@ class SnapshotCadenceTest {
 
   @Test
   void snapshotIsDueBetweenHalfAndAllOfTheSizeLimit() {
-    SnapshotCadence least = new SnapshotCadence(1000, 4096, n -> 0);
+    SnapshotCadence least = new SnapshotCadence(1000, 4096, n -> 0, null);
     assertThat(least.logged(2048)).isFalse();
     assertThat(least.logged(1)).isTrue();
-    SnapshotCadence most = new SnapshotCadence(1000, 4096, n -> n - 1);
+    SnapshotCadence most = new SnapshotCadence(1000, 4096, n -> n - 1, null);
     assertThat(most.logged(4095)).isFalse();
     assertThat(most.logged(1)).isTrue();
   }
 
   @Test
   void snapCountBelowTwoIsRefused() {
-    assertThatThrownBy(() -> new SnapshotCadence(1, 0, n -> 0))
+    assertThatThrownBy(() -> new SnapshotCadence(1, 0, n -> 0, null))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("snapCount=1");
   }
@@ -88,7 +88,7 @@ class SnapshotCadenceTest {
 
   @Test
   void filesStayShortWithALargeSnapCount() {
-    SnapshotCadence cadence = new SnapshotCadence(3_000_000, 0, n -> 0);
+    SnapshotCadence cadence = new SnapshotCadence(3_000_000, 0, n -> 0, null);
 
     assertThat(cadence.logged(65 << 20)).isFalse();
     assertThat(cadence.isRollDue()).isTrue();

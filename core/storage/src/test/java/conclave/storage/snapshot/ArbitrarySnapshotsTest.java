@@ -11,6 +11,7 @@ import conclave.state.StateMachine;
 import conclave.storage.Compression;
 import conclave.storage.DiskFile;
 import conclave.storage.StorageOptions;
+import conclave.storage.TestStorage;
 import conclave.storage.Workload;
 import conclave.storage.Workload.Picture;
 import conclave.storage.simulated.Faults;
@@ -56,7 +57,10 @@ class ArbitrarySnapshotsTest {
     Picture original = Picture.of(state);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     SnapshotWriter.write(
-        state.beginSnapshot(), new ReentrantLock(), options().withCompression(compression), out);
+        state.beginSnapshot(),
+        new ReentrantLock(),
+        TestStorage.withCompression(options(), compression),
+        out);
     byte[] bytes = out.toByteArray();
     assertThat(read(bytes, compression)).contains(original);
     Random random = new Random(seed);

@@ -66,8 +66,8 @@ class BackupTest {
           intake.discardKeys();
         }
         intake.write(ByteBuffer.wrap(file));
-        intake.outline(Workload.CONFIG, Long.MAX_VALUE);
-        storage.install(intake.read(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE));
+        intake.outline(Workload.CONFIG, Long.MAX_VALUE, stat -> {});
+        storage.install(intake.load(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE));
       }
     }
     return start(other);

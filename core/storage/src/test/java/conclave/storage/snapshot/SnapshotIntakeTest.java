@@ -86,7 +86,8 @@ class SnapshotIntakeTest {
         intake.write(ByteBuffer.wrap(bytes, at, Math.min(1000, bytes.length - at)));
       }
       assertThat(intake.length()).isEqualTo(bytes.length);
-      return intake.read(Workload.CONFIG, Notices.NONE, mostBytes);
+      intake.outline(Workload.CONFIG, mostBytes, stat -> {});
+      return intake.load(Workload.CONFIG, Notices.NONE, Long.MAX_VALUE);
     }
   }
 

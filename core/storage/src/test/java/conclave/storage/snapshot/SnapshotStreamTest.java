@@ -138,7 +138,6 @@ class SnapshotStreamTest {
       int second = decoder.feed(more, cut, more.length - cut);
       assertThat(first + second).as("cut=" + cut).isEqualTo(stream.length);
       assertThat(decoder.isDone()).isTrue();
-      assertThat(decoder.bytesTaken()).isEqualTo(stream.length);
       if (cut % 50 == 0) {
         assertThat(Picture.of(decoder.finish(60))).isEqualTo(picture);
       }

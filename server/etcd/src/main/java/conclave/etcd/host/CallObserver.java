@@ -7,7 +7,6 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /** Receives what the calls do, without their values. Called on the event loop of each call. */
 public interface CallObserver {
-  CallObserver NONE = new CallObserver() {};
 
   /** The result of a transaction that has taken its branch for failure. */
   String COMPARE_FAILED = "compare failed";

@@ -3,12 +3,9 @@ package conclave.etcd.host;
 import conclave.http.PrometheusText;
 import conclave.http.Routes;
 import conclave.replica.admission.Admission;
-import conclave.replica.admission.ConnectionThrottle;
-import conclave.replica.admission.ServerLimits;
 import conclave.state.ClientQuota;
 import io.netty.channel.ChannelHandler;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,38 +31,6 @@ public record EtcdHost(
     @Nullable Supplier<ChannelHandler> words,
     CallObserver observer,
     Consumer<Routes> pages) {
-
-  /** A server whose port answers only etcd's requests. */
-  public EtcdHost(
-      Consumer<PrometheusText> metrics,
-      Members members,
-      Admission admission,
-      Supplier<Map<String, ClientQuota>> quotas,
-      long maxRequestBytes,
-      PortSecurity security) {
-    this(
-        metrics,
-        members,
-        admission,
-        quotas,
-        maxRequestBytes,
-        security,
-        null,
-        CallObserver.NONE,
-        routes -> {});
-  }
-
-  /** A server without metrics and quotas, whose members are fixed. */
-  public static EtcdHost none() {
-    return new EtcdHost(
-        text -> {},
-        (change, user) ->
-            CompletableFuture.completedStage(new MemberChange.Refused("the members are fixed")),
-        new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0),
-        Map::of,
-        Long.MAX_VALUE,
-        PortSecurity.NONE);
-  }
 
   /** Changes the ensemble. */
   public interface Members {

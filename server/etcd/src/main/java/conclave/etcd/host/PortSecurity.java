@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public record PortSecurity(
     boolean protectsKeys, Function<SslHandler, String> userOf, @Nullable Audit audit) {
   public static final String ROOT = "root";
-  public static final PortSecurity NONE = new PortSecurity(false, tls -> "", null);
 
   /** Whether a change was made. */
   public enum Result {

@@ -78,19 +78,11 @@ public final class EtcdSnapshotReader {
 
   /**
    * Reads a snapshot, or a copy of a member's {@code snap/db}. The same file always gives the same
-   * keyspace, so that all members of an ensemble can be restored from it.
-   *
-   * @throws InvalidSnapshotException if it is damaged
-   */
-  public static Contents read(Path path) throws IOException {
-    return read(path, null);
-  }
-
-  /**
-   * Like {@link #read(Path)}. All databases that etcd restores from one snapshot give the same
-   * keyspace.
+   * keyspace, so that all members of an ensemble can be restored from it. So do all databases that
+   * etcd restores from one snapshot.
    *
    * @param log that etcd's restore has written with this database; null for any other file
+   * @throws InvalidSnapshotException if it is damaged
    */
   public static Contents read(Path path, @Nullable RestoredLog log) throws IOException {
     try (FileChannel file = PackedFile.open(path)) {

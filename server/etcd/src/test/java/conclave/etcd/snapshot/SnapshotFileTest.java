@@ -64,7 +64,7 @@ class SnapshotFileTest {
   }
 
   private EtcdSnapshotReader.Contents read(byte[] file) throws IOException {
-    return EtcdSnapshotReader.read(Files.write(directory.resolve("etcd.db"), file));
+    return EtcdSnapshotReader.read(Files.write(directory.resolve("etcd.db"), file), null);
   }
 
   @ParameterizedTest
@@ -150,7 +150,7 @@ class SnapshotFileTest {
     }
     for (Path file : List.of(gzip, zip)) {
       assertThat(EtcdSnapshotReader.recognises(file)).isTrue();
-      assertThat(EtcdSnapshotReader.read(file).keyspace().digest())
+      assertThat(EtcdSnapshotReader.read(file, null).keyspace().digest())
           .isEqualTo(keyspace(30).digest());
       assertThatThrownBy(() -> read(Arrays.copyOf(Files.readAllBytes(file), 2_000)))
           .isInstanceOf(InvalidSnapshotException.class);

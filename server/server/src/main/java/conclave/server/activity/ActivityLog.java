@@ -125,10 +125,6 @@ public final class ActivityLog {
     growth.computeIfAbsent(api, first -> new Growth()).add(sizes, nanos.getAsLong());
   }
 
-  public Lists lists() {
-    return lists(nanos.getAsLong());
-  }
-
   /** Returns the lists, with the sizes of the data at about this time. */
   public synchronized Lists lists(long sizesNanos) {
     List<Event> happened = events();

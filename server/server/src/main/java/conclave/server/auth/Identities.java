@@ -43,11 +43,6 @@ public final class Identities {
   /**
    * @param metrics receives the number of {@code ensembleAuthName} checks
    */
-  public Identities(Security security, ServerMetrics metrics) {
-    this(security, metrics, () -> Withdrawals.NONE, () -> SessionBinding.NONE);
-  }
-
-  /** For a server, whose ensemble may have withdrawn identities, and may bind sessions. */
   public Identities(
       Security security,
       ServerMetrics metrics,

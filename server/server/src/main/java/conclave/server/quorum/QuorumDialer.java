@@ -97,12 +97,10 @@ public final class QuorumDialer implements AutoCloseable {
     return schemes;
   }
 
-  /** Opens an authenticated connection to the first address of the host that accepts it. */
-  public Link dial(HostPort target) throws IOException {
-    return dial(target, schemes.get(0));
-  }
-
-  /** Like {@link #dial(HostPort)}. Without certificates, the scheme has no effect. */
+  /**
+   * Opens an authenticated connection to the first address of the host that accepts it. Without
+   * certificates, the scheme has no effect.
+   */
   public Link dial(HostPort target, PeerScheme scheme) throws IOException {
     IOException failure = new UnknownHostException(target.host());
     LookUp<List<InetAddress>> lookUp = hosts.addresses(target.host());

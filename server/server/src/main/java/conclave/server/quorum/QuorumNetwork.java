@@ -101,12 +101,6 @@ public final class QuorumNetwork implements Peers {
 
   /**
    * @param loop the replica's event loop, which its owner closes
-   */
-  public QuorumNetwork(QuorumSettings settings, EventLoop loop, Parts parts) {
-    this(settings, null, () -> false, why -> {}, loop, parts);
-  }
-
-  /**
    * @param member null unless this server is started as etcd
    * @param hasData for {@link PeerListQuery} and {@link ElectionPeers}; is called on the event loop
    * @param exit ends the process if it has started under a wrong id

@@ -99,12 +99,6 @@ public record QuorumSettings(
         .formatted(sid, myId, sid);
   }
 
-  /** Whether this server is an observer; false if it has been removed. */
-  boolean isObserver() {
-    EnsembleServer self = members.get(sid);
-    return self != null && self.observer();
-  }
-
   /** The configured hosts of all members. */
   Set<String> hosts() {
     return members.values().stream()

@@ -44,7 +44,7 @@ class ActivityLogTest {
         "/a",
         new RequestTimes(
             span(0, 1_000), turnMs * MS, zxid, zxid != 0, at(1_000), unread, Span.NONE));
-    return log.lists().slowRequests().get(0).waitsMs();
+    return log.lists(nowNanos).slowRequests().get(0).waitsMs();
   }
 
   @Test
@@ -149,7 +149,7 @@ class ActivityLogTest {
     }
     assertThat(log.departed(1)).isEqualTo(CLIENT);
     assertThat(log.departed(2)).isNull();
-    assertThat(log.lists().endings())
+    assertThat(log.lists(nowNanos).endings())
         .hasSize(201)
         .last()
         .satisfies(lost -> assertThat(lost.contact().client()).isEqualTo(CLIENT));
@@ -171,7 +171,7 @@ class ActivityLogTest {
       nowNanos = at(1_000 * second);
       log.surveyed(Api.ZNODES, List.of(new Size("/leak", second, 100 * second)));
     }
-    List<Growth.Change> changes = log.lists().trends().get(Api.ZNODES).get(0).changes();
+    List<Growth.Change> changes = log.lists(nowNanos).trends().get(Api.ZNODES).get(0).changes();
     assertThat(changes)
         .hasSize(3)
         .allMatch(each -> each.count() == each.seconds() && each.bytes() == 100 * each.count());

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.protocol.ClientInfo;
 import conclave.protocol.Id;
+import conclave.protocol.security.SessionBinding;
+import conclave.protocol.security.Withdrawals;
 import conclave.server.admin.Counter;
 import conclave.server.admin.ServerMetrics;
 import conclave.server.config.ConfigException;
@@ -25,7 +27,11 @@ class IdentitiesTest {
   private Identities identities(String... lines) {
     try {
       String text = "dataDir=/d\nclientPort=1\n" + String.join("\n", lines);
-      return new Identities(ZooCfg.parse(text, Map.of()).security(), metrics);
+      return new Identities(
+          ZooCfg.parse(text, Map.of()).security(),
+          metrics,
+          () -> Withdrawals.NONE,
+          () -> SessionBinding.NONE);
     } catch (ConfigException e) {
       throw new AssertionError(e);
     }

@@ -47,7 +47,7 @@ class LogThreadTest {
     LogThread log =
         new LogThread(
             storage,
-            new SnapshotCadence(Long.MAX_VALUE, 0, bound -> 0),
+            new SnapshotCadence(Long.MAX_VALUE, 0, bound -> 0, null),
             options,
             this::reported,
             () -> {},

@@ -47,7 +47,7 @@ public final class LoneReplica {
             StateConfig.DEFAULT,
             Notices.NONE,
             true,
-            new SnapshotCadence(Long.MAX_VALUE, 0, bound -> 0),
+            new SnapshotCadence(Long.MAX_VALUE, 0, bound -> 0, null),
             new SnapshotKeeper(tree, storage, 3, null, metrics, Clock.SYSTEM),
             peers,
             clients,

@@ -170,9 +170,9 @@ class LookUpsTest {
     listen(OLD, quorumPort);
     try (QuorumDialer dialer =
         new QuorumDialer(Members.security(Map.of()), DaemonThreads.named("dialer"), names)) {
-      dialer.dial(new HostPort("one", quorumPort)).close();
+      dialer.dial(new HostPort("one", quorumPort), dialer.schemes().get(0)).close();
       names.fail();
-      dialer.dial(new HostPort("one", quorumPort)).close();
+      dialer.dial(new HostPort("one", quorumPort), dialer.schemes().get(0)).close();
     }
   }
 

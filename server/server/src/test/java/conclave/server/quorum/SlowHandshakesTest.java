@@ -80,7 +80,9 @@ class SlowHandshakesTest {
   private QuorumDialer.Link dialAsGuest(TestNetwork member) throws Exception {
     QuorumDialer dialer = new QuorumDialer(tls(guestKeys), DaemonThreads.named("guest"), names);
     open.push(dialer);
-    return dialer.dial(new HostPort("127.0.0.1", member.quorumAddresses().get(0).getPort()));
+    return dialer.dial(
+        new HostPort("127.0.0.1", member.quorumAddresses().get(0).getPort()),
+        dialer.schemes().get(0));
   }
 
   @Test

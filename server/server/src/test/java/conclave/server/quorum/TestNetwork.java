@@ -34,7 +34,7 @@ final class TestNetwork {
       Consumer<Consumer<PeerListener>> inbox) {
     this.snapshot = snapshot;
     this.inbox = inbox;
-    network = new QuorumNetwork(settings, loop, parts);
+    network = new QuorumNetwork(settings, null, () -> false, why -> {}, loop, parts);
   }
 
   CompletableFuture<Void> start() {

@@ -1,6 +1,8 @@
 package conclave.server.transport;
 
 import conclave.http.SocketShare;
+import conclave.protocol.security.SessionBinding;
+import conclave.protocol.security.Withdrawals;
 import conclave.replica.Serving;
 import conclave.replica.admission.Admission;
 import conclave.server.admin.Report;
@@ -48,7 +50,7 @@ final class OneLoop implements AutoCloseable {
     ServerConfig config = ZooCfg.parse("dataDir=/data\nclientPort=0\n" + settings, properties);
     ServerMetrics metrics = new ServerMetrics();
     StateConfig state =
-        StateConfig.DEFAULT.withLimits(StateLimits.of(config.limits().maxRecordBytes()));
+        withLimits(StateConfig.DEFAULT, StateLimits.of(config.limits().maxRecordBytes()));
     tree = new SharedTree(storage.recover(state, Notices.NONE).state());
     loops = new IoLoops(1, Clock.SYSTEM, metrics);
     loops.watchTables().forEach(tree::attach);
@@ -61,7 +63,8 @@ final class OneLoop implements AutoCloseable {
                 loops,
                 tree,
                 replica,
-                new Identities(config.security(), metrics),
+                new Identities(
+                    config.security(), metrics, () -> Withdrawals.NONE, () -> SessionBinding.NONE),
                 new Admission(AdmissionSettings.of(config), () -> 0),
                 SocketShare.unlimited(),
                 (letters, rest) -> Report.of(""),
@@ -110,5 +113,19 @@ final class OneLoop implements AutoCloseable {
     if (!failures.isEmpty()) {
       throw new AssertionError(failures);
     }
+  }
+
+  private static StateConfig withLimits(StateConfig base, StateLimits value) {
+    return new StateConfig(
+        base.extendedTypesEnabled(),
+        base.enforceQuota(),
+        base.skipAcl(),
+        base.closeSessionPaths(),
+        base.digestEnabled(),
+        base.reconfigEnabled(),
+        base.localSessionsEnabled(),
+        base.authSchemes(),
+        value,
+        base.protection());
   }
 }

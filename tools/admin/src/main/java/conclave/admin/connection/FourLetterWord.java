@@ -32,12 +32,8 @@ public final class FourLetterWord {
 
   /**
    * Sends a word and returns the response; empty if the server closes the connection without one.
+   * Uses the plain port if {@code tls} is null.
    */
-  public static String ask(String host, int port, String word, int timeoutMs) throws IOException {
-    return ask(host, port, null, word, timeoutMs);
-  }
-
-  /** Sends a word to the server's TLS port, or to its plain port if {@code tls} is null. */
   public static String ask(
       String host, int port, @Nullable TlsOptions tls, String word, int timeoutMs)
       throws IOException {

@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -80,11 +79,6 @@ public final class PrivateFiles {
    * Writes a command's output. An existing file is replaced by a new one, so that a process that
    * has the old file open can't read the new text. Devices and pipes are written to directly.
    */
-  public static void write(Path path, String text) throws IOException {
-    write(path, new ByteArrayInputStream(text.getBytes(UTF_8)));
-  }
-
-  /** Does the same with the content of a stream. */
   public static void write(Path path, InputStream content) throws IOException {
     Path file = Files.exists(path) ? path.toRealPath() : path;
     if (Files.isRegularFile(file) && hasModes(file)) {

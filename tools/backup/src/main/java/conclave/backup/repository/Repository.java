@@ -39,11 +39,6 @@ public final class Repository implements AutoCloseable {
     Index apply(Index index) throws IOException;
   }
 
-  /** A repository that repeats failed calls without a pause. */
-  public Repository(ObjectStore store, Encryption encryption) {
-    this(store, encryption, Retries.IMMEDIATE);
-  }
-
   public Repository(ObjectStore store, Encryption encryption, Retries retries) {
     this.store = new RetryingStore(store, retries);
     this.retries = retries;

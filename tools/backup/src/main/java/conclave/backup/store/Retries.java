@@ -5,8 +5,6 @@ import java.time.Duration;
 
 /** How often a call to a store is attempted. The pause doubles after each attempt. */
 public record Retries(int attempts, Duration firstPause) {
-  /** Without pauses. */
-  public static final Retries IMMEDIATE = new Retries(5, Duration.ZERO);
 
   /** For a caller that repeats its whole task, and reports the outage meanwhile. */
   public static final Retries BRIEF = new Retries(5, Duration.ofMillis(100));

@@ -8,6 +8,7 @@ import conclave.backup.repository.Encryption;
 import conclave.backup.repository.LocalFile;
 import conclave.backup.repository.Repository;
 import conclave.backup.store.DirectoryStore;
+import conclave.backup.store.TestRetries;
 import conclave.history.DataDirectory;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.LoggedTxn;
@@ -68,7 +69,10 @@ class DirectorySourceTest {
           };
       try (Source source = new DirectorySource(DataDirectory.open(data, data), new LogHold());
           Spool files =
-              Spool.open(spool, new Repository(new DirectoryStore(root), Encryption.NONE))) {
+              Spool.open(
+                  spool,
+                  new Repository(
+                      new DirectoryStore(root), Encryption.NONE, TestRetries.IMMEDIATE))) {
         Recorder.copy(
             source, (head, lineage) -> new Branch(1, 0, 0, 0, head), files, Clock.SYSTEM, output);
       }

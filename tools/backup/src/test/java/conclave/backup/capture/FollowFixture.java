@@ -8,6 +8,7 @@ import conclave.backup.repository.Repository;
 import conclave.backup.repository.Verification;
 import conclave.backup.store.DirectoryStore;
 import conclave.backup.store.ObjectStore;
+import conclave.backup.store.TestRetries;
 import conclave.harness.Await;
 import conclave.server.loop.Clock;
 import java.io.IOException;
@@ -86,7 +87,7 @@ abstract class FollowFixture {
                 throw e.getCause();
               }
             });
-    repository = new Repository((ObjectStore) store, Encryption.NONE);
+    repository = new Repository((ObjectStore) store, Encryption.NONE, TestRetries.IMMEDIATE);
   }
 
   @AfterEach

@@ -8,6 +8,7 @@ import conclave.backup.repository.BackupFile;
 import conclave.backup.repository.Encryption;
 import conclave.backup.repository.Repository;
 import conclave.backup.store.DirectoryStore;
+import conclave.backup.store.TestRetries;
 import conclave.harness.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,7 +87,8 @@ class FollowOutagesTest extends FollowFixture {
   void anEmptySpoolServesARepositoryAtAnotherLocation() throws Exception {
     follow(source);
     stop();
-    repository = new Repository(new DirectoryStore(elsewhere), Encryption.NONE);
+    repository =
+        new Repository(new DirectoryStore(elsewhere), Encryption.NONE, TestRetries.IMMEDIATE);
     follow(source);
     assertStored("1: 4-4");
   }
@@ -113,7 +115,8 @@ class FollowOutagesTest extends FollowFixture {
     assertThat(list(temporary)).hasSize(1);
     isStoreAway = false;
 
-    Repository other = new Repository(new DirectoryStore(elsewhere), Encryption.NONE);
+    Repository other =
+        new Repository(new DirectoryStore(elsewhere), Encryption.NONE, TestRetries.IMMEDIATE);
     SingleCopy.take(source, other, null, false);
     assertThat(list(temporary)).hasSize(1);
 

@@ -12,6 +12,7 @@ import conclave.backup.repository.Index;
 import conclave.backup.repository.Repository;
 import conclave.backup.repository.RepositoryArchive;
 import conclave.backup.store.DirectoryStore;
+import conclave.backup.store.TestRetries;
 import conclave.protocol.Activation;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.QuorumPacket;
@@ -70,7 +71,8 @@ class ObserverProtocolTest {
           }
           throw new EOFException();
         };
-    Repository repository = new Repository(new DirectoryStore(root), Encryption.NONE);
+    Repository repository =
+        new Repository(new DirectoryStore(root), Encryption.NONE, TestRetries.IMMEDIATE);
     try (Spool spool = Spool.open(null, repository)) {
       Index index = spool.attach(List.of());
       assertThatThrownBy(

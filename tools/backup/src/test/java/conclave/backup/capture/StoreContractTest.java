@@ -12,10 +12,10 @@ import conclave.backup.store.DirectoryStore;
 import conclave.backup.store.ObjectStore;
 import conclave.backup.store.ObjectStore.Listed;
 import conclave.backup.store.ObjectStore.Version;
-import conclave.backup.store.Retries;
 import conclave.backup.store.RetryingStore;
 import conclave.backup.store.S3Settings;
 import conclave.backup.store.S3Store;
+import conclave.backup.store.TestRetries;
 import conclave.backup.store.UnreachableStoreException;
 import conclave.harness.Await;
 import conclave.harness.Azurite;
@@ -95,8 +95,8 @@ class StoreContractTest extends FollowFixture {
           case AZURITE_WITH_SAS -> inAzurite(prefix, writeSas(LONG), Map.of());
           case AZURITE_WITH_IDENTITY -> inAzurite(prefix, null, tokens.variables());
         };
-    store = new RetryingStore(plain, Retries.IMMEDIATE);
-    repository = new Repository(plain, Encryption.NONE);
+    store = new RetryingStore(plain, TestRetries.IMMEDIATE);
+    repository = new Repository(plain, Encryption.NONE, TestRetries.IMMEDIATE);
   }
 
   private Path writeSas(Duration lifetime) throws Exception {

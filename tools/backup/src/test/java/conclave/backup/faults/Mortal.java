@@ -4,6 +4,7 @@ import conclave.backup.capture.Source;
 import conclave.backup.repository.Encryption;
 import conclave.backup.repository.Repository;
 import conclave.backup.store.ObjectStore;
+import conclave.backup.store.TestRetries;
 import conclave.server.loop.Clock;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -32,7 +33,8 @@ final class Mortal {
               }
               return invoke(store, method, arguments);
             }),
-        Encryption.NONE);
+        Encryption.NONE,
+        TestRetries.IMMEDIATE);
   }
 
   /** A source reports idle times by the clock of the process that reads it. */

@@ -17,6 +17,7 @@ import conclave.backup.repository.RepositoryArchive;
 import conclave.backup.repository.Verification;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.store.DirectoryStore;
+import conclave.backup.store.TestRetries;
 import conclave.harness.Sweep;
 import conclave.history.HistoryException;
 import conclave.state.StateMachine;
@@ -121,7 +122,7 @@ class RandomFaultsTest {
   private void run(long seed) throws Exception {
     random = new Random(seed);
     store = new FaultyStore(root);
-    observed = new Repository(new DirectoryStore(root), Encryption.NONE);
+    observed = new Repository(new DirectoryStore(root), Encryption.NONE, TestRetries.IMMEDIATE);
     promises = new Promises(observed, source);
     spool = newDirectory();
     write(4);

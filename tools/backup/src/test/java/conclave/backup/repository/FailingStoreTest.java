@@ -10,6 +10,7 @@ import conclave.backup.FaultyStore.Fault;
 import conclave.backup.store.DirectoryStore;
 import conclave.backup.store.FullStoreException;
 import conclave.backup.store.ObjectStore;
+import conclave.backup.store.TestRetries;
 import conclave.harness.Command;
 import conclave.history.Archive;
 import conclave.history.HistoryException;
@@ -38,7 +39,7 @@ class FailingStoreTest extends RepositoryFixture {
   @BeforeEach
   void fill() throws IOException {
     store = new FaultyStore(root);
-    repository = new Repository(store, Encryption.NONE);
+    repository = new Repository(store, Encryption.NONE, TestRetries.IMMEDIATE);
     names = twoCopiesAndThreeLogs().stream().map(BackupFile::name).toList();
     newestCopy = names.get(2);
     intact = repository.index();
@@ -156,7 +157,8 @@ class FailingStoreTest extends RepositoryFixture {
   @Test
   void theFilesOfALostMountAreNotMissing() {
     Repository unmounted =
-        new Repository(new DirectoryStore(local.resolve("mnt")), Encryption.NONE);
+        new Repository(
+            new DirectoryStore(local.resolve("mnt")), Encryption.NONE, TestRetries.IMMEDIATE);
     assertThatThrownBy(() -> unmounted.read(newestCopy, ContentVisitor.NONE))
         .hasMessageContaining("is unreachable");
   }
@@ -188,7 +190,8 @@ class FailingStoreTest extends RepositoryFixture {
     assumeTrue(Command.of("mount", "-t", "tmpfs", "-o", "size=256k", "test", volume).succeeds());
     try {
       Command.of("cp", "-r", root + "/.", volume).run().orFail();
-      repository = new Repository(new DirectoryStore(volume), Encryption.NONE);
+      repository =
+          new Repository(new DirectoryStore(volume), Encryption.NONE, TestRetries.IMMEDIATE);
       assertThatThrownBy(() -> Files.write(volume.resolve("filler"), new byte[1 << 20]))
           .isInstanceOf(IOException.class);
       assertThatThrownBy(() -> log(9, 10)).isInstanceOf(FullStoreException.class);

@@ -8,6 +8,7 @@ import conclave.admin.text.Moment;
 import conclave.backup.FakeSource;
 import conclave.backup.restore.RepositorySource;
 import conclave.backup.store.DirectoryStore;
+import conclave.backup.store.TestRetries;
 import conclave.history.HistoryException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class RepositoryTest extends RepositoryFixture {
   }
 
   private void open(Encryption encryption) {
-    repository = new Repository(new DirectoryStore(root), encryption);
+    repository = new Repository(new DirectoryStore(root), encryption, TestRetries.IMMEDIATE);
   }
 
   private Encryption key(byte[] content) throws IOException {
@@ -253,7 +254,7 @@ class RepositoryTest extends RepositoryFixture {
   @Test
   void anUpdateIsRepeatedAfterThatOfAnotherWriter() throws Exception {
     copy(2);
-    new Repository(new DirectoryStore(root), Encryption.NONE)
+    new Repository(new DirectoryStore(root), Encryption.NONE, TestRetries.IMMEDIATE)
         .update(
             index -> {
               if (index.files().size() == 1) {

@@ -142,7 +142,7 @@ class AzureStoreTest {
           exchange.getResponseHeaders().set("x-ms-error-code", isRefused ? "ServerBusy" : "");
           send(exchange, isRefused ? 503 : 200, "<EnumerationResults/>");
         };
-    ObjectStore store = new RetryingStore(store(), Retries.IMMEDIATE);
+    ObjectStore store = new RetryingStore(store(), TestRetries.IMMEDIATE);
     store.list("");
 
     assertThat(store.read("index")).isNotNull();
@@ -150,12 +150,12 @@ class AzureStoreTest {
 
   @Test
   void aPartGetsMoreAttemptsThanOtherCalls(@TempDir Path directory) throws Exception {
-    int lastRefused = 1 + Retries.IMMEDIATE.attempts();
+    int lastRefused = 1 + TestRetries.IMMEDIATE.attempts();
     answer =
         exchange ->
             exchange.sendResponseHeaders(
                 queries.size() > 1 && queries.size() <= lastRefused ? 503 : 201, -1);
-    RetryingStore store = new RetryingStore(store(), Retries.IMMEDIATE);
+    RetryingStore store = new RetryingStore(store(), TestRetries.IMMEDIATE);
 
     store.put(
         "file", Files.write(directory.resolve("file"), new byte[(int) FilePart.USUAL_BYTES + 1]));
@@ -208,7 +208,7 @@ class AzureStoreTest {
           exchange.getResponseBody().write(new byte[offsets.size() == 2 ? 1 : count]);
           exchange.getResponseBody().flush();
         };
-    try (InputStream in = new RetryingStore(store(), Retries.IMMEDIATE).open("file", begin)) {
+    try (InputStream in = new RetryingStore(store(), TestRetries.IMMEDIATE).open("file", begin)) {
       assertThat(in.transferTo(OutputStream.nullOutputStream())).isEqualTo(end - begin);
     }
     assertThat(offsets).containsExactly(begin, end - 2, end - 2);

@@ -144,7 +144,7 @@ class S3StoreTest {
   }
 
   private byte[] download() throws IOException {
-    try (InputStream in = new RetryingStore(store, Retries.IMMEDIATE).open("file", 0)) {
+    try (InputStream in = new RetryingStore(store, TestRetries.IMMEDIATE).open("file", 0)) {
       return in.readAllBytes();
     }
   }

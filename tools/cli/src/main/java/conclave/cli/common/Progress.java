@@ -27,7 +27,7 @@ public final class Progress {
   private long paintedNanos;
   private boolean painted;
 
-  private Progress(PrintStream out, boolean on, LongSupplier nanoTime) {
+  Progress(PrintStream out, boolean on, LongSupplier nanoTime) {
     this.out = out;
     this.on = on;
     this.nanoTime = nanoTime;
@@ -46,10 +46,6 @@ public final class Progress {
   /** Returns a progress bar that is never shown. */
   public static Progress none() {
     return new Progress(System.err, false, System::nanoTime);
-  }
-
-  public static Progress on(PrintStream out, LongSupplier nanoTime) {
-    return new Progress(out, true, nanoTime);
   }
 
   /**

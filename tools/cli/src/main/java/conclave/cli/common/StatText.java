@@ -2,7 +2,6 @@ package conclave.cli.common;
 
 import conclave.protocol.Stat;
 import conclave.recipes.json.Json;
-import java.io.PrintStream;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -17,10 +16,6 @@ public final class StatText {
       DateTimeFormatter.ofPattern("EEE MMM dd HH:mm:ss zzz yyyy", Locale.ROOT);
 
   private StatText() {}
-
-  public static void print(Stat stat, PrintStream out) {
-    lines(stat).forEach(out::println);
-  }
 
   public static List<String> lines(Stat stat) {
     return List.of(

@@ -12,7 +12,7 @@ class ProgressTest {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private long nanos = 1L << 40;
   private final Progress progress =
-      Progress.on(new PrintStream(bytes, true, StandardCharsets.UTF_8), () -> nanos);
+      new Progress(new PrintStream(bytes, true, StandardCharsets.UTF_8), true, () -> nanos);
 
   private String printed() {
     String text = bytes.toString(StandardCharsets.UTF_8);

@@ -20,11 +20,6 @@ public record Backend(Target own, String digestAlgorithm, int maxRequestBytes) {
     }
   }
 
-  /** For servers with the default settings. */
-  public static Backend of(String servers) {
-    return new Backend(Target.of(servers), "SHA1", 0xfffff);
-  }
-
   /** Whether servers may know the console by more than its address. */
   boolean isAuthenticated() {
     return own.options().tls() != null || own.options().sasl() != null;
