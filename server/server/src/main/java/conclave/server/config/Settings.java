@@ -953,7 +953,7 @@ public final class Settings {
       ALL.lenient("enableEagerACLCheck", flag(false)).add();
 
   static {
-    ALL.withoutEffect("settings of Conclave 0.1.0", "ioUring");
+    ALL.withoutEffect("io_uring", "ioUring");
     ALL.withoutEffect(
         "caches and buffers",
         "maxResponseCacheSize maxGetChildrenResponseCacheSize bitHashCacheSize"
