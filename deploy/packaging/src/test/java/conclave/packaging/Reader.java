@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.packaging.Terminal.Result;
 import conclave.packaging.Transcript.Step;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class Reader implements AutoCloseable {
   private final String login;
   private final Map<String, Terminal> shells = new HashMap<>();
   private final Map<String, Terminal> services = new HashMap<>();
+  private final StringBuilder recording = new StringBuilder();
 
   /**
    * @param login a command for each new terminal
@@ -31,29 +33,33 @@ final class Reader implements AutoCloseable {
     this.login = login;
   }
 
-  /** Fails with the ends of the servers' logs at the first step that isn't as printed. */
-  void follow(String page) throws Exception {
-    for (Step step : Transcript.read(page)) {
+  /**
+   * Fails with the ends of the servers' logs at the first step that isn't as printed.
+   *
+   * @param recordingFile receives each command with its whole output, also after a failure
+   */
+  void follow(Path page, Path recordingFile) throws Exception {
+    Files.createDirectories(recordingFile.getParent());
+    for (Step step : Transcript.read(Files.readString(page))) {
       try {
         take(step);
       } catch (AssertionError e) {
         throw new AssertionError(step.typed() + "\n" + e.getMessage() + "\n" + logs(), e);
+      } finally {
+        Files.writeString(recordingFile, recording);
       }
     }
   }
 
-  /** Returns the output, if the step is a command that ends by itself. */
-  String take(Step step) throws Exception {
+  private void take(Step step) throws Exception {
     switch (step.kind()) {
       case GIVEN -> hosts.run(step.typed());
-      case COMMAND -> {
-        return run(step);
-      }
+      case COMMAND -> run(step);
       case SERVICE -> {
         interrupt(step.host());
         services.put(step.host(), open(step.host()));
         services.get(step.host()).writeLine("exec " + step.typed());
-        services.get(step.host()).await(step.progress(), COMMAND_LIMIT_MS);
+        awaitProgress(step, services.get(step.host()));
       }
       case INPUT -> {
         Terminal service = services.get(step.host());
@@ -62,13 +68,17 @@ final class Reader implements AutoCloseable {
         } else {
           service.writeLine(step.typed());
         }
-        service.await(step.progress(), COMMAND_LIMIT_MS);
+        awaitProgress(step, service);
       }
     }
-    return "";
   }
 
-  private String run(Step step) throws Exception {
+  private void awaitProgress(Step step, Terminal service) throws Exception {
+    String output = service.await(step.shown().progress(), COMMAND_LIMIT_MS).group();
+    record(step, output, "continues");
+  }
+
+  private void run(Step step) throws Exception {
     Terminal shell = shells.get(step.host());
     if (shell == null || !shell.alive()) {
       shell = open(step.host());
@@ -76,16 +86,23 @@ final class Reader implements AutoCloseable {
     }
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(QUERY_LIMIT_MS);
     Result result = shell.run(step.typed(), COMMAND_LIMIT_MS);
-    while (!step.shows(result.exitCode(), result.output())) {
-      if (!step.isQuery() || System.nanoTime() - deadline > 0) {
-        throw new AssertionError(
-            "The page shows:\n%s\nThe command exited with %d, and printed:\n%s"
-                .formatted(String.join("\n", step.printed()), result.exitCode(), result.output()));
-      }
+    while (!step.shown().matches(result.exitCode(), result.output())
+        && step.isQuery()
+        && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(QUERY_PAUSE_NANOS);
       result = shell.run(step.typed(), COMMAND_LIMIT_MS);
     }
-    return result.output();
+    record(step, result.output(), "exit code " + result.exitCode());
+    if (!step.shown().matches(result.exitCode(), result.output())) {
+      throw new AssertionError(
+          "The page shows:\n%s\nThe command exited with %d, and printed:\n%s"
+              .formatted(
+                  String.join("\n", step.shown().lines()), result.exitCode(), result.output()));
+    }
+  }
+
+  private void record(Step step, String output, String end) {
+    recording.append("%s$ %s\n%s[%s]\n\n".formatted(step.host(), step.typed(), output, end));
   }
 
   private Terminal open(String host) throws Exception {

@@ -99,7 +99,7 @@ class TourTest {
   private static void followTour(Path folder, String login) throws Exception {
     TestHosts.giveToUser(folder);
     try (Reader reader = new Reader(folder, login)) {
-      reader.follow(Files.readString(DOCS.resolve(TOUR)));
+      reader.follow(DOCS.resolve(TOUR), recordingOf(TOUR));
       reader.interrupt(Transcript.OPERATORS_HOST);
     }
   }
@@ -138,7 +138,11 @@ class TourTest {
   private static void follow(String page) throws Exception {
     assumeTrue(page.matches(".*(" + System.getProperty("conclave.pages", "") + ").*"));
     try (Reader reader = new Reader(installation, "true")) {
-      reader.follow(Files.readString(DOCS.resolve(page)));
+      reader.follow(DOCS.resolve(page), recordingOf(page));
     }
+  }
+
+  private static Path recordingOf(String page) {
+    return UNPACKED.getParent().resolveSibling("transcripts").resolve(page.replace(".md", ".txt"));
   }
 }

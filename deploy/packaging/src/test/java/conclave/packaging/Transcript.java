@@ -5,12 +5,10 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Reads the steps of a page of the manual: its code blocks whose language is {@code console}, and
- * the comments that set their situations up. CONTRIBUTING.md describes both.
+ * the comments before them. docs/internals/transcripts.md describes both.
  */
 final class Transcript {
   /** The host of a prompt that names none. */
@@ -18,7 +16,7 @@ final class Transcript {
 
   private static final Pattern PART =
       Pattern.compile(
-          "(?ms)^( *)```console( keeps-running)?\n(.*?)^ *```|^ *<!-- given: (.*?) -->");
+          "(?ms)^( *)```console( keeps-running)?\n(.*?)^ *```|^ *<!-- (given|varies|exact|may add): (.*?) -->");
   private static final Pattern PROMPT = Pattern.compile("([a-z]+\\d)?\\$ (.*)");
 
   /** What the reader types into a command that keeps running. */
@@ -31,7 +29,7 @@ final class Transcript {
               + " (status|health|get|ls|stat|du|top|(member|endpoint|backup|key|failover)"
               + " (list|status|health|get))|cat|grep|tail|ls|curl(?!.* (-X|-d|--data|-T))"
               + "|echo \\w{4} \\| nc)( [^>]*)?");
-  private static final String ANY = "…";
+  private static final ShownOutput NO_OUTPUT = new ShownOutput(List.of(), List.of(), List.of());
 
   private Transcript() {}
 
@@ -46,70 +44,44 @@ final class Transcript {
     INPUT
   }
 
-  /**
-   * What the reader types, and what follows it on the page.
-   *
-   * @param printed lines in which … stands for any text; by itself, for any number of lines
-   */
-  record Step(Kind kind, String host, String typed, List<String> printed) {
+  /** What the reader types, and what follows it on the page. */
+  record Step(Kind kind, String host, String typed, ShownOutput shown) {
     /** Whether the command only reads, so that a reader would repeat it until the servers agree. */
     boolean isQuery() {
       return QUERY.matcher(typed.replace("\\\n", " ")).matches();
-    }
-
-    /** Whether the page shows this result. Output that the page leaves out must be of a success. */
-    boolean shows(int exitCode, String output) {
-      return (exitCode == 0 || !printed.stream().allMatch(ANY::equals))
-          && Pattern.matches(
-              printed.stream().map(Step::regex).collect(Collectors.joining()), visible(output));
-    }
-
-    /** Finds the printed lines in output that continues, and may have others between them. */
-    Pattern progress() {
-      return Pattern.compile(
-          printed.stream()
-              .filter(line -> !line.equals(ANY))
-              .map(Step::regex)
-              .collect(Collectors.joining(regex(ANY), "(?m)^", "")));
-    }
-
-    /** A page can't show spaces at the end of a line, or that the last line has no end. */
-    private static String visible(String output) {
-      return output.lines().map(line -> line.stripTrailing() + "\n").collect(Collectors.joining());
-    }
-
-    /**
-     * Any number of spaces stands for two or more, because the widths of columns vary. They match
-     * only as a whole, or a table that differs would take exponential time.
-     */
-    private static String regex(String line) {
-      if (line.equals(ANY)) {
-        return "(?s:.*?)(?m:^|\\z)";
-      }
-      return Stream.of(line.split(ANY, -1))
-          .map(
-              text ->
-                  Stream.of(text.split(" {2,}", -1))
-                      .map(Pattern::quote)
-                      .collect(Collectors.joining("(?<! ) ++")))
-          .collect(Collectors.joining(".*", "", "\n"));
     }
   }
 
   static List<Step> read(String page) {
     List<Step> steps = new ArrayList<>();
+    List<String> variables = new ArrayList<>();
+    List<String> optionalLines = new ArrayList<>();
     for (MatchResult part : PART.matcher(page).results().toList()) {
-      if (part.group(4) != null) {
-        steps.add(new Step(Kind.GIVEN, OPERATORS_HOST, part.group(4), List.of()));
-      } else {
+      if (part.group(4) == null) {
         String block = part.group(3).indent(-part.group(1).length());
-        readBlock(new ArrayList<>(block.lines().toList()), part.group(2) != null, steps);
+        List<String> lines = new ArrayList<>(block.lines().toList());
+        steps.addAll(readBlock(lines, part.group(2) != null, variables, optionalLines));
+        variables = new ArrayList<>();
+        optionalLines = new ArrayList<>();
+      } else {
+        String text = part.group(5);
+        switch (part.group(4)) {
+          case "varies" -> variables.add(text);
+          case "exact" -> variables.add(Pattern.quote(text));
+          case "may add" -> optionalLines.add(text);
+          default -> steps.add(new Step(Kind.GIVEN, OPERATORS_HOST, text, NO_OUTPUT));
+        }
       }
     }
     return steps;
   }
 
-  private static void readBlock(List<String> lines, boolean keepsRunning, List<Step> steps) {
+  private static List<Step> readBlock(
+      List<String> lines,
+      boolean keepsRunning,
+      List<String> variables,
+      List<String> optionalLines) {
+    List<Step> steps = new ArrayList<>();
     String host = OPERATORS_HOST;
     while (!lines.isEmpty()) {
       String typed = lines.remove(0);
@@ -126,8 +98,9 @@ final class Transcript {
       while (!lines.isEmpty() && !isTyped(lines.get(0), keepsRunning)) {
         printed.add(lines.remove(0));
       }
-      steps.add(new Step(kind, host, typed, printed));
+      steps.add(new Step(kind, host, typed, new ShownOutput(printed, variables, optionalLines)));
     }
+    return steps;
   }
 
   private static boolean isTyped(String line, boolean keepsRunning) {

@@ -186,7 +186,19 @@ class DocumentationTest {
   @ParameterizedTest
   @MethodSource("pages")
   void pagesAreWrapped(Path path) throws IOException {
-    List<String> lines = Files.readAllLines(path);
+    List<String> lines = new ArrayList<>();
+    boolean isTranscript = false;
+    boolean continuesCommand = false;
+    for (String line : Files.readAllLines(path)) {
+      if (line.strip().startsWith("```")) {
+        isTranscript = line.contains("```console");
+      }
+      // A command's output is as wide as the command prints it.
+      if (!isTranscript || continuesCommand || line.matches(" *\\w*\\$ .*")) {
+        lines.add(line);
+      }
+      continuesCommand = line.endsWith("\\");
+    }
 
     assertThat(lines)
         .filteredOn(line -> !line.startsWith("|"))
