@@ -57,17 +57,6 @@ final class SortedTree<E extends Comparable<E>> {
     return root == null ? 0 : root.size;
   }
 
-  /** The number of levels. */
-  int height() {
-    int height = 0;
-    for (Node<E> node = root;
-        node != null;
-        node = node instanceof Inner<E> i ? i.children[0] : null) {
-      height++;
-    }
-    return height;
-  }
-
   /** The number of elements before a position. */
   int indexOf(Comparable<E> position) {
     return root == null ? 0 : root.indexOf(position);

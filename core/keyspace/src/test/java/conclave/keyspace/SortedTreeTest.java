@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.assertj.core.util.introspection.FieldSupport;
 import org.junit.jupiter.api.Test;
 
 class SortedTreeTest {
@@ -86,7 +87,7 @@ class SortedTreeTest {
         SortedTree.of(all).withoutAll(all.stream().filter(i -> i % 500 != 0).toList(), i -> {});
 
     assertThat(elements(tree)).hasSize(100).allMatch(i -> i % 500 == 0);
-    assertThat(tree.height()).isEqualTo(2);
+    assertThat(height(tree)).isEqualTo(2);
   }
 
   @Test
@@ -95,18 +96,28 @@ class SortedTreeTest {
     for (int i = 0; i < 32 * 32; i++) {
       tree = tree.with(i);
     }
-    assertThat(tree.height()).isEqualTo(2);
+    assertThat(height(tree)).isEqualTo(2);
   }
 
   @Test
   void treeBecomesLowAgainWhenElementsAreRemoved() {
     SortedTree<Integer> tree = SortedTree.of(IntStream.range(0, 50_000).boxed().toList());
     Random random = new Random(1);
-    assertThat(tree.height()).isEqualTo(4);
+    assertThat(height(tree)).isEqualTo(4);
     while (tree.size() > 30) {
       int index = random.nextInt(tree.size());
       tree = tree.without(index, index + 1);
     }
-    assertThat(tree.height()).isLessThanOrEqualTo(2);
+    assertThat(height(tree)).isLessThanOrEqualTo(2);
+  }
+
+  private static int height(SortedTree<?> tree) {
+    FieldSupport fields = FieldSupport.extraction();
+    Object node = fields.fieldValue("root", Object.class, tree);
+    int height = 1;
+    for (; node.getClass().getSimpleName().equals("Inner"); height++) {
+      node = fields.fieldValue("children", Object[].class, node)[0];
+    }
+    return height;
   }
 }

@@ -35,7 +35,7 @@ public final class StateMachine {
 
   private final StateConfig config;
   private final Notices notices;
-  private final Tree tree;
+  final Tree tree;
   private final Sessions sessions;
   private final Quotas quotas;
   private final Overlay overlay;
@@ -610,14 +610,6 @@ public final class StateMachine {
   /** The highest sequence counters that have used half of their range, in descending order. */
   public List<HighCounter> highCounters(int limit) {
     return tree.highCounters(limit, config.authSchemes());
-  }
-
-  public int containerCount() {
-    return tree.containers().size();
-  }
-
-  public int ttlCount() {
-    return tree.ttls().size();
   }
 
   // --- digests, under the shared lock

@@ -323,8 +323,8 @@ class ApacheOracleTest {
     Map<Long, Set<String>> theirEphemerals = new TreeMap<>(theirs.getEphemerals());
     theirEphemerals.values().removeIf(Set::isEmpty);
     assertThat(ephemerals).isEqualTo(theirEphemerals);
-    assertThat(ours.containerCount()).isEqualTo(theirs.getContainers().size());
-    assertThat(ours.ttlCount()).isEqualTo(theirs.getTtls().size());
+    assertThat(ours.tree.containers().size()).isEqualTo(theirs.getContainers().size());
+    assertThat(ours.tree.ttls().size()).isEqualTo(theirs.getTtls().size());
   }
 
   private static StateMachine load(byte[] bytes, long zxid) {

@@ -99,7 +99,7 @@ class ChecksTest {
         .isEqualTo(BAD_ARGUMENTS);
     Outcome plain = x.run(new Request.Create(OpCode.CREATE2, "/plain", null, Acl.OPEN, 4, 0));
     assertThat(plain.reply()).isEqualTo(new Reply.OfPathAndStat("/plain", x.stat("/plain")));
-    assertThat(x.state.containerCount()).isZero();
+    assertThat(x.state.tree.containers().size()).isZero();
     Outcome made = x.run(new Request.Create(OpCode.CREATE_CONTAINER, "/box", null, Acl.OPEN, 4, 0));
     assertThat(made.reply()).isEqualTo(new Reply.OfPathAndStat("/box", x.stat("/box")));
     Outcome ttl = x.run(new Request.Create(OpCode.CREATE_TTL, "/ttl", null, Acl.OPEN, 6, 9));

@@ -88,7 +88,7 @@ class CollectionTest {
     }
     assertThat(h.error(new Request.DeleteContainer("/unused"))).isEqualTo(OK);
     assertThat(collectable(h.timeMs, 10, 0)).isEmpty();
-    assertThat(h.state.containerCount()).isZero();
+    assertThat(h.state.tree.containers().size()).isZero();
   }
 
   @Test
@@ -113,7 +113,7 @@ class CollectionTest {
     h.delete("/c/child");
     assertThat(h.error(new Request.DeleteContainer("/c"))).isEqualTo(OK);
     assertThat(h.stat("/c")).isNull();
-    assertThat(h.state.containerCount()).isZero();
+    assertThat(h.state.tree.containers().size()).isZero();
     assertThat(h.state.digestMismatches()).isZero();
   }
 }

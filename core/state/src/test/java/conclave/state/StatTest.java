@@ -104,8 +104,8 @@ class StatTest {
     assertThat(x.stat("/e").ephemeralOwner()).isEqualTo(Harness.SESSION);
     assertThat(x.stat("/c").ephemeralOwner()).isZero();
     assertThat(x.stat("/t").ephemeralOwner()).isZero();
-    assertThat(x.state.containerCount()).isEqualTo(1);
-    assertThat(x.state.ttlCount()).isEqualTo(1);
+    assertThat(x.state.tree.containers().size()).isEqualTo(1);
+    assertThat(x.state.tree.ttls().size()).isEqualTo(1);
     assertThat(x.state.ephemeralCount()).isEqualTo(1);
     assertThat(EphemeralOwner.ttlMs(EphemeralOwner.ofTtl(500))).isEqualTo(500);
   }

@@ -74,7 +74,7 @@ final class ControlServer implements AutoCloseable {
   private final String secret;
   private final RequestHandler requestHandler;
   private final EventLoopGroup eventLoop;
-  private final HttpPort port;
+  final HttpPort port;
 
   /**
    * Starts listening.
@@ -125,10 +125,6 @@ final class ControlServer implements AutoCloseable {
       failure.initCause(cause);
       throw failure;
     }
-  }
-
-  int port() {
-    return port.address().getPort();
   }
 
   /** Also matches {@code /status/} for {@code /status}, on which monitors may rely. */

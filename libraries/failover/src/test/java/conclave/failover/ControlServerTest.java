@@ -45,7 +45,7 @@ class ControlServerTest implements ControlServer.RequestHandler {
     server =
         new ControlServer(
             "127.0.0.1:" + port, "secret", this, CompletableFuture::new, status -> "");
-    address = "127.0.0.1:" + server.port();
+    address = "127.0.0.1:" + server.port.address().getPort();
   }
 
   @BeforeEach
@@ -103,7 +103,7 @@ class ControlServerTest implements ControlServer.RequestHandler {
     List<Socket> slow = new ArrayList<>();
     try {
       for (int i = 0; i < 20; i++) {
-        slow.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
+        slow.add(new Socket(InetAddress.getLoopbackAddress(), server.port.address().getPort()));
         slow.get(i).getOutputStream().write("GET /sta".getBytes(StandardCharsets.US_ASCII));
       }
 
@@ -117,7 +117,7 @@ class ControlServerTest implements ControlServer.RequestHandler {
 
   @Test
   void portIsFreeAfterClose() throws Exception {
-    int port = server.port();
+    int port = server.port.address().getPort();
     server.close();
 
     start(port);

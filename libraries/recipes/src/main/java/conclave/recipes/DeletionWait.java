@@ -15,26 +15,17 @@ final class DeletionWait implements Attempt<Boolean> {
   private final Watching watching =
       new Watching(failure -> gone.completeExceptionally(ConclaveException.causeOf(failure)));
 
-  private DeletionWait(ConclaveClient client, String path, boolean waits) {
+  DeletionWait(ConclaveClient client, String path, boolean waits) {
     this.session = RecipeCalls.inOneSession(client);
     this.path = path;
     this.waits = waits;
   }
 
   /**
-   * Begins to wait.
-   *
-   * @param waits false to give up when the znode exists
-   */
-  static DeletionWait await(ConclaveClient client, String path, boolean waits) {
-    DeletionWait gone = new DeletionWait(client, path, waits);
-    gone.look();
-    return gone;
-  }
-
-  /**
    * Starts to wait after a sync, to see a znode that another client has just created at another
    * server.
+   *
+   * @param waits false to give up when the znode exists
    */
   static DeletionWait awaitSynced(ConclaveClient client, String path, boolean waits) {
     DeletionWait gone = new DeletionWait(client, path, waits);
@@ -43,7 +34,7 @@ final class DeletionWait implements Attempt<Boolean> {
     return gone;
   }
 
-  private void look() {
+  void look() {
     // exists() would leave a watch if there is no znode.
     watching.read(
         session,

@@ -61,7 +61,11 @@ class WrongCoordinationTest {
                 (client, path) ->
                     AttemptLoop.start(
                             client,
-                            () -> DeletionWait.await(client, path, true),
+                            () -> {
+                              DeletionWait unsynced = new DeletionWait(client, path, true);
+                              unsynced.look();
+                              return unsynced;
+                            },
                             gone -> (Void) null)
                         .call())),
     /** Two members are enough instead of three. */

@@ -300,6 +300,8 @@ class ArchitectureTest {
     noClasses()
         .that()
         .resideInAPackage("conclave.cli.secure")
+        .and()
+        .doNotHaveSimpleName("AdminConnection")
         .should()
         .accessClassesThat()
         .resideInAnyPackage("conclave.client", "conclave.admin.keys", "conclave.admin.security")

@@ -115,9 +115,4 @@ public final class FairQueue<T, E> {
   public boolean isEmpty() {
     return order.isEmpty();
   }
-
-  /** The tenants that the queue remembers. */
-  int knownTenants() {
-    return accounts.size();
-  }
 }

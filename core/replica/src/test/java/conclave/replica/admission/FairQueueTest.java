@@ -1,6 +1,7 @@
 package conclave.replica.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,7 +65,7 @@ final class FairQueueTest {
       queue.charge("noisy", 1);
     }
 
-    assertThat(queue.knownTenants()).isLessThan(1100);
+    assertThat(queue).extracting("accounts", MAP).hasSizeLessThan(1100);
   }
 
   @Property
@@ -163,6 +164,6 @@ final class FairQueueTest {
     for (int i = 0; i < 20_000; i++) {
       idle.charge(i / 2, 10_000);
     }
-    assertThat(idle.knownTenants()).isLessThan(1100);
+    assertThat(idle).extracting("accounts", MAP).hasSizeLessThan(1100);
   }
 }

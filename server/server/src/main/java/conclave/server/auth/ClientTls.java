@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientTls implements AutoCloseable {
 
-  private final ReloadedContext<AcceptedClients> context;
+  final ReloadedContext<AcceptedClients> context;
   private final PresentedCertificates presented = new PresentedCertificates(InstantSource.system());
   private final HandshakeThreads threads = new HandshakeThreads();
 
@@ -88,11 +88,6 @@ public final class ClientTls implements AutoCloseable {
     if (members != null) {
       members.follow(config);
     }
-  }
-
-  /** Checks the files of the stores now, and reloads changed ones. */
-  void reloadIfChanged() {
-    context.reloadIfChanged();
   }
 
   /** Lets the gate check the certificates of later connections; null for no check. */

@@ -42,7 +42,7 @@ final class TlsSide {
   private final @Nullable PKIXBuilderParameters revocations;
   private final @Nullable HostCheck hosts;
   private final PassedChecks<Peer> passed = new PassedChecks<>(InstantSource.system());
-  private volatile SslContext context;
+  volatile SslContext context;
 
   /**
    * @param rules have the trust manager of the contexts
@@ -60,10 +60,6 @@ final class TlsSide {
     this.rules = rules;
     this.revocations = revocations;
     this.hosts = hosts;
-  }
-
-  SslContext context() {
-    return context;
   }
 
   /**

@@ -72,8 +72,8 @@ public final class QuorumNetwork implements Peers {
   /** Null if the two have a port each. Otherwise it has the {@link #quorumListeners}. */
   private final @Nullable PeerPort shared;
 
-  private final List<PortBinding> electionListeners;
-  private final List<PortBinding> quorumListeners;
+  final List<PortBinding> electionListeners;
+  final List<PortBinding> quorumListeners;
 
   /** Only while this server serves observers. On the event loop only. */
   private final List<PortBinding> observerListeners = new ArrayList<>();
@@ -262,16 +262,6 @@ public final class QuorumNetwork implements Peers {
   /** The dates of the certificates for other members. For any thread. */
   public Validity validity() {
     return context.security().validity();
-  }
-
-  /** The addresses of the election port; on the event loop only. */
-  List<PortBinding> electionListeners() {
-    return electionListeners;
-  }
-
-  /** The addresses of the quorum port; on the event loop only. */
-  List<PortBinding> quorumListeners() {
-    return quorumListeners;
   }
 
   /** The connections with learners; for any thread. */

@@ -537,11 +537,11 @@ class ClientTlsTest {
     assertThat(serverName(port)).isEqualTo("CN=server");
 
     replace(keys, Files.readAllBytes(renewed), 1);
-    tls.reloadIfChanged();
+    tls.context.reloadIfChanged();
     assertThat(serverName(port)).isEqualTo("CN=renewed");
 
     replace(keys, new byte[] {1, 2, 3}, 2);
-    tls.reloadIfChanged();
+    tls.context.reloadIfChanged();
     assertThat(serverName(port)).isEqualTo("CN=renewed");
   }
 
@@ -558,7 +558,7 @@ class ClientTlsTest {
 
     Path renewed = Certificates.keyStore(dir.resolve("linked.p12"), "CN=renewed", "");
     publish(secret, renewed);
-    tls.reloadIfChanged();
+    tls.context.reloadIfChanged();
 
     assertThat(serverName(port)).isEqualTo("CN=renewed");
     assertThat(tls.certificateExpiry())
@@ -612,10 +612,10 @@ class ClientTlsTest {
     int port = serve(tls, false);
 
     replace(keys, bytes.toByteArray(), 1);
-    tls.reloadIfChanged();
+    tls.context.reloadIfChanged();
     assertThat(serverName(port)).isEqualTo("CN=server");
     replace(password, "next-password".getBytes(StandardCharsets.UTF_8), 1);
-    tls.reloadIfChanged();
+    tls.context.reloadIfChanged();
     assertThat(serverName(port)).isEqualTo("CN=renewed");
   }
 

@@ -257,7 +257,7 @@ class ResumedHandshakeTest {
       assertThat(resumes(client, server)).isTrue();
 
       trustNewAuthority(FAR_FUTURE);
-      tls.reloadIfChanged();
+      tls.context.reloadIfChanged();
 
       assertThat(new Connection(client, server).carriesData()).isFalse();
     }

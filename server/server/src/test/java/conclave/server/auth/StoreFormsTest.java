@@ -122,13 +122,13 @@ class StoreFormsTest {
       throws Exception {
     SslHandler accepting =
         TlsContext.accepting(server, new TlsMaterial(RenewalChecks.OF_CLIENT), null)
-            .context()
+            .context
             .newHandler(UnpooledByteBufAllocator.DEFAULT);
     EmbeddedChannel serverSide = new EmbeddedChannel(accepting);
     EmbeddedChannel clientSide =
         new EmbeddedChannel(
             TlsContext.connecting(client, new TlsMaterial(RenewalChecks.OF_CLIENT), null)
-                .context()
+                .context
                 .newHandler(UnpooledByteBufAllocator.DEFAULT));
     try {
       for (int round = 0; round < 10; round++) {

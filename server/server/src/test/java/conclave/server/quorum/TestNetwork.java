@@ -42,11 +42,11 @@ final class TestNetwork {
   }
 
   List<InetSocketAddress> electionAddresses() {
-    return bound(network.electionListeners());
+    return bound(network.electionListeners);
   }
 
   List<InetSocketAddress> quorumAddresses() {
-    return bound(network.quorumListeners());
+    return bound(network.quorumListeners);
   }
 
   private List<InetSocketAddress> bound(List<PortBinding> listeners) {
