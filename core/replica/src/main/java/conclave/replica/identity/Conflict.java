@@ -20,7 +20,9 @@ public record Conflict(long server, Kind kind, String description) {
     /** The other server was elected, but can't store this member's data. */
     VERSION,
     /** One server has data from before the ensemble, and the other one has begun without it. */
-    EMPTY
+    EMPTY,
+    /** The other server leads, and gives new transactions zxids that its data already has. */
+    ZXIDS
   }
 
   public static Conflict ofIds(long server, long otherId, long ownId) {
@@ -79,6 +81,14 @@ public record Conflict(long server, Kind kind, String description) {
             .formatted(withData, leader));
   }
 
+  static Conflict ofZxids(long server, long dataZxid) {
+    return new Conflict(
+        server,
+        Kind.ZXIDS,
+        "Server %d has data up to zxid %s, but gives new writes lower zxids."
+            .formatted(server, Zxid.hex(dataZxid)));
+  }
+
   static Conflict ofVersion(long server) {
     return new Conflict(
         server,
@@ -120,6 +130,12 @@ public record Conflict(long server, Kind kind, String description) {
           run `conclave reset-member --vote zoo.cfg` on each of them; that moves their files \
           aside. Then start them one at a time. To give that data up, stop its server and run \
           `conclave reset-member zoo.cfg` there.\
+          """;
+      case ZXIDS ->
+          """
+          ZooKeeper does that after /commands/restore, and its next election can LOSE data. Stop \
+          this server and the clients, save the leader's /commands/snapshot, and run `conclave \
+          restore` with that file.\
           """;
       case VERSION -> "Upgrade that server, or start enough of the others for a quorum.";
     };

@@ -6,6 +6,7 @@ import conclave.protocol.LeaderInfo;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Txn;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaState;
@@ -38,6 +39,11 @@ public final class LeaderCheck {
   private final long leader;
   private boolean isHosted;
   private long epoch;
+
+  /** The zxid of DIFF or SNAP. After UPTODATE, all transactions must be later. */
+  private long syncZxid;
+
+  private boolean isUpToDate;
 
   /** Null if the leader doesn't compare histories. */
   private @Nullable Admittance admittance;
@@ -92,9 +98,23 @@ public final class LeaderCheck {
     }
     return switch (packet.type()) {
       case LEADERINFO -> leaderInfo(packet);
-      case DIFF -> begin(packet);
+      case DIFF, SNAP -> {
+        syncZxid = packet.zxid();
+        if (Zxid.epoch(syncZxid) > epoch) {
+          yield refuse(Conflict.ofZxids(leader, syncZxid));
+        }
+        yield packet.is(QuorumPacketType.DIFF) ? begin(packet) : null;
+      }
       case TRUNC -> truncation(packet);
       case NEWLEADER -> compareDigests();
+      case UPTODATE -> {
+        isUpToDate = true;
+        yield null;
+      }
+      case PROPOSAL, INFORM ->
+          isUpToDate && packet.zxid() <= syncZxid
+              ? refuse(Conflict.ofZxids(leader, syncZxid))
+              : null;
       default -> null;
     };
   }

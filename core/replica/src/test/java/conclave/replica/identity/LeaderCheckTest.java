@@ -272,6 +272,29 @@ class LeaderCheckTest extends OneMember {
     assertThat(synchroniseWith(ensemble(OURS, "/a", "/other"))).isNotNull();
   }
 
+  /** ZooKeeper keeps its epoch and its counter when /commands/restore replaces its tree. */
+  @ParameterizedTest
+  @EnumSource(names = {"SNAP", "DIFF"})
+  void dataOfALaterEpochThanTheLeadersIsRefused(QuorumPacketType type) {
+    meetZooKeeper(2);
+
+    assertThat(receive(type, z(27, 31), null)).isNotNull();
+    assertThat(election.eligibility().hasRefused()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"PROPOSAL", "INFORM"})
+  void zxidsOfTheSnapshotMayBeRepeatedOnlyUntilUpToDate(QuorumPacketType type) {
+    meetZooKeeper(2);
+    receive(QuorumPacketType.SNAP, z(2, 31), null);
+    assertThat(receive(type, z(2, 31), null)).isNull();
+    receive(QuorumPacketType.UPTODATE, -1, null);
+    assertThat(receive(type, z(2, 32), null)).isNull();
+
+    assertThat(receive(type, z(2, 31), null)).isNotNull();
+    assertThat(conflicts.all().get(0).advice()).contains("/commands/restore");
+  }
+
   @Test
   void memberLeavesWhenItsTreeDiverges() {
     assertThat(synchroniseWith(state)).isNull();

@@ -40,6 +40,7 @@ final class ObserverProtocol {
   private final Consumer<QuorumPacket> leader;
   private boolean isAccepted;
   private boolean isUpToDate;
+  private long syncZxid;
   private long proposedZxid;
   private long committedZxid;
   private long quietAtMs;
@@ -127,6 +128,7 @@ final class ObserverProtocol {
                 new AckEpoch(AckEpoch.ALREADY_ACCEPTED).toBytes()));
       }
       case SNAP -> {
+        syncZxid = packet.zxid();
         if (afterZxid == Source.SNAPSHOT) {
           receiver.beginSnapshot(packet.zxid());
         } else {
@@ -137,7 +139,7 @@ final class ObserverProtocol {
       case TRUNC -> end = Source.End.DIVERGED;
       case PROPOSAL -> propose(packet);
       case COMMIT, COMMITANDACTIVATE -> committedZxid = packet.zxid();
-      case INFORM -> receiver.transaction(packet.requiredData());
+      case INFORM -> inform(packet);
       case INFORMANDACTIVATE -> receiver.transaction(Activation.transaction(packet.requiredData()));
       case NEWLEADER -> leader.accept(new QuorumPacket(QuorumPacketType.ACK, packet.zxid()));
       case UPTODATE -> upToDate();
@@ -150,6 +152,7 @@ final class ObserverProtocol {
   }
 
   private void diff(long zxid) throws IOException {
+    syncZxid = zxid;
     if (afterZxid == Source.SNAPSHOT) {
       // Only a leader without any transaction sends no snapshot to an empty learner.
       if (Zxid.counter(zxid) != 0) {
@@ -164,6 +167,14 @@ final class ObserverProtocol {
       throw new MalformedRecordException("uncommitted " + packet);
     }
     proposedZxid = packet.zxid();
+    receiver.transaction(packet.requiredData());
+  }
+
+  private void inform(QuorumPacket packet) throws IOException {
+    if (isUpToDate && packet.zxid() <= syncZxid) {
+      throw new IOException(
+          "the leader gives new writes lower zxids, as ZooKeeper does after /commands/restore");
+    }
     receiver.transaction(packet.requiredData());
   }
 

@@ -113,6 +113,17 @@ class ObserverProtocolTest {
             QuorumPacketType.PING);
   }
 
+  /** As from ZooKeeper after /commands/restore. The backup must not look complete. */
+  @Test
+  void newTransactionWithAZxidOfTheSnapshotEndsTheConnection() throws IOException {
+    send(QuorumPacketType.UPTODATE, -1);
+    sendTransaction(QuorumPacketType.INFORM, 2);
+    send(QuorumPacketType.PING, 2);
+    record(100);
+
+    assertThat(answers).extracting(QuorumPacket::type).endsWith(QuorumPacketType.ACK);
+  }
+
   @Test
   void nothingIsStoredBeforeUpToDate() throws IOException {
     assertThat(record(100).index().files()).isEmpty();
