@@ -155,7 +155,7 @@ class CommitTest extends LeaderFixture {
         .hasMessageContaining("zxids count up within the epoch: 0x200000002");
     agreeAnew();
     assertThatThrownBy(() -> leading.propose(proposal(z(3, 1))))
-        .hasMessageContaining("phase=SYNCHRONISATION");
+        .hasMessageContaining("only with a synchronised quorum: SYNCHRONISATION");
   }
 
   @Test

@@ -12,7 +12,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,26 +30,19 @@ class ConfusedPeersTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void noServerStops(long seed) {
-    Violation violation = run(seed, null);
-
-    if (violation != null && violation.guarantee().equals("a server has no internal errors")) {
-      throw violation;
-    }
-  }
-
-  static Violation run(long seed, Consumer<String> trace) {
     Options options = Options.of(seed, 20_000).withLoad(2, 500, 2).withHandOvers();
     Confusion confusion = new Confusion(seed);
-    Simulation simulation = new Simulation(seed, options, confusion, trace);
+    Simulation simulation = new Simulation(seed, options, confusion, null);
     try {
       simulation.begin();
       FaultPlan.draw(seed, options).forEach(simulation::schedule);
       simulation.scheduler().runUntil(options.durationMs * Scheduler.MS);
     } catch (Violation violation) {
-      return violation;
+      if (violation.guarantee().equals("a server has no internal errors")) {
+        throw violation;
+      }
     }
     assertThat(confusion.changes).isPositive();
-    return null;
   }
 
   private static final class Confusion extends Mutation {

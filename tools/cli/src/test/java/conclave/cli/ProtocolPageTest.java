@@ -178,7 +178,13 @@ class ProtocolPageTest {
   private static List<String> classes() throws IOException {
     List<String> names = new ArrayList<>();
     for (String module :
-        List.of("core/protocol", "core/state", "core/consensus", "core/replica", "server/server")) {
+        List.of(
+            "core/protocol",
+            "core/state",
+            "core/consensus",
+            "core/replica",
+            "server/server",
+            "testing/simulator")) {
       Path sources = ROOT.resolve(module).resolve("src/main/java");
       try (Stream<Path> files = Files.walk(sources)) {
         files
