@@ -78,7 +78,7 @@ public final class Following {
 
   /** Whether the next attempt must begin with {@link #needSnapshot}. */
   public boolean needsSnapshot() {
-    return needsSnapshot;
+    return needsSnapshot || log.hasGap();
   }
 
   /**

@@ -22,6 +22,7 @@ final class LearnerLog {
   private long snapshotZxid = -1;
 
   private long ackedZxid;
+  private boolean hasGap;
 
   /** The last transaction that the leader has acknowledged. */
   private long leaderAckedZxid = -1;
@@ -63,11 +64,20 @@ final class LearnerLog {
     if (!Zxid.followsInEnsemble(history.lastZxid(), zxid)
         || Zxid.epoch(zxid) > epoch
         || Zxid.epoch(zxid) < earliestEpoch) {
+      hasGap = earliestEpoch == epoch && zxid > history.lastZxid();
       throw new MalformedRecordException("gap in epoch=" + epoch + " after " + history);
     }
     Proposal proposal = new Proposal(zxid, body, port.decode(zxid, body));
     history.append(proposal);
     port.append(proposal);
+  }
+
+  /**
+   * Whether the leader has skipped zxids after NEWLEADER. ZooKeeper does that when
+   * /commands/restore has undone them, and its next DIFF would apply them again.
+   */
+  boolean hasGap() {
+    return hasGap;
   }
 
   /** Handles INFORM. Some versions of ZooKeeper send observers a PROPOSAL before it. */

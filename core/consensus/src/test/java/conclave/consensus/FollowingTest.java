@@ -619,6 +619,18 @@ class FollowingTest {
     assertLeft("gap");
   }
 
+  /** ZooKeeper's log still has the transactions that /commands/restore has undone. */
+  @Test
+  void gapInTheBroadcastIsClosedByASnapshot() {
+    serve(CONCLAVE);
+    receive(propose(z(2, 1)));
+    assertThat(following.needsSnapshot()).isFalse();
+
+    receive(propose(z(2, 3)));
+
+    assertThat(following.needsSnapshot()).isTrue();
+  }
+
   @Test
   void proposalOfAnotherEpochIsRefused() {
     serve(CONCLAVE);

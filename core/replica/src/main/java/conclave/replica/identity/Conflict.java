@@ -134,8 +134,8 @@ public record Conflict(long server, Kind kind, String description) {
       case ZXIDS ->
           """
           ZooKeeper does that after /commands/restore, and its next election can LOSE data. Stop \
-          this server and the clients, save the leader's /commands/snapshot, and run `conclave \
-          restore` with that file.\
+          the clients, and save the leader's /commands/snapshot BEFORE you stop any server. Then \
+          run `conclave restore` with that file.\
           """;
       case VERSION -> "Upgrade that server, or start enough of the others for a quorum.";
     };

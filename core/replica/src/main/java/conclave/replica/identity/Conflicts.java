@@ -71,6 +71,11 @@ public final class Conflicts {
     return !view.isEmpty() && view.stream().anyMatch(each -> each.kind() != Conflict.Kind.VERSION);
   }
 
+  boolean has(long server, Conflict.Kind kind) {
+    Seen seen = byServer.get(server);
+    return seen != null && seen.conflict.kind() == kind;
+  }
+
   /** Any thread. */
   public List<Conflict> all() {
     return view;

@@ -179,7 +179,9 @@ public final class LeaderCheck {
 
   /** Whether the learner must ask for a snapshot, because its zxids mean other transactions. */
   public boolean needsSnapshot() {
-    return admittance != null && admittance.decision() == Decision.REPLACE;
+    return admittance == null
+        ? conflicts.has(leader, Conflict.Kind.ZXIDS)
+        : admittance.decision() == Decision.REPLACE;
   }
 
   // --- synchronisation

@@ -293,6 +293,9 @@ class LeaderCheckTest extends OneMember {
 
     assertThat(receive(type, z(2, 31), null)).isNotNull();
     assertThat(conflicts.all().get(0).advice()).contains("/commands/restore");
+    assertThat(check.needsSnapshot()).as("no DIFF has that write").isTrue();
+    conflicts.endAll();
+    assertThat(check.needsSnapshot()).isFalse();
   }
 
   @Test
