@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** An ensemble of Conclave or ZooKeeper, read through its leader's quorum port. */
 public final class EnsembleSource implements Source {
@@ -40,6 +41,7 @@ public final class EnsembleSource implements Source {
 
   private final Discovery discovery;
   private final QuorumDialer dialer;
+  private final AtomicLong refusedEpoch = new AtomicLong(-1);
 
   /** ZooKeeper keeps metrics for each id that it has seen, so all connections use one. */
   private final long serverId =
@@ -64,7 +66,7 @@ public final class EnsembleSource implements Source {
       HostPort address = attempt.address();
       ObserverProtocol protocol = null;
       try (QuorumDialer.Link link = dialer.dial(address, attempt.scheme())) {
-        protocol = new ObserverProtocol(serverId, afterZxid, receiver, link::send);
+        protocol = new ObserverProtocol(serverId, refusedEpoch, afterZxid, receiver, link::send);
         return observe(link, protocol, receiver);
       } catch (RefusedBackupException e) {
         throw e;

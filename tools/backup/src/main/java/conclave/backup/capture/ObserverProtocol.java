@@ -14,6 +14,7 @@ import conclave.state.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,8 @@ final class ObserverProtocol {
   private final long afterZxid;
   private final Source.Receiver receiver;
   private final Consumer<QuorumPacket> leader;
+  private final AtomicLong refusedEpoch;
+  private long epoch;
   private boolean isAccepted;
   private boolean isUpToDate;
   private long syncZxid;
@@ -48,9 +51,15 @@ final class ObserverProtocol {
 
   /**
    * @param serverId negative, because a member's id would disconnect that member
+   * @param refusedEpoch the last one whose leader has repeated zxids; all connections share it
    */
   ObserverProtocol(
-      long serverId, long afterZxid, Source.Receiver receiver, Consumer<QuorumPacket> leader) {
+      long serverId,
+      AtomicLong refusedEpoch,
+      long afterZxid,
+      Source.Receiver receiver,
+      Consumer<QuorumPacket> leader) {
+    this.refusedEpoch = refusedEpoch;
     this.afterZxid = afterZxid;
     this.receiver = receiver;
     this.leader = leader;
@@ -121,6 +130,8 @@ final class ObserverProtocol {
     switch (type) {
       case LEADERINFO -> {
         isAccepted = true;
+        epoch = Zxid.epoch(packet.zxid());
+        refuseIf(epoch == refusedEpoch.get());
         leader.accept(
             new QuorumPacket(
                 QuorumPacketType.ACKEPOCH,
@@ -128,7 +139,7 @@ final class ObserverProtocol {
                 new AckEpoch(AckEpoch.ALREADY_ACCEPTED).toBytes()));
       }
       case SNAP -> {
-        syncZxid = packet.zxid();
+        beginSync(packet.zxid());
         if (afterZxid == Source.SNAPSHOT) {
           receiver.beginSnapshot(packet.zxid());
         } else {
@@ -152,7 +163,7 @@ final class ObserverProtocol {
   }
 
   private void diff(long zxid) throws IOException {
-    syncZxid = zxid;
+    beginSync(zxid);
     if (afterZxid == Source.SNAPSHOT) {
       // Only a leader without any transaction sends no snapshot to an empty learner.
       if (Zxid.counter(zxid) != 0) {
@@ -171,11 +182,21 @@ final class ObserverProtocol {
   }
 
   private void inform(QuorumPacket packet) throws IOException {
-    if (isUpToDate && packet.zxid() <= syncZxid) {
+    refuseIf(isUpToDate && packet.zxid() <= syncZxid);
+    receiver.transaction(packet.requiredData());
+  }
+
+  private void beginSync(long zxid) throws IOException {
+    syncZxid = zxid;
+    refuseIf(Zxid.epoch(zxid) > epoch);
+  }
+
+  private void refuseIf(boolean repeatsZxids) throws IOException {
+    if (repeatsZxids) {
+      refusedEpoch.set(epoch);
       throw new IOException(
           "the leader gives new writes lower zxids, as ZooKeeper does after /commands/restore");
     }
-    receiver.transaction(packet.requiredData());
   }
 
   private void upToDate() throws IOException {

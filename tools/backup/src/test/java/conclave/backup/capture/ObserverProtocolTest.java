@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +36,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ObserverProtocolTest {
   @TempDir Path root;
   private final FakeSource history = new FakeSource().write(5);
-  private final JuteWriter script = new JuteWriter();
+  private JuteWriter script = new JuteWriter();
   private final List<QuorumPacket> answers = new ArrayList<>();
+  private final AtomicLong refusedEpoch = new AtomicLong(-1);
 
   /** As from ZooKeeper: the snapshot is named 3 but has 5, and transaction 3 is sent again. */
   @BeforeEach
@@ -64,7 +66,8 @@ class ObserverProtocolTest {
   private Repository record(int chunkBytes) throws IOException {
     Source leader =
         (afterZxid, receiver) -> {
-          ObserverProtocol protocol = new ObserverProtocol(-7, afterZxid, receiver, answers::add);
+          ObserverProtocol protocol =
+              new ObserverProtocol(-7, refusedEpoch, afterZxid, receiver, answers::add);
           for (int at = 0; at < script.length(); at += chunkBytes) {
             protocol.received(
                 Arrays.copyOfRange(script.array(), at, Math.min(script.length(), at + chunkBytes)));
@@ -122,6 +125,27 @@ class ObserverProtocolTest {
     record(100);
 
     assertThat(answers).extracting(QuorumPacket::type).endsWith(QuorumPacketType.ACK);
+
+    answers.clear();
+    record(100);
+    assertThat(answers)
+        .as("the next connection asks for no data")
+        .extracting(QuorumPacket::type)
+        .containsExactly(QuorumPacketType.OBSERVERINFO);
+  }
+
+  @Test
+  void dataOfALaterEpochThanTheLeadersIsRefused() throws IOException {
+    script = new JuteWriter();
+    send(QuorumPacketType.LEADERINFO, Zxid.beginOf(1));
+    send(QuorumPacketType.SNAP, Zxid.beginOf(27) + 8);
+    byte[] snapshot = history.snapshot();
+    script.writeRaw(snapshot, 0, snapshot.length);
+    send(QuorumPacketType.NEWLEADER, Zxid.beginOf(1));
+    send(QuorumPacketType.UPTODATE, -1);
+
+    assertThat(record(100).index().files()).isEmpty();
+    assertThat(refusedEpoch).hasValue(1);
   }
 
   @Test
