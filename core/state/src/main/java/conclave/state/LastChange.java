@@ -44,6 +44,14 @@ public record LastChange(long zxid, long timeMs) {
         : this;
   }
 
+  /**
+   * Returns the highest zxid of a snapshot. After ZooKeeper's /commands/restore, its znodes can be
+   * later than its last transaction.
+   */
+  public long highestZxid(long lastZxid) {
+    return Math.max(zxid, lastZxid);
+  }
+
   public boolean exists() {
     return timeMs > 0;
   }

@@ -245,7 +245,7 @@ public final class AdminRestore {
         intake.outline(
             parts.stateConfig(), MOST_UNPACKED_BYTES, stat -> last[0] = last[0].orLater(stat));
     Margins margins = Margins.between(last[0].timeMs(), parts.clock().wallMs());
-    long snapshotZxid = outline.lastAppliedZxid();
+    long snapshotZxid = last[0].highestZxid(outline.lastAppliedZxid());
     long ownEpoch = Zxid.epoch(parts.tree().lastAppliedZxid());
     Numbering numbering =
         new Numbering(

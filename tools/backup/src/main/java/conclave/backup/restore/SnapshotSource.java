@@ -36,8 +36,15 @@ public record SnapshotSource(Path file) implements RestoreSource {
     }
     state.endCatchingUp();
     Keyspace keys = state.keys().keyspace();
+    LastChange last = LastChange.of(state);
     return new Loaded(
-        state, keys, zxid, NewEnsemble.revisionOf(state), LastChange.of(state).timeMs(), 0, notes);
+        state,
+        keys,
+        last.highestZxid(zxid),
+        NewEnsemble.revisionOf(state),
+        last.timeMs(),
+        0,
+        notes);
   }
 
   private StateMachine read() throws HistoryException {
