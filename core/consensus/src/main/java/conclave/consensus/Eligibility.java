@@ -149,6 +149,13 @@ public final class Eligibility {
     }
   }
 
+  /** Gives the failed candidates another chance, because no quorum lasts without them. */
+  void retryFailed() {
+    if (refused.removeAll(failed)) {
+      withdrawn.clear();
+    }
+  }
+
   /** Voters that haven't met a refused candidate keep voting for it, and may be needed. */
   public void forgetRefusals() {
     refused.clear();

@@ -49,9 +49,13 @@ public final class VoterTracker {
   }
 
   void linkDown(long server) {
-    links.put(server, false);
+    boolean wasUp = Boolean.TRUE.equals(links.put(server, false));
     if (eligibility.hasElectedInVain() && hasElected(server)) {
-      dropouts.add(server);
+      boolean isRepeated = !dropouts.add(server) && wasUp;
+      if (isRepeated && !isQuorumWithoutDropouts(this::hasElected)) {
+        // Such elections can follow each other too quickly for the timer of the next chance.
+        eligibility.retryFailed();
+      }
     }
   }
 
@@ -94,11 +98,14 @@ public final class VoterTracker {
 
   /** How long to wait for missing votes: longer if they could replace a dropout in the quorum. */
   int finalWaitMs(LongPredicate agrees) {
-    Quorum quorum = configurations.electorate().quorum();
     boolean needsAvoidableDropout =
-        !quorum.isQuorum(voter -> !dropouts.contains(voter) && agrees.test(voter))
-            && quorum.isQuorum(voter -> !dropouts.contains(voter) && !isLost(voter));
+        !isQuorumWithoutDropouts(agrees) && isQuorumWithoutDropouts(voter -> !isLost(voter));
     return Math.max(finalizeWaitMs, needsAvoidableDropout ? DROPOUT_WAIT_MS : 0);
+  }
+
+  private boolean isQuorumWithoutDropouts(LongPredicate counts) {
+    Quorum quorum = configurations.electorate().quorum();
+    return quorum.isQuorum(voter -> !dropouts.contains(voter) && counts.test(voter));
   }
 
   private boolean isLost(long voter) {

@@ -853,6 +853,26 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(LOOKING);
   }
 
+  @Test
+  void failedCandidateGetsAnotherChanceWhenANeededVoterDropsOutAgain() {
+    Election election = looking(3, THREE);
+    election.eligibility().markFailed(2);
+    for (int round = 1; round <= 2; round++) {
+      assertThat(election.eligibility().refusedForNow()).containsExactly(2L);
+      long nowMs = round * 2_000L;
+      election.linkUp(1, nowMs);
+      election.received(1, said(LOOKING, 3, 5, round, 1), nowMs);
+      election.tick(nowMs + 1_500);
+      assertThat(election.state()).isEqualTo(LEADING);
+      election.linkDown(1, nowMs + 1_501);
+      // A refused attempt to connect is no further dropout.
+      election.linkDown(1, nowMs + 1_502);
+      election.lookForLeader(5, 1, nowMs + 1_503);
+    }
+
+    assertThat(election.eligibility().refusedForNow()).isEmpty();
+  }
+
   /** Server 1 has a full disk. It stops whenever it is to store an epoch, and is restarted. */
   @ParameterizedTest
   @CsvSource({"true, 1500", "false, 200"})
