@@ -268,7 +268,7 @@ public final class Election {
       }
       return;
     }
-    if (!existing.admit(from, notification)) {
+    if (!existing.admit(from, notification, nowMs)) {
       return;
     }
     if (senderIsLooking) {

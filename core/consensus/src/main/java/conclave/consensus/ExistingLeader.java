@@ -6,6 +6,7 @@ import conclave.protocol.QuorumFeatures;
 import conclave.protocol.ServerState;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds a leader that the others have elected, from the answers of servers that aren't looking. */
@@ -15,6 +16,9 @@ final class ExistingLeader {
 
   /** How long a leader that this server has left must report itself, to be followed again. */
   private static final int FORMER_LEADER_MS = 1000;
+
+  /** How long a voter's word counts that it has no leader. It repeats that each second. */
+  private static final int LEADERLESS_MS = 2000;
 
   private final long self;
   private final ReportedConfigurations configurations;
@@ -27,6 +31,9 @@ final class ExistingLeader {
 
   /** The results of servers that miss their leader. It may only lack a quorum. */
   private final Ballots doubts = new Ballots();
+
+  /** When each voter with complete data has last said that it lacks or misses a leader. */
+  private final Map<Long, Long> leaderlessAtMs = new HashMap<>();
 
   /** When each server first reported in this election that it leads, without a quorum's word. */
   private final Map<Long, Long> leadsSinceMs = new HashMap<>();
@@ -47,12 +54,19 @@ final class ExistingLeader {
   void electionBegins() {
     results.clear();
     doubts.clear();
+    leaderlessAtMs.clear();
     leadsSinceMs.clear();
   }
 
   /** Notes a voter's state. Returns false if the voter may be about to leave its leader. */
-  boolean admit(long from, Notification notification) {
+  boolean admit(long from, Notification notification, long nowMs) {
     doubts.remove(from);
+    leaderlessAtMs.remove(from);
+    Notification.Sender voter = notification.sender();
+    if ((notification.state() == ServerState.LOOKING || notification.missesLeader())
+        && (voter == null || !voter.isIncomplete())) {
+      leaderlessAtMs.put(from, nowMs);
+    }
     if (notification.state() == ServerState.LOOKING) {
       results.remove(from);
     } else if (notification.missesLeader()) {
@@ -101,29 +115,42 @@ final class ExistingLeader {
     boolean hasOracle = oracle.isFor(configurations.electorate());
     if (ballot.state() != ServerState.LEADING
         || ballot.vote().leader() != from
-        || !hasOracle && !completesQuorum(ballot, notification.sender())) {
+        || !hasOracle && !mayTrust(notification.sender())) {
+      return false;
+    }
+    LongPredicate follows =
+        voter -> voter == self || results.agrees(voter, ballot) || doubts.agrees(voter, ballot);
+    boolean needsOthers = !hasOracle && !isQuorum(follows);
+    if (needsOthers && !mustJoinTogether(follows, nowMs)) {
       return false;
     }
     if (leadsSinceMs.putIfAbsent(from, nowMs) == null) {
       sender.resendSoon(nowMs);
     }
     long waitMs =
-        eligibility.isSilent(from) && !hasOracle ? FORMER_LEADER_MS : VoteSender.SAME_ANSWER_MS;
+        needsOthers || eligibility.isSilent(from) && !hasOracle
+            ? FORMER_LEADER_MS
+            : VoteSender.SAME_ANSWER_MS;
     return nowMs - leadsSinceMs.getOrDefault(from, nowMs) >= waitMs;
   }
 
   /** Only a leader with heartbeats can be left soon, if it turns out to have no quorum. */
-  private boolean completesQuorum(Ballot ofLeader, Notification.@Nullable Sender leader) {
+  private boolean mayTrust(Notification.@Nullable Sender leader) {
     return leader != null
         && (leader.features() & QuorumFeatures.HEARTBEATS) != 0
-        && eligibility.mayVoteForAnyHistory()
-        && configurations
-            .electorate()
-            .quorum()
-            .isQuorum(
-                voter ->
-                    voter == self
-                        || results.agrees(voter, ofLeader)
-                        || doubts.agrees(voter, ofLeader));
+        && eligibility.mayVoteForAnyHistory();
+  }
+
+  /** Whether the voters without a leader are too few to elect one, and enough for this one. */
+  private boolean mustJoinTogether(LongPredicate follows, long nowMs) {
+    LongPredicate isLeaderless =
+        voter ->
+            voter == self
+                || leaderlessAtMs.getOrDefault(voter, Long.MIN_VALUE) > nowMs - LEADERLESS_MS;
+    return !isQuorum(isLeaderless) && isQuorum(follows.or(isLeaderless));
+  }
+
+  private boolean isQuorum(LongPredicate counts) {
+    return configurations.electorate().quorum().isQuorum(counts);
   }
 }

@@ -896,6 +896,26 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(LEADING);
   }
 
+  /** The followers of server 5 have hung disks, so they neither acknowledge nor leave it. */
+  @ParameterizedTest
+  @CsvSource({"1, LOOKING", "2, FOLLOWING", "3, LOOKING"})
+  void votersCompleteALeadersQuorumTogetherIfTheyCannotElect(int looking, ServerState result) {
+    Election election = looking(1, FIVE);
+    for (int voter = 2; voter <= looking; voter++) {
+      election.received(voter, said(LOOKING, voter, 5, 1, 1), 10);
+    }
+    Notification leads =
+        said(LEADING, 5, 5, 7, 1)
+            .from(new Notification.Sender(5, false, QuorumFeatures.ALL, false));
+    election.received(5, leads, 10);
+    election.received(5, leads, 1_009);
+    assertThat(election.state()).isEqualTo(LOOKING);
+
+    election.received(5, leads, 1_010);
+
+    assertThat(election.state()).isEqualTo(result);
+  }
+
   /** A member without its data may have acknowledged writes that this leader lacks. */
   @ParameterizedTest
   @CsvSource({"5, 0, FOLLOWING", "-1, 0, LOOKING", "0, 9, LOOKING"})

@@ -163,6 +163,8 @@ class LifeTest {
     assertGood(222, 1);
     // A failed candidate's next chance is due during the final wait of an election.
     assertGood(420791705, 10);
+    // The leader needs two returning voters, because two followers have hung disks.
+    assertGood(375733034, 10);
   }
 
   @Tag("slow")
