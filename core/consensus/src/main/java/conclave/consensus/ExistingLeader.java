@@ -14,10 +14,10 @@ final class ExistingLeader {
   /** How long a server with an oracle waits for a leader that has reported itself. */
   private static final int SOLE_LEADER_MS = 1000;
 
-  /** How long a leader that this server has left must report itself, to be followed again. */
+  /** How long a leader must report itself if this server has left it, or must join with others. */
   private static final int FORMER_LEADER_MS = 1000;
 
-  /** How long a voter's word counts that it has no leader. It repeats that each second. */
+  /** How long a voter counts as leaderless after it has said so. It repeats that each second. */
   private static final int LEADERLESS_MS = 2000;
 
   private final long self;
