@@ -12,6 +12,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -35,10 +36,15 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    // Libraries format numbers and dates, and change the case of names, by the default locale.
+    Locale.setDefault(Locale.ROOT);
     NameCache.shorten();
     int code = ExitCode.REFUSED;
     try {
+      UndecodedText.refuse(args, Invocation.of(args).command());
       code = execute(args, true);
+    } catch (CommandFailure e) {
+      code = failure(e);
     } catch (RuntimeException | Error e) {
       reportCrash(e);
     } finally {

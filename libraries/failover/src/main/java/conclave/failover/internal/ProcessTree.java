@@ -39,7 +39,7 @@ public final class ProcessTree {
     this.mark = mark;
     mark.addToEnvironment(builder);
     try {
-      root = builder.start();
+      root = UserLocale.restore(builder).start();
     } catch (OutOfMemoryError noThread) {
       // The JDK starts the process before the thread that waits for it.
       marked().forEach(ProcessHandle::destroyForcibly);

@@ -21,7 +21,7 @@ public final class Environment {
   /** Variables of the scripts, of other commands and of the image. */
   private static final Pattern RESERVED =
       Pattern.compile(
-          "CONCLAVE_(SERVER|PROFILE|ARCHIVE|CALL|COMMAND|ENVIRONMENT|HISTORY|HOME|VERSION|MY_ID|LOG_(LEVEL|FORMAT)|REPLICAS|DOMAIN|REVISION|RECOVER|RESTORE|SUPER_PASSWORD(_FILE)?)");
+          "CONCLAVE_(SERVER|PROFILE|ARCHIVE|CALL|USER_LOCALE|COMMAND|ENVIRONMENT|HISTORY|HOME|VERSION|MY_ID|LOG_(LEVEL|FORMAT)|REPLICAS|DOMAIN|REVISION|RECOVER|RESTORE|SUPER_PASSWORD(_FILE)?)");
 
   private static final Pattern LINK_NAME =
       Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT_\\d+_(TCP|UDP|SCTP)(_.*)?)");

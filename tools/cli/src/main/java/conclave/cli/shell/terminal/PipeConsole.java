@@ -2,6 +2,7 @@ package conclave.cli.shell.terminal;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.VisibleText;
+import conclave.failover.internal.UserLocale;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -70,7 +71,7 @@ public final class PipeConsole implements Console {
   @Override
   public int runProgram(List<String> command) throws IOException, Stopped {
     try {
-      return new ProcessBuilder(command).inheritIO().start().waitFor();
+      return UserLocale.restore(new ProcessBuilder(command)).inheritIO().start().waitFor();
     } catch (InterruptedException e) {
       throw Stopped.byInterrupt();
     }

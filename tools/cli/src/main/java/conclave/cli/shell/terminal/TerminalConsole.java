@@ -1,6 +1,7 @@
 package conclave.cli.shell.terminal;
 
 import conclave.cli.common.VisibleText;
+import conclave.failover.internal.UserLocale;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -171,7 +172,7 @@ public final class TerminalConsole implements Console {
       if (terminal.canPauseResume()) {
         terminal.pause(true);
       }
-      return new ProcessBuilder(command).inheritIO().start().waitFor();
+      return UserLocale.restore(new ProcessBuilder(command)).inheritIO().start().waitFor();
     } catch (InterruptedException e) {
       throw Stopped.byInterrupt();
     } finally {
