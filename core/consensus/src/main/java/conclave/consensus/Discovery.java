@@ -171,7 +171,7 @@ final class Discovery {
     } else if (isAhead && learners.electorate().quorum().weight(voter.sid) != 0) {
       // A voter without weight can't lead with its transactions, so it is truncated.
       leading.stepDown(
-          "%s is ahead: currentEpoch=%d lastZxid=%s here currentEpoch=%d lastZxid=%s"
+          "%s is ahead: currentEpoch=%s lastZxid=%s here currentEpoch=%s lastZxid=%s"
               .formatted(
                   voter,
                   currentEpoch,

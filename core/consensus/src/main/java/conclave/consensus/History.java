@@ -177,7 +177,7 @@ public final class History {
 
   @Override
   public String toString() {
-    return "lastZxid=%s committedZxid=%s durableZxid=%s tail=%d"
+    return "lastZxid=%s committedZxid=%s durableZxid=%s tail=%s"
         .formatted(Zxid.hex(lastZxid), Zxid.hex(committedZxid), Zxid.hex(durableZxid), tail.size());
   }
 }

@@ -14,6 +14,7 @@ import conclave.protocol.Zxid;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -265,8 +266,11 @@ final class Learners implements Outboxes {
     long version = memberships.current().version();
     boolean isFromFile = !memberships.mayChange() && Zxid.counter(info.configVersion()) == 0;
     if (info.configVersion() > version && !isFromFile) {
-      return "it has a later configuration (version=%x) than this server (version=%x)"
-          .formatted(info.configVersion(), version);
+      return String.format(
+          Locale.ROOT,
+          "it has a later configuration (version=%x) than this server (version=%x)",
+          info.configVersion(),
+          version);
     }
     if (info.serverId() == settings.self()) {
       return "it has the same myid as this server";

@@ -254,7 +254,7 @@ final class Outbox {
       return "the log on disk ends before the history in memory begins";
     }
     if (!reader.isInMemory(sentZxid) && backlogBytes > reader.maxKeptBytes()) {
-      return "it receives more slowly than clients write, and has fallen behind by %d MiB"
+      return "it receives more slowly than clients write, and has fallen behind by %s MiB"
           .formatted(backlogBytes >> 20);
     }
     return packetBytes > MAX_PACKET_BYTES ? "it doesn't read the answers to its requests" : null;

@@ -91,7 +91,7 @@ public record Reconfiguration(ErrorCode error, @Nullable Membership next) {
       if (member.addresses().stream()
           .anyMatch(at -> hasOnePeerPort != (at.quorumPort() == at.electionPort()))) {
         throw new MalformedRecordException(
-            "the quorum port and the election port of server %d must %s"
+            "the quorum port and the election port of server %s must %s"
                 .formatted(member.serverId(), hasOnePeerPort ? "be equal" : "differ"));
       }
     }

@@ -1,5 +1,6 @@
 package conclave.protocol;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Validates znode paths and splits them. */
@@ -64,7 +65,8 @@ public final class Paths {
         }
         segment = i + 1;
       } else if (c < 0x20 || c >= 0x7f && isForbidden(c)) {
-        return String.format("invalid character U+%04X in path at index %d", (int) c, i);
+        return String.format(
+            Locale.ROOT, "invalid character U+%04X in path at index %s", (int) c, i);
       }
     }
     return null;

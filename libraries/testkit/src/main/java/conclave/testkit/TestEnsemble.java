@@ -184,7 +184,7 @@ public final class TestEnsemble implements AutoCloseable {
   }
 
   private String line(long id, Ports at) {
-    return "server.%d=127.0.0.1:%d:%d:%s"
+    return "server.%s=127.0.0.1:%s:%s:%s"
         .formatted(id, at.quorum(), at.election(), id > participants ? "observer" : "participant");
   }
 

@@ -173,7 +173,7 @@ public final class Command {
       if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
         FailureEvidence.noteTimeout();
         throw new IllegalStateException(
-            "does not end within %d s: %s\n%s%s"
+            "does not end within %s s: %s\n%s%s"
                 .formatted(limit.toSeconds(), this, read(out), read(err)));
       }
       return new Result(process.exitValue(), read(out), read(err));

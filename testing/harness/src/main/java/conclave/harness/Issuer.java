@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
@@ -161,7 +162,8 @@ public final class Issuer {
 
   private static byte[] time(Instant time) {
     String text =
-        DateTimeFormatter.ofPattern("yyMMddHHmmssX").format(time.atOffset(ZoneOffset.UTC));
+        DateTimeFormatter.ofPattern("yyMMddHHmmssX", Locale.ROOT)
+            .format(time.atOffset(ZoneOffset.UTC));
     return der(UTC_TIME, text.getBytes(US_ASCII));
   }
 

@@ -36,7 +36,7 @@ public final class Sweep {
         check.run(seed);
       } catch (Exception | AssertionError e) {
         throw new AssertionError(
-            "Seed %d has failed. Repeat it with -D%s=%1$d -D%s=0".formatted(seed, SEED, MINUTES),
+            "Seed %s has failed. Repeat it with -D%s=%1$s -D%s=0".formatted(seed, SEED, MINUTES),
             e);
       }
       seed++;

@@ -78,7 +78,7 @@ final class CertaintyChecker {
     if (applies && expiredUs < untilUs) {
       throw new Violation(
           "no session ends while its client is certain of it",
-          "session=%s expiredUs=%d certainUntilUs=%d"
+          "session=%s expiredUs=%s certainUntilUs=%s"
               .formatted(Zxid.hex(session), expiredUs, untilUs));
     }
   }

@@ -124,7 +124,7 @@ final class CommittedLog extends ZxidTable {
   }
 
   private static String brief(LoggedTxn txn) {
-    return "session=%s cxid=%d zxid=%s txn=%s"
+    return "session=%s cxid=%s zxid=%s txn=%s"
         .formatted(hex(txn.header().clientId()), txn.header().cxid(), hex(txn.zxid()), txn.txn());
   }
 

@@ -111,6 +111,6 @@ final class Cpu {
 
   @Override
   public String toString() {
-    return "slowness=%d quotaUs=%d periodUs=%d".formatted(slowness, quotaUs, periodUs);
+    return "slowness=%s quotaUs=%s periodUs=%s".formatted(slowness, quotaUs, periodUs);
   }
 }

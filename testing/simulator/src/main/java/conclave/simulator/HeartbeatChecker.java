@@ -26,7 +26,7 @@ final class HeartbeatChecker {
       if (client.sessionId() == session && client.hasSentHeartbeats()) {
         throw new Violation(
             "a session whose client sends its heartbeats doesn't expire",
-            "session=%s client=%d timeoutMs=%d server=%d"
+            "session=%s client=%s timeoutMs=%s server=%s"
                 .formatted(hex(session), client.address(), client.timeoutMs(), host.member.sid()));
       }
     }

@@ -33,7 +33,7 @@ final class HistoryChecker {
   record Call(Request request, int xid, long answeredZxid, long committedZxid) {
     @Override
     public String toString() {
-      return "%s xid=%d answered=%s committed=%s"
+      return "%s xid=%s answered=%s committed=%s"
           .formatted(request.op(), xid, hex(answeredZxid), hex(committedZxid));
     }
   }

@@ -58,7 +58,7 @@ final class InitialConfiguration {
   }
 
   private static String server(int subnet, long sid, boolean voter) {
-    return "server.%d=10.0.%d.%d:2888:%d:%s"
+    return "server.%s=10.0.%s.%s:2888:%s:%s"
         .formatted(sid, subnet, sid, ELECTION_PORT, voter ? "participant" : "observer");
   }
 

@@ -78,7 +78,7 @@ final class Invariants {
     if (!isKept) {
       throw new Violation(
           guarantee,
-          "server=%d found=%s committed=%s log=(%s) state=(%s)"
+          "server=%s found=%s committed=%s log=(%s) state=(%s)"
               .formatted(member.sid(), hex(found), hex(log.last()), member.log(), member.state()));
     }
   }

@@ -125,7 +125,7 @@ final class LastMixUp {
     }
     scheduler.log(
         () ->
-            "MIX-UP mask=%d copy=%b twin=%d known=%b cold=%b features=%s"
+            "MIX-UP mask=%s copy=%b twin=%s known=%b cold=%b features=%s"
                 .formatted(
                     mask,
                     !copy.isEmpty(),

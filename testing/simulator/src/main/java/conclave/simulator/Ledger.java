@@ -57,7 +57,7 @@ final class Ledger {
 
   private void check(SimulatedHost host, long zxid, long beforeZxid) {
     String details =
-        "server=%d zxid=%s before=%s"
+        "server=%s zxid=%s before=%s"
             .formatted(host.member.sid(), Zxid.hex(zxid), Zxid.hex(beforeZxid));
     if (Zxid.epoch(zxid) < recoveredEpoch) {
       throw new Violation(ONE_ENSEMBLE, details);

@@ -99,7 +99,7 @@ final class MixUpChecker {
     if (!has(member, marker, directory)) {
       throw new Violation(
           "committed transactions are never destroyed",
-          "server=%d has no %s in %s".formatted(member.sid(), marker, directory));
+          "server=%s has no %s in %s".formatted(member.sid(), marker, directory));
     }
   }
 }

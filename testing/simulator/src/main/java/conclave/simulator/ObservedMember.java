@@ -53,7 +53,7 @@ final class ObservedMember {
 
   @Override
   public String toString() {
-    return "checked=%s accepted=%d acceptedSent=%d current=%d currentSent=%d beforeNewLeader=%s"
+    return "checked=%s accepted=%s acceptedSent=%s current=%s currentSent=%s beforeNewLeader=%s"
         .formatted(
             hex(checkedZxid),
             acceptedOnDisk,

@@ -199,7 +199,7 @@ final class ProgressChecker {
         }
         throw new Violation(
             GUARANTEE,
-            "quorum=%s passedMs=%d timeoutMs=%d dataMs=%d %s"
+            "quorum=%s passedMs=%s timeoutMs=%s dataMs=%s %s"
                 .formatted(
                     names(quorum),
                     passedUs / Scheduler.MS,

@@ -1,6 +1,7 @@
 package conclave.simulator;
 
 import conclave.simulator.Randoms.Purpose;
+import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -123,7 +124,8 @@ final class Scheduler {
 
   void log(Supplier<String> message) {
     if (trace != null) {
-      trace.accept("%5d.%06d %s".formatted(nowUs / SECOND, nowUs % SECOND, message.get()));
+      trace.accept(
+          String.format(Locale.ROOT, "%5s.%06d %s", nowUs / SECOND, nowUs % SECOND, message.get()));
     }
   }
 }

@@ -53,7 +53,7 @@ final class SessionActivity {
     if (last != null && host.turnMs() < last.atMs() + last.timeoutMs()) {
       throw new Violation(
           "an active session does not expire",
-          "session=%s heardMs=%d timeoutMs=%d nowMs=%d server=%d"
+          "session=%s heardMs=%s timeoutMs=%s nowMs=%s server=%s"
               .formatted(
                   hex(session), last.atMs(), last.timeoutMs(), host.turnMs(), host.member.sid()));
     }

@@ -401,7 +401,7 @@ final class SimulatedClient implements Network.Listener {
     if (header.zxid() < from.repliedZxid) {
       throw new Violation(
           "the zxids of the replies on one connection never decrease",
-          "xid=%d zxid=%s previous=%s"
+          "xid=%s zxid=%s previous=%s"
               .formatted(header.xid(), hex(header.zxid()), hex(from.repliedZxid)));
     }
     from.repliedZxid = header.zxid();

@@ -163,7 +163,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
             && !memberState.isEmptied;
     log(
         () ->
-            "finds %s accepted=%d current=%d%s %s"
+            "finds %s accepted=%s current=%s%s %s"
                 .formatted(
                     hex(recovered.lastZxid()),
                     epochs.accepted(),

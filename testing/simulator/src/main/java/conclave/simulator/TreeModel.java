@@ -71,7 +71,7 @@ final class TreeModel {
 
     @Override
     public String toString() {
-      return "czxid=%s mzxid=%s pzxid=%s version=%d children=%d"
+      return "czxid=%s mzxid=%s pzxid=%s version=%s children=%s"
           .formatted(hex(czxid), hex(mzxid), hex(pzxid), version, children);
     }
   }

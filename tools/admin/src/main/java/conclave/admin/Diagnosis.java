@@ -124,7 +124,7 @@ final class Diagnosis {
           Level.WARNING,
           Kind.QUORUM,
           null,
-          "only %d of %d voters are known to be up".formatted(report.votersUp(), report.voters()));
+          "only %s of %s voters are known to be up".formatted(report.votersUp(), report.voters()));
     }
   }
 
@@ -172,7 +172,7 @@ final class Diagnosis {
           Level.WARNING,
           Kind.MEMBER,
           leader,
-          "has followers that are no members (%d): they were removed, or haven't been added"
+          "has followers that are no members (%s): they were removed, or haven't been added"
               .formatted(others));
     }
   }
@@ -242,7 +242,7 @@ final class Diagnosis {
           isFull ? Level.CRITICAL : Level.WARNING,
           Kind.DISK,
           server,
-          "the disk of %s has %d of %d MiB free".formatted(setting, free >> 20, total >> 20));
+          "the disk of %s has %s of %s MiB free".formatted(setting, free >> 20, total >> 20));
     }
   }
 
@@ -279,7 +279,7 @@ final class Diagnosis {
             percent >= 100 ? Level.CRITICAL : Level.WARNING,
             limit.kind(),
             server,
-            "uses %d %% of %s".formatted((long) percent, limit.name()));
+            "uses %s %% of %s".formatted((long) percent, limit.name()));
       }
     }
   }
@@ -290,7 +290,7 @@ final class Diagnosis {
           Level.WARNING,
           Kind.MEMORY,
           server,
-          "watchers have lost their place, because the history of the keys lacks memory and reaches back only %d s; the leader's log names the settings"
+          "watchers have lost their place, because the history of the keys lacks memory and reaches back only %s s; the leader's log names the settings"
               .formatted(server.figure(Figure.ETCD_HISTORY_AGE_SECONDS)));
     }
   }

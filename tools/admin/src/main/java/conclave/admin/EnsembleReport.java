@@ -196,7 +196,7 @@ public record EnsembleReport(
     long percent =
         Math.round(
             100.0 * leader.figure(Figure.ETCD_USED_BYTES) / leader.figure(Figure.ETCD_QUOTA_BYTES));
-    return "Clients of etcd: keys=%d leases=%d watchers=%d revision=%d quota=%d%%%s\n"
+    return "Clients of etcd: keys=%s leases=%s watchers=%s revision=%s quota=%s%%%s\n"
         .formatted(
             leader.figure(Figure.ETCD_KEYS),
             leader.figure(Figure.ETCD_LEASES),
@@ -233,7 +233,7 @@ public record EnsembleReport(
       if (servers.stream().noneMatch(QueriedServer::refusesWrites)
           || servers.stream().anyMatch(QueriedServer::withholdsState)) {
         long silent = servers.stream().filter(each -> !each.hasState()).count();
-        return "No leader found: %d of %d listed servers did not report their state."
+        return "No leader found: %s of %s listed servers did not report their state."
             .formatted(silent, servers.size());
       }
       long answered = servers.stream().filter(QueriedServer::isServing).count();

@@ -130,7 +130,7 @@ public final class EnsembleSurvey {
     return servers.stream()
         .map(
             server ->
-                "%s %d %d %s"
+                "%s %s %s %s"
                     .formatted(
                         server.role().word(),
                         server.epoch(),

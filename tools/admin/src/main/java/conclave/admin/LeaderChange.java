@@ -33,7 +33,7 @@ record LeaderChange(Supplier<Roster> members, Function<Roster, Optional<String>>
       return before.refusalExcept(Set.of());
     }
     if (!before.voters().contains(id)) {
-      return Optional.of("Server %d is no voter; the voters are %s".formatted(id, before.voters()));
+      return Optional.of("Server %s is no voter; the voters are %s".formatted(id, before.voters()));
     }
     if (leader(before).equals(Optional.of(id))) {
       return Optional.empty();
@@ -41,7 +41,7 @@ record LeaderChange(Supplier<Roster> members, Function<Roster, Optional<String>>
     Optional<String> refusal = request.apply(before);
     if (refusal.isPresent() && !before.serving().containsKey(id)) {
       return Optional.of(
-          "Server %d is down, or can't be reached from here. %s".formatted(id, refusal.get()));
+          "Server %s is down, or can't be reached from here. %s".formatted(id, refusal.get()));
     }
     long beganNanos = System.nanoTime();
     while (refusal.isEmpty()) {
@@ -52,12 +52,12 @@ record LeaderChange(Supplier<Roster> members, Function<Roster, Optional<String>>
       }
       if (hasHandOverEnded && leader.isPresent() && leader.equals(leader(before))) {
         return Optional.of(
-            "The leader is still server %d, whose log has the reason. Check the disks and the quorum port of server %d"
+            "The leader is still server %s, whose log has the reason. Check the disks and the quorum port of server %s"
                 .formatted(leader.get(), id));
       }
       if (System.nanoTime() - beganNanos > limit.toNanos()) {
         return Optional.of(
-            "Server %d wasn't seen as the leader within %d s. Name all members in --server, and check with \"conclave member list\""
+            "Server %s wasn't seen as the leader within %s s. Name all members in --server, and check with \"conclave member list\""
                 .formatted(id, limit.toSeconds()));
       }
       Thread.sleep(PAUSE_MS);
@@ -88,7 +88,7 @@ record LeaderChange(Supplier<Roster> members, Function<Roster, Optional<String>>
     }
     if (answer.error() == HandOverRequest.IMPOSSIBLE) {
       return Optional.of(
-          "The leader can't hand over to server %d; the leader's log has the reason. That server must follow the leader, and all voters need Conclave 0.3.0 or later"
+          "The leader can't hand over to server %s; the leader's log has the reason. That server must follow the leader, and all voters need Conclave 0.3.0 or later"
               .formatted(id));
     }
     if (answer.error() == ErrorCode.RECONFIG_DISABLED

@@ -101,7 +101,7 @@ public final class MemberChanges {
     if (id != server.serverId()) {
       return old == null && !members.containsKey(server.serverId())
           ? Optional.of(
-              "Server %d is no member; the members are %s".formatted(id, members.keySet()))
+              "Server %s is no member; the members are %s".formatted(id, members.keySet()))
           : run(new MemberPlan(server, Set.of(id)), limit);
     }
     if (old == null || MemberPlan.hasSameAddresses(old, server)) {
@@ -111,7 +111,7 @@ public final class MemberChanges {
         .roles()
         .containsKey(id)) {
       return Optional.of(
-          "Server %d is running. Stop it first, or give the new server another id".formatted(id));
+          "Server %s is running. Stop it first, or give the new server another id".formatted(id));
     }
     Optional<String> failure = remove(Set.of(id), limit);
     if (isDryRun && failure.isEmpty()) {
@@ -239,7 +239,7 @@ public final class MemberChanges {
     EnsembleMember joining = change.joining();
     if (joining != null) {
       progress.accept(
-          "Server %d is %s."
+          "Server %s is %s."
               .formatted(joining.serverId(), joining.observer() ? "an observer" : "a voter"));
     }
     change.leaving().forEach(id -> progress.accept("Server " + id + " is removed."));

@@ -160,7 +160,7 @@ final class EnsembleCommand implements Callable<Integer> {
     }
     if (size != null && size % 2 == 0) {
       out.printf(
-          "An ensemble of %d servers needs %d of them for a quorum, as many as one of %d servers."
+          "An ensemble of %s servers needs %s of them for a quorum, as many as one of %s servers."
               + " Use an odd number.%n",
           size, size / 2 + 1, size + 1);
     }

@@ -81,7 +81,7 @@ final class EnsembleDialog {
       }
       long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
       if (elapsedMs > QUIET_MS && serving != shown) {
-        System.err.printf("Starting: %d of %d servers are ready.%n", serving, processes.size());
+        System.err.printf("Starting: %s of %s servers are ready.%n", serving, processes.size());
         shown = serving;
       }
       if (elapsedMs > LONGEST_START_MS) {

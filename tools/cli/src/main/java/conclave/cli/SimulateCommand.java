@@ -294,7 +294,8 @@ final class SimulateCommand implements Callable<Integer> {
     boolean isDue = now - reportedNanos >= TimeUnit.MILLISECONDS.toNanos(reportEvery.toMillis());
     if (isDue && !noProgress && !trace && !Tty.isInteractive()) {
       reportedNanos = now;
-      out.printf("%,d of %,d seeds: %s, %d failed.%n", done, count, pace(), failed.size());
+      out.printf(
+          Locale.ROOT, "%,d of %,d seeds: %s, %s failed.%n", done, count, pace(), failed.size());
       out.flush();
     }
   }
@@ -377,8 +378,13 @@ final class SimulateCommand implements Callable<Integer> {
   private void summary(long first, int count) {
     progress.clear();
     out.printf(
-        "%d of %d seeds kept all guarantees (from seed %d on): %s, %,d events.%n",
-        done - failed.size(), done, first, pace(), events);
+        Locale.ROOT,
+        "%s of %s seeds kept all guarantees (from seed %s on): %s, %,d events.%n",
+        done - failed.size(),
+        done,
+        first,
+        pace(),
+        events);
     if (done < count) {
       out.println(
           "Stopped by SIG"

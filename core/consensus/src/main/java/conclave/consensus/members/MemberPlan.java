@@ -72,7 +72,7 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
       if (mode == Mode.CATCH_UP && !up.contains(joining.serverId())) {
         return new Wait(
             Obstacle.NOT_CAUGHT_UP,
-            "Server %d is a member, but is down or hasn't caught up; check its log"
+            "Server %s is a member, but is down or hasn't caught up; check its log"
                 .formatted(joining.serverId()));
       }
     }
@@ -90,19 +90,19 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
     EnsembleMember present = config.members().get(id);
     if (mode == Mode.MOVE && (present == null || present.observer() != server.observer())) {
       return new Refuse(
-          Obstacle.CONCURRENT_CHANGE, "Server %d was changed meanwhile".formatted(id));
+          Obstacle.CONCURRENT_CHANGE, "Server %s was changed meanwhile".formatted(id));
     }
     if (mode != Mode.MOVE && present != null && !hasSameAddresses(present, server)) {
       return new Refuse(
           Obstacle.ID_IN_USE,
-          "The id %d belongs to %s; choose another id, or replace that member"
+          "The id %s belongs to %s; choose another id, or replace that member"
               .formatted(id, line(present)));
     }
     for (EnsembleMember other : config.members().values()) {
       if (other.serverId() != id && !Collections.disjoint(ports(other), ports(server))) {
         return new Refuse(
             Obstacle.ADDRESS_IN_USE,
-            "Server %d has the same address; remove it first".formatted(other.serverId()));
+            "Server %s has the same address; remove it first".formatted(other.serverId()));
       }
     }
     return null;
@@ -154,14 +154,14 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
         ? change
         : new Refuse(
             Obstacle.NO_QUORUM,
-            "The change would lose the quorum: it leaves %d voters, of which %s are down, have a hung disk, or can't be reached from here. Start or remove those first"
+            "The change would lose the quorum: it leaves %s voters, of which %s are down, have a hung disk, or can't be reached from here. Start or remove those first"
                 .formatted(voters.size(), down));
   }
 
   static Wait waitFor(long id) {
     return new Wait(
         Obstacle.NOT_CAUGHT_UP,
-        "Server %d hasn't caught up; it must run with the present members and itself in its zoo.cfg, and its disk must not hang"
+        "Server %s hasn't caught up; it must run with the present members and itself in its zoo.cfg, and its disk must not hang"
             .formatted(id));
   }
 

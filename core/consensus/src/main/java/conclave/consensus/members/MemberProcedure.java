@@ -171,7 +171,7 @@ public final class MemberProcedure {
     unrefusedMs = nowMs;
     if (isLate && step instanceof Wait wait) {
       String reason =
-          "Not completed within %d s. %s. Repeat the command to continue"
+          "Not completed within %s s. %s. Repeat the command to continue"
               .formatted(limitMs / 1000, wait.reason());
       return fail(new Refuse(wait.obstacle(), reason), nowMs);
     }

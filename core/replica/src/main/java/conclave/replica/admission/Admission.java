@@ -4,6 +4,7 @@ import conclave.state.ClientQuota;
 import conclave.state.MemoryLimit;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -180,8 +181,10 @@ public final class Admission {
   /** Counts a reconnection to an existing session. Returns why it is refused, or null. */
   public @Nullable String admitRenewal(long sessionId, long nowNanos) {
     if (watches.refusesSession(sessionId, nowNanos / 1_000_000)) {
-      return "session 0x%x, because its watches don't fit (maxWatchBytes, maxClientWatchBytes)"
-          .formatted(sessionId);
+      return String.format(
+          Locale.ROOT,
+          "session 0x%x, because its watches don't fit (maxWatchBytes, maxClientWatchBytes)",
+          sessionId);
     }
     return throttle.admits(true, nowNanos / 1_000_000) ? null : rateRefusal();
   }

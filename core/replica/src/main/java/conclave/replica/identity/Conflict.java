@@ -29,7 +29,7 @@ public record Conflict(long server, Kind kind, String description) {
     return new Conflict(
         server,
         Kind.ENSEMBLE,
-        "Server %d belongs to another ensemble: its ensemble id is %s, this server's is %s."
+        "Server %s belongs to another ensemble: its ensemble id is %s, this server's is %s."
             .formatted(server, Lineage.format(otherId), Lineage.format(ownId)));
   }
 
@@ -56,7 +56,7 @@ public record Conflict(long server, Kind kind, String description) {
     return new Conflict(
         server,
         Kind.HISTORY,
-        "Server %d (%s) and this server (%s) have different histories."
+        "Server %s (%s) and this server (%s) have different histories."
             .formatted(server, describe(other), describe(own)));
   }
 
@@ -69,7 +69,7 @@ public record Conflict(long server, Kind kind, String description) {
     return new Conflict(
         server,
         Kind.DIGEST,
-        "Server %d and this server have different data at zxid %s: %s."
+        "Server %s and this server have different data at zxid %s: %s."
             .formatted(server, Zxid.hex(zxid), detail));
   }
 
@@ -77,7 +77,7 @@ public record Conflict(long server, Kind kind, String description) {
     return new Conflict(
         server,
         Kind.EMPTY,
-        "Server %d has znodes or keys, but the ensemble of server %d began empty, without them."
+        "Server %s has znodes or keys, but the ensemble of server %s began empty, without them."
             .formatted(withData, leader));
   }
 
@@ -85,7 +85,7 @@ public record Conflict(long server, Kind kind, String description) {
     return new Conflict(
         server,
         Kind.ZXIDS,
-        "Server %d has data up to zxid %s, but gives new writes lower zxids."
+        "Server %s has data up to zxid %s, but gives new writes lower zxids."
             .formatted(server, Zxid.hex(dataZxid)));
   }
 
@@ -94,7 +94,7 @@ public record Conflict(long server, Kind kind, String description) {
         server,
         Kind.VERSION,
         """
-        Server %d can't lead: it runs ZooKeeper or an older version of Conclave, which can't \
+        Server %s can't lead: it runs ZooKeeper or an older version of Conclave, which can't \
         store the keys or users of etcd's clients that this server has.\
         """
             .formatted(server));

@@ -234,7 +234,7 @@ public final class LeaderCheck {
             : isLossless(answer);
     if (!isRoutine && mayBeCopy(answer, outline.lastAppliedZxid()) && conflicts.doubts()) {
       return ignore(
-          "server %d can't prove that it has this server's commits; waiting for other candidates"
+          "server %s can't prove that it has this server's commits; waiting for other candidates"
               .formatted(leader));
     }
     if (answer.decision() == Decision.REPLACE) {

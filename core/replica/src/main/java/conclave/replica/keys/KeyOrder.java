@@ -197,7 +197,7 @@ public final class KeyOrder {
     if (change.effect() instanceof Effect.Alarm && !(request.plain() instanceof Request.Alarm)) {
       replica.host.warn(
           """
-          Refusing writes of etcd's clients: their keys exceed %d bytes, which is \
+          Refusing writes of etcd's clients: their keys exceed %s bytes, which is \
           etcdQuotaBackendBytes or the memory that the znodes leave. Delete keys or znodes, then \
           run "etcdctl alarm disarm".\
           """
@@ -271,7 +271,7 @@ public final class KeyOrder {
       nextWarningMs = replica.nowMs() + WARNING_INTERVAL_MS;
       replica.host.warn(
           """
-          Compacting etcd's keys at revision %d for lack of memory: their history exceeds %d \
+          Compacting etcd's keys at revision %s for lack of memory: their history exceeds %s \
           bytes. Reads and watches of older revisions fail. To keep more, increase \
           etcdQuotaBackendBytes and the heap; beyond 256 MiB, also set etcdAutoCompactionRetention.\
           """

@@ -193,7 +193,7 @@ public final class ElectionPause {
     deadlineMs = NEVER;
     int count = sessions.connected().size();
     if (count > 0) {
-      replica.host.info("Closing the connections of %d sessions: %s.".formatted(count, why));
+      replica.host.info("Closing the connections of %s sessions: %s.".formatted(count, why));
     }
     if (serving == Serving.NONE) {
       replica.host.serve(Serving.NONE);

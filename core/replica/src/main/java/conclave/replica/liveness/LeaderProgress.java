@@ -171,8 +171,8 @@ public final class LeaderProgress {
     election.eligibility().markSilent(leader);
     port.leave(
         (watch.awaitsCommit()
-                ? "the leader, server %d, has not committed for %d ms (leaderTimeoutMs) what a quorum could"
-                : "a quorum has lost contact with the leader, server %d, for %d ms (leaderTimeoutMs)")
+                ? "the leader, server %s, has not committed for %s ms (leaderTimeoutMs) what a quorum could"
+                : "a quorum has lost contact with the leader, server %s, for %s ms (leaderTimeoutMs)")
             .formatted(leader, watch.timeoutMs()));
   }
 
@@ -199,7 +199,7 @@ public final class LeaderProgress {
     }
     hasGivenUp = true;
     replica.host.warn(
-        "Server %d was elected, but hasn't answered within %d ms. Check its quorum port and its disk."
+        "Server %s was elected, but hasn't answered within %s ms. Check its quorum port and its disk."
             .formatted(leader, replica.nowMs() - progressMs()));
     timeout.failed(leader);
     election.eligibility().markFailed(leader);

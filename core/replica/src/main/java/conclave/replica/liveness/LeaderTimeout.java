@@ -116,8 +116,8 @@ public final class LeaderTimeout {
       grownAtMs = replica.nowMs();
       replica.host.warn(
           """
-          Server %d was replaced as leader, but had only paused. While such pauses recur, a leader \
-          may be silent for %d ms. Check its garbage collection, CPU and disk, or increase \
+          Server %s was replaced as leader, but had only paused. While such pauses recur, a leader \
+          may be silent for %s ms. Check its garbage collection, CPU and disk, or increase \
           leaderTimeoutMs.\
           """
               .formatted(sid, nextMs));

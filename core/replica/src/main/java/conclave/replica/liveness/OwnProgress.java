@@ -133,7 +133,7 @@ public final class OwnProgress {
         timeout.failed(self);
       }
       leading.stepDown(
-          "no quorum has followed this server for %d ms, and other voters can elect a leader with it"
+          "no quorum has followed this server for %s ms, and other voters can elect a leader with it"
               .formatted(replica.nowMs() - progressMs()));
     }
   }

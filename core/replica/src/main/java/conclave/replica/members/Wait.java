@@ -53,7 +53,7 @@ public record Wait(Kind kind, String text) {
    */
   private static String remedy(OptionalLong latest) {
     return latest.isPresent()
-        ? "stop server %d, which has the latest data, and run `conclave recover zoo.cfg` there."
+        ? "stop server %s, which has the latest data, and run `conclave recover zoo.cfg` there."
             .formatted(latest.getAsLong())
         : "restore a backup, or begin without data by `conclave reset-member --vote zoo.cfg` on each stopped server.";
   }
@@ -110,7 +110,7 @@ public record Wait(Kind kind, String text) {
     return new Wait(
         Kind.RECOVERED_SERVER,
         """
-        This server is empty, and server %d was recovered. Stop this server, run the line with \
+        This server is empty, and server %s was recovered. Stop this server, run the line with \
         --join that the recovery has printed, and start it.\
         """
             .formatted(recovered));

@@ -41,7 +41,7 @@ final class OwnListing {
       return heard;
     }
     String mismatch =
-        "A running ensemble has this peer URL as member %d, but this server has started as member %d."
+        "A running ensemble has this peer URL as member %s, but this server has started as member %s."
             .formatted(listedId, sid);
     if (!isSenderListed && !hasWarned) {
       hasWarned = true;

@@ -187,7 +187,7 @@ final class ElectionGate {
       context.host.warn(
           """
           The intact voters are no quorum, and all voters are connected. So this server votes \
-          although it has lost its data, for server %d, which has the latest. Acknowledged writes \
+          although it has lost its data, for server %s, which has the latest. Acknowledged writes \
           that only the lost disks had ARE LOST.\
           """
               .formatted(leader));

@@ -173,7 +173,7 @@ final class LeaderHandOver {
     long behindMs = disk.behindMs();
     if (behindMs > 0 && context.hasHeartbeats() && obstacle(toAny()) == null) {
       context.host.warn(
-          "Handing over the leadership: this server's disk is %d ms behind its followers'. Check the disk of dataLogDir."
+          "Handing over the leadership: this server's disk is %s ms behind its followers'. Check the disk of dataLogDir."
               .formatted(behindMs));
       begin(toAny());
     } else if (disk.hungMs() >= context.syncLimitMs() && context.backlog.isFull()) {

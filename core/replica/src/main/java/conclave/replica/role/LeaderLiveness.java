@@ -51,9 +51,9 @@ final class LeaderLiveness {
         && isReportDue(sid)) {
       context.host.warn(
           """
-          Server %d can't follow: its data is of epoch %d, but the ensemble is in epoch %d. Its \
+          Server %s can't follow: its data is of epoch %s, but the ensemble is in epoch %s. Its \
           dataDir belongs to another ensemble, or a majority of this one was wiped or restored \
-          from older files. To let server %d join with this ensemble's data, stop it and run \
+          from older files. To let server %s join with this ensemble's data, stop it and run \
           `conclave reset-member zoo.cfg` there; that moves its files aside.\
           """
               .formatted(sid, vote.peerEpoch(), leading.epoch(), sid));

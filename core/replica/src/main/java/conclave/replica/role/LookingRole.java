@@ -300,7 +300,7 @@ final class LookingRole extends Role {
   private String missingLeader(long forMs) {
     if (waitsForDisk()) {
       return """
-      No leader for %d s: this server joins the election when its disk has completed the pending \
+      No leader for %s s: this server joins the election when its disk has completed the pending \
       writes. Check the disks of dataLogDir and dataDir.\
       """
           .formatted(forMs / 1000);

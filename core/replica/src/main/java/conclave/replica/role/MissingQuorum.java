@@ -54,7 +54,7 @@ final class MissingQuorum {
                 + " pending";
     String reachable =
         notConnected.isEmpty() ? "all are reachable" : "unreachable: " + notConnected;
-    return "No leader for %d s: %s; %s.".formatted(forMs / 1000, needed, reachable);
+    return "No leader for %s s: %s; %s.".formatted(forMs / 1000, needed, reachable);
   }
 
   /** The members' data. */

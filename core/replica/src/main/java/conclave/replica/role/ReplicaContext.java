@@ -277,8 +277,8 @@ final class ReplicaContext extends ReplicaState {
       refusedBy = leader;
       host.warn(
           """
-          Server %d was elected to lead, but doesn't accept this server: it closes the connection \
-          to its quorum port without an answer. The log of server %d has the reason.\
+          Server %s was elected to lead, but doesn't accept this server: it closes the connection \
+          to its quorum port without an answer. The log of server %s has the reason.\
           """
               .formatted(leader, leader));
     }

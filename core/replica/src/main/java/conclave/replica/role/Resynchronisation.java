@@ -82,7 +82,7 @@ final class Resynchronisation {
       reportMs = Long.MAX_VALUE;
       context.host.info(
           """
-          This server has the leader's data, but waits for another %d s before it votes and \
+          This server has the leader's data, but waits for another %s s before it votes and \
           serves clients, until initLimit has passed since its start or all voters run. Its \
           acceptedEpoch was lost, so it may have accepted the epoch of another leader.\
           """

@@ -17,6 +17,7 @@ import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -140,8 +141,11 @@ final class StandaloneRole extends Role {
       return "another snapshot is being restored";
     }
     if (zxid <= preparedZxid) {
-      return "the new zxid=0x%x is not greater than the last one, zxid=0x%x"
-          .formatted(zxid, preparedZxid);
+      return String.format(
+          Locale.ROOT,
+          "the new zxid=0x%x is not greater than the last one, zxid=0x%x",
+          zxid,
+          preparedZxid);
     }
     context.host.serve(Serving.NONE);
     inFlight.forEach(context.sessions.replies::lose);

@@ -51,9 +51,9 @@ final class SuccessorProbe {
   /** Returns why the voter can't lead, once {@link #deadlineMs} has passed. */
   String failure() {
     return isReached
-        ? "server %d has synced no transaction within %d ms. Check its disks"
+        ? "server %s has synced no transaction within %s ms. Check its disks"
             .formatted(successor, TIMEOUT_MS)
-        : "the quorum port of server %d is unreachable. Check the network and the firewall"
+        : "the quorum port of server %s is unreachable. Check the network and the firewall"
             .formatted(successor);
   }
 

@@ -13,6 +13,7 @@ import conclave.replica.Submission;
 import conclave.replica.admission.ClientGate;
 import conclave.state.SessionExpiry;
 import java.util.Arrays;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a connection its session: a new one, or the one that the client has from earlier. */
@@ -75,8 +76,11 @@ final class Handshake {
     if (request.lastZxidSeen() > newest) {
       // On this server, the client would go back in time.
       link.refuse(
-          "a client that has seen zxid 0x%x, newer than this server's 0x%x"
-              .formatted(request.lastZxidSeen(), newest));
+          String.format(
+              Locale.ROOT,
+              "a client that has seen zxid 0x%x, newer than this server's 0x%x",
+              request.lastZxidSeen(),
+              newest));
       return;
     }
     Serving serving = loop.serving();

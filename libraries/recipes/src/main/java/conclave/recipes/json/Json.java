@@ -1,6 +1,7 @@
 package conclave.recipes.json;
 
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -125,7 +126,7 @@ public final class Json {
         default -> {
           // Half a surrogate pair can't be written as UTF-8, and terminals act on C1 controls.
           if (c < ' ' || c >= 0x7f && c <= 0x9f || Character.isSurrogate(c) && !isPaired(text, i)) {
-            out.append(String.format("\\u%04x", (int) c));
+            out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
           } else {
             out.append(c);
           }

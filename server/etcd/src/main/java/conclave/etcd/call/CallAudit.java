@@ -196,7 +196,7 @@ final class CallAudit {
     for (int i = 0; i < Math.min(key.length, MAX_KEY_BYTES); i++) {
       int each = key[i] & 0xff;
       if (each < ' ' || each > '~' || each == '\\') {
-        text.append("\\x%02x".formatted(each));
+        text.append(String.format(Locale.ROOT, "\\x%02x", each));
       } else {
         text.append((char) each);
       }

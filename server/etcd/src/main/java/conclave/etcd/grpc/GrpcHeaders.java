@@ -6,6 +6,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The headers of gRPC's requests and replies. */
@@ -86,7 +87,7 @@ final class GrpcHeaders {
       if (b >= ' ' && b < 127 && b != '%') {
         encoded.append((char) b);
       } else {
-        encoded.append('%').append(String.format("%02X", b & 0xff));
+        encoded.append('%').append(String.format(Locale.ROOT, "%02X", b & 0xff));
       }
     }
     return encoded.toString();

@@ -5,6 +5,7 @@ import static conclave.server.admin.FourLetterWords.hex;
 import java.util.Comparator;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -114,7 +115,8 @@ final class ClientListings {
   private static String escaped(String path) {
     return CONTROL
         .matcher(path)
-        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+        .replaceAll(
+            found -> String.format(Locale.ROOT, "\\\\u%04x", (int) found.group().charAt(0)));
   }
 
   private static <K, V> Text groups(

@@ -197,7 +197,7 @@ final class EnsembleLines {
           EnsembleServer server = servers.get(id);
           if ((server == null || server.observer()) && !weights.containsKey(id)) {
             options.problem(
-                "group.%d has server %d, but server.%d isn't a participant"
+                "group.%s has server %s, but server.%s isn't a participant"
                     .formatted(group, id, id));
           }
         });

@@ -152,7 +152,7 @@ final class EnsembleSettings {
     } else if (!ensemble.servers().containsKey(serverId)
         && !isInNextConfiguration(ensemble, serverId)) {
       options.problem(
-          "myid in dataDir=%s is %d, but the server.N lines have the ids %s; correct myid or add server.%d"
+          "myid in dataDir=%s is %s, but the server.N lines have the ids %s; correct myid or add server.%s"
               .formatted(dataDir, serverId, ensemble.servers().keySet(), serverId));
     }
   }

@@ -28,7 +28,7 @@ final class MemorySettings {
       options
           .text(Settings.MAX_TREE_BYTES)
           .warn(
-              "doesn't fit beside etcdQuotaBackendBytes; znodes and keys share %d bytes. For more, raise %s"
+              "doesn't fit beside etcdQuotaBackendBytes; znodes and keys share %s bytes. For more, raise %s"
                   .formatted(shares.maxShareBytes(), HEAP));
     }
     unreadBytes = readUnreadBytes();
@@ -87,7 +87,7 @@ final class MemorySettings {
   private static long capped(SettingText setting, long value, long most, String jvmFlag) {
     if (value > most && setting.isGiven()) {
       setting.warn(
-          "doesn't fit into this server's memory; using %d. For more, raise %s"
+          "doesn't fit into this server's memory; using %s. For more, raise %s"
               .formatted(most, jvmFlag));
     }
     return Math.min(value, most);

@@ -64,7 +64,7 @@ public final class ServerIds {
       options
           .problems()
           .add(
-              "%s is %s, but myid in dataDir is %d; the directory may belong to another server"
+              "%s is %s, but myid in dataDir is %s; the directory may belong to another server"
                   .formatted(Environment.MY_ID, given, inFile));
     } else {
       return Long.parseLong(given);

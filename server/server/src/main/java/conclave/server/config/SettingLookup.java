@@ -287,7 +287,7 @@ final class SettingLookup {
       String rightCase = inRightCase(entry.key());
       if (rightCase != null) {
         lines.add(
-            "%s:%d: %s has no effect: use %s"
+            "%s:%s: %s has no effect: use %s"
                 .formatted(fileName, entry.line(), entry.key(), rightCase));
       }
     }

@@ -1,6 +1,7 @@
 package conclave.server.config;
 
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -69,7 +70,7 @@ public final class StaticFile {
       if (c == '\\') {
         escaped.append("\\\\");
       } else if (c < 0x20 || c > 0x7e) {
-        escaped.append(String.format("\\u%04x", (int) c));
+        escaped.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
       } else {
         escaped.append(c);
       }

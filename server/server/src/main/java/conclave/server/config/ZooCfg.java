@@ -404,7 +404,7 @@ public final class ZooCfg {
     if (timing.minSessionTimeoutMs() > timing.maxSessionTimeoutMs()) {
       SettingLookup.either(min, max)
           .refuse(
-              "minSessionTimeout=%d must not exceed maxSessionTimeout=%d"
+              "minSessionTimeout=%s must not exceed maxSessionTimeout=%s"
                   .formatted(timing.minSessionTimeoutMs(), timing.maxSessionTimeoutMs()));
     }
     return timing;

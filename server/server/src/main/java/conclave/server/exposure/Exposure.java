@@ -58,7 +58,7 @@ public final class Exposure {
         !facts.config().security().enforcedAuthSchemes().isEmpty() || !ports.admitsAnonymous();
     return wantsLogins && ports.isEtcdOpen()
         ? List.of(
-            "clients of ZooKeeper must log in, but etcd's port %d is open to all; set protect.keys=true"
+            "clients of ZooKeeper must log in, but etcd's port %s is open to all; set protect.keys=true"
                 .formatted(facts.bound().etcd()))
         : List.of();
   }

@@ -35,13 +35,13 @@ public final class FullDisk {
     }
     if (isPurging) {
       return Optional.of(
-          "The disk is full. Each start first purges all but %d snapshots (autopurge.snapRetainCount). If that frees too little, enlarge the disk; don't delete log files by hand."
+          "The disk is full. Each start first purges all but %s snapshots (autopurge.snapRetainCount). If that frees too little, enlarge the disk; don't delete log files by hand."
               .formatted(retained));
     }
     String directories =
         Stream.of(log, data).distinct().map(ShellWords::quoted).collect(Collectors.joining(" "));
     return Optional.of(
-        "The disk is full. To delete old snapshots and logs, set autopurge.purgeInterval=1, or run `conclave purge %s -n %d`. Then start the server again."
+        "The disk is full. To delete old snapshots and logs, set autopurge.purgeInterval=1, or run `conclave purge %s -n %s`. Then start the server again."
             .formatted(directories, retained));
   }
 

@@ -95,7 +95,7 @@ public record QuorumSettings(
 
   /** Says which {@code server.N} line has this server's addresses, and why; for the log. */
   String ownLine() {
-    return "This server uses the line server.%d, because %s contains %d. Check that file and that line"
+    return "This server uses the line server.%s, because %s contains %s. Check that file and that line"
         .formatted(sid, myId, sid);
   }
 

@@ -44,7 +44,7 @@ final class WrongPort {
   }
 
   private static String whichLine(long sid) {
-    return ". The line server.%d must have the same ports in the zoo.cfg of both servers"
+    return ". The line server.%s must have the same ports in the zoo.cfg of both servers"
         .formatted(sid);
   }
 

@@ -5,6 +5,7 @@ import conclave.server.admin.Counter;
 import conclave.server.admin.LogRate;
 import conclave.server.admin.Recorder;
 import conclave.state.Notices;
+import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -84,8 +85,12 @@ public final class LoggedNotices implements Notices {
           others == 0 ? "" : "." + LogRate.andMore(others));
       list(
           others,
-          "Refused a request of session 0x%x: the limit is %s for %s"
-              .formatted(sessionId, limit, what));
+          String.format(
+              Locale.ROOT,
+              "Refused a request of session 0x%x: the limit is %s for %s",
+              sessionId,
+              limit,
+              what));
     }
   }
 

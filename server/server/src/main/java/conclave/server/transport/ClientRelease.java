@@ -156,7 +156,7 @@ public final class ClientRelease implements AutoCloseable {
     List<Long> failed = silent.isEmpty() ? lastinglyDown() : silent;
     return failed.isEmpty()
         ? null
-        : "server %d %s, so clients that move there could lose their sessions and leases"
+        : "server %s %s, so clients that move there could lose their sessions and leases"
             .formatted(
                 failed.get(0),
                 silent.isEmpty() ? "has no leader, lags, or has a hung disk" : "doesn't answer");

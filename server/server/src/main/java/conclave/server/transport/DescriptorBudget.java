@@ -85,7 +85,7 @@ public final class DescriptorBudget {
 
   private SocketShare share(int descriptors, String subject) {
     String reason =
-        ("%s all %d connections that the limit for open files allows (ulimit -n is %d). Close"
+        ("%s all %s connections that the limit for open files allows (ulimit -n is %s). Close"
                 + " unused connections, or raise that limit")
             .formatted(subject, descriptors, limit);
     return new SocketShare(descriptors, client -> refusals.refused(reason, client));

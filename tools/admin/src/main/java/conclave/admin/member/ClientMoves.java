@@ -112,7 +112,7 @@ public final class ClientMoves {
     surplus(kind, shares)
         .forEach(
             (id, count) -> {
-              progress.accept("Server %d releases %s.".formatted(id, describe(count, kind)));
+              progress.accept("Server %s releases %s.".formatted(id, describe(count, kind)));
               orders.put(id, Map.of(kind.label(), count, "per_second", perSecond));
             });
     BiPredicate<Long, ClientCensus> refuses =

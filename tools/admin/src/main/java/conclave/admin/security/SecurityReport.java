@@ -219,7 +219,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
 
   private static String table(String server, List<SecurityFinding> own) {
     String row =
-        "  %%-%ds  %%-%ds  %%s\n"
+        "  %%-%ss  %%-%ss  %%s\n"
             .formatted(
                 own.stream().mapToInt(each -> each.port().length()).reduce(4, Math::max),
                 own.stream().mapToInt(each -> each.address().length()).reduce(7, Math::max));

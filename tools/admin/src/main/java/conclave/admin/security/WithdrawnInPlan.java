@@ -75,7 +75,7 @@ public final class WithdrawnInPlan {
 
   private static String warning(String name, int znodes, String successor) {
     String text =
-        "%s is withdrawn, and the ACLs of %d znodes will name it again.".formatted(name, znodes);
+        "%s is withdrawn, and the ACLs of %s znodes will name it again.".formatted(name, znodes);
     return successor.isEmpty()
         ? text
         : text

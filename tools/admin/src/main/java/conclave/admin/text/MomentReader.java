@@ -88,8 +88,12 @@ record MomentReader(String typed, ZonedDateTime now, ZoneId assumed) {
     }
     if (!others.isEmpty()) {
       throw new InvalidTextException(
-          "%s is ambiguous. Use 0x%x for the decimal zxid, or %s."
-              .formatted(digits, number, String.join(", or ", others)));
+          String.format(
+              Locale.ROOT,
+              "%s is ambiguous. Use 0x%x for the decimal zxid, or %s.",
+              digits,
+              number,
+              String.join(", or ", others)));
     }
     return number;
   }

@@ -106,7 +106,7 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
         .filter(lastZxid -> lastZxid < branch.head().zxid())
         .map(
             lastZxid ->
-                "The transactions of branch %d after %s, up to %s, can't be restored."
+                "The transactions of branch %s after %s, up to %s, can't be restored."
                     .formatted(
                         branch.number(), Zxid.hex(lastZxid), Zxid.hex(branch.head().zxid())));
   }

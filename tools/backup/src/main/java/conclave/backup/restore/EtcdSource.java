@@ -103,12 +103,12 @@ public record EtcdSource(Path file, long maxKeyBytes, int maxRequestBytes)
     }
     List<String> lines = new ArrayList<>();
     lines.add(
-        "Keys above %d bytes: %d. To import them by --into or to write them again, raise etcdMaxRequestBytes (--max-request-bytes), to at most 15 MiB:"
+        "Keys above %s bytes: %s. To import them by --into or to write them again, raise etcdMaxRequestBytes (--max-request-bytes), to at most 15 MiB:"
             .formatted(maxRequestBytes, large.size()));
     large.stream()
         .limit(MAX_NAMED_KEYS)
         .forEach(
-            kv -> lines.add("  \"%s\": %d bytes".formatted(KeyText.of(kv.key()), bytesOf(kv))));
+            kv -> lines.add("  \"%s\": %s bytes".formatted(KeyText.of(kv.key()), bytesOf(kv))));
     return lines;
   }
 

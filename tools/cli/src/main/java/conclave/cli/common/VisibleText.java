@@ -2,6 +2,7 @@ package conclave.cli.common;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Locale;
 
 /**
  * Makes text safe to print on a terminal. Names and data of znodes come from other clients and may
@@ -50,6 +51,6 @@ public final class VisibleText {
   }
 
   public static String escaped(char c) {
-    return String.format("\\u%04x", (int) c);
+    return String.format(Locale.ROOT, "\\u%04x", (int) c);
   }
 }

@@ -74,13 +74,13 @@ final class MemberDrainCommand extends MoveCommand {
                 () ->
                     new CommandFailure(
                         ExitCode.REFUSED,
-                        "Server %d is skipped, or wasn't found. The members that can be drained are %s."
+                        "Server %s is skipped, or wasn't found. The members that can be drained are %s."
                             .formatted(id, before.keySet())));
     if (duration.isZero()) {
       if (!dryRun) {
         member.drainFor(0);
       }
-      System.out.printf("Server %d %s all clients.%n", id, dryRun ? "would admit" : "admits");
+      System.out.printf("Server %s %s all clients.%n", id, dryRun ? "would admit" : "admits");
       return;
     }
     List<Long> others =
@@ -90,7 +90,7 @@ final class MemberDrainCommand extends MoveCommand {
     if (others.isEmpty()) {
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "Server %d is the last member that takes clients. End another member's drain with --for 0, or name all members in --server."
+          "Server %s is the last member that takes clients. End another member's drain with --for 0, or name all members in --server."
               .formatted(id));
     }
     member.checkMembers();
@@ -117,7 +117,7 @@ final class MemberDrainCommand extends MoveCommand {
     Optional<List<MemberClients.Connection>> connections = member.connections();
     Optional<Map<Long, List<String>>> ephemerals = member.ephemerals();
     if (connections.isEmpty() || ephemerals.isEmpty()) {
-      System.out.printf("Server %d doesn't say which of its sessions hold a lock or lead.%n", id);
+      System.out.printf("Server %s doesn't say which of its sessions hold a lock or lead.%n", id);
       return;
     }
     Map<Long, String> addresses = new HashMap<>();
@@ -150,7 +150,7 @@ final class MemberDrainCommand extends MoveCommand {
           && !all.getOrDefault(other, own).hasSpaceFor(own, others.size())) {
         throw new CommandFailure(
             ExitCode.REFUSED,
-            "Server %d could reach maxClientCnxns or maxCnxns, and refuse sessions. Raise that limit first."
+            "Server %s could reach maxClientCnxns or maxCnxns, and refuse sessions. Raise that limit first."
                 .formatted(other));
       }
     }
@@ -168,7 +168,7 @@ final class MemberDrainCommand extends MoveCommand {
             .filter(other -> members.serving().get(other) == Role.FOLLOWER)
             .max(Comparator.comparing(members.clients()::containsKey));
     if (successor.isPresent() && dryRun) {
-      System.out.printf("Server %d would become the leader.%n", successor.get());
+      System.out.printf("Server %s would become the leader.%n", successor.get());
       return;
     }
     Optional<String> failure =
@@ -176,10 +176,10 @@ final class MemberDrainCommand extends MoveCommand {
             ? Optional.of("No other voter takes clients")
             : session.lead(successor.get());
     if (failure.isPresent()) {
-      System.out.printf("Server %d keeps the leadership. %s.%n", id, failure.get());
+      System.out.printf("Server %s keeps the leadership. %s.%n", id, failure.get());
       return;
     }
-    System.out.printf("Server %d is the leader.%n", successor.orElseThrow());
+    System.out.printf("Server %s is the leader.%n", successor.orElseThrow());
     for (int i = 0; i < SETTLE_ATTEMPTS; i++) {
       Thread.sleep(SETTLE_MS);
       if (members.controls().stream().allMatch(each -> each.count().takesClients())) {

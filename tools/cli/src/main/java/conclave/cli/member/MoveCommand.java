@@ -103,7 +103,7 @@ abstract class MoveCommand implements Callable<Integer> {
               : "Check \"conclave status\", and repeat the command.";
       throw new CommandFailure(
           ExitCode.REFUSED,
-          "Stopped at server %d: %s. %s".formatted(e.serverId, e.getMessage(), advice),
+          "Stopped at server %s: %s. %s".formatted(e.serverId, e.getMessage(), advice),
           e);
     }
   }
@@ -154,13 +154,13 @@ abstract class MoveCommand implements Callable<Integer> {
     int found = members.serving().size() + members.servingWithoutId().size();
     if (found < size) {
       refuse(
-          "Only %d of %d members were found and serve. Clients move only while all do. Name all in --server."
+          "Only %s of %s members were found and serve. Clients move only while all do. Name all in --server."
               .formatted(found, size));
     }
     for (long id : members.hung()) {
       if (!drained.contains(id)) {
         refuse(
-            "The disk of server %d hangs. Clients move only while all members are up."
+            "The disk of server %s hangs. Clients move only while all members are up."
                 .formatted(id));
       }
     }

@@ -51,10 +51,10 @@ record MoveReport(
       long surplus = census.count(kind) - shares.apply(kind).getOrDefault(id, 0L);
       String clients = ClientMoves.describe(surplus, kind);
       if (surplus > 0 && isDryRun) {
-        System.out.printf("Server %d would release %s.%n", id, clients);
+        System.out.printf("Server %s would release %s.%n", id, clients);
       } else if (surplus > 0 && (kind != ClientKind.ETCD_OTHERS || census.drainMs() > 0)) {
         System.out.printf(
-            "Server %d keeps %s: %s.%n",
+            "Server %s keeps %s: %s.%n",
             id,
             clients,
             kind == ClientKind.ETCD_OTHERS
@@ -66,7 +66,7 @@ record MoveReport(
       long count = census.tied(tie);
       if (count > 0) {
         System.out.printf(
-            "Server %d keeps %d client%s: %s.%n", id, count, count == 1 ? "" : "s", reason(tie));
+            "Server %s keeps %s client%s: %s.%n", id, count, count == 1 ? "" : "s", reason(tie));
       }
     }
   }

@@ -116,7 +116,7 @@ final class CertMemberCommand extends FolderCommand {
     boolean isMember = holder.filter(each -> each.name().equals(host)).isPresent();
     if (isMember) {
       printWritten(folder);
-      print("%s is server %d already, so it needs no \"member add\".".formatted(host, site.id()));
+      print("%s is server %s already, so it needs no \"member add\".".formatted(host, site.id()));
     } else {
       holder.ifPresent(
           old ->
@@ -153,7 +153,7 @@ final class CertMemberCommand extends FolderCommand {
       Site site = siteFor(host, ensemble);
       require(
           sites.stream().noneMatch(other -> other.id() == site.id()),
-          "%s has the id %d, like another of these hosts. Give it a new one first: conclave cert member %1$s --id N"
+          "%s has the id %s, like another of these hosts. Give it a new one first: conclave cert member %1$s --id N"
               .formatted(host, site.id()));
       sites.add(site);
       ensemble = ensemble.with(site);

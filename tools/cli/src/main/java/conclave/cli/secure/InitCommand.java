@@ -63,7 +63,7 @@ public final class InitCommand extends FolderCommand {
     OperatorFolder folder = OperatorFolder.create(directory, sites, shared, lifetime.get());
     if (sites.size() % 2 == 0) {
       System.err.printf(
-          "%d members survive no more failures than %d. Use an odd number.%n",
+          "%s members survive no more failures than %s. Use an odd number.%n",
           sites.size(), sites.size() - 1);
     }
     print("Copy each member's folder to its host, and start it there:");

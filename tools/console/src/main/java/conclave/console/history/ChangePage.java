@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -26,7 +27,7 @@ final class ChangePage<T> {
     }
 
     String cursor() {
-      return "%016x%08x".formatted(header.zxid(), index);
+      return String.format(Locale.ROOT, "%016x%08x", header.zxid(), index);
     }
   }
 

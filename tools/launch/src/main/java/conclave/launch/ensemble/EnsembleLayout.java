@@ -219,7 +219,7 @@ public final class EnsembleLayout {
     StringBuilder servers = new StringBuilder();
     for (int i = 0; i < size; i++) {
       servers.append(
-          "server.%d=%s:%d:%d:%s;%s:%d%n"
+          "server.%s=%s:%s:%s:%s;%s:%s%n"
               .formatted(
                   i + 1,
                   HOST,

@@ -115,7 +115,7 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
     Survivor.Stored files = source.files();
     if (files == null) {
       throw Refusals.of(
-          "Stop server %d and run this command there, while the other survivors run. Or name a clone of its directory here, or give up its later data with --use %d."
+          "Stop server %s and run this command there, while the other survivors run. Or name a clone of its directory here, or give up its later data with --use %s."
               .formatted(source.id(), local.id));
     }
     if (!choices.isAtStart()) {
@@ -266,7 +266,7 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
     claims.forEach(
         each ->
             dialog.print(
-                "Server %d at %s has reported a later list of members. Its later data WILL BE LOST."
+                "Server %s at %s has reported a later list of members. Its later data WILL BE LOST."
                     .formatted(each.sid(), each.address())));
   }
 

@@ -38,7 +38,7 @@ public record JoinToken(
         .orElseThrow(
             () ->
                 Refusals.ofUsage(
-                    "Server %d needs a vote that counts in the new ensemble. Name it as a participant with --members."
+                    "Server %s needs a vote that counts in the new ensemble. Name it as a participant with --members."
                         .formatted(recovered)));
   }
 

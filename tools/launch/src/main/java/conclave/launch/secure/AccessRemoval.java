@@ -79,7 +79,7 @@ final class AccessRemoval {
     }
     if (rest.unreachable() > 0) {
       context.print(
-          "%d znodes that %s can't reach still name it. To pass them on, repeat this with --give-to."
+          "%s znodes that %s can't reach still name it. To pass them on, repeat this with --give-to."
               .formatted(rest.unreachable(), name));
     }
   }
@@ -164,7 +164,7 @@ final class AccessRemoval {
     }
     if (rest.unread() > 0) {
       throw refused(
-          "%d znodes can't be read, and may still name %s. Repeat this as the super user."
+          "%s znodes can't be read, and may still name %s. Repeat this as the super user."
               .formatted(rest.unread(), name));
     }
   }

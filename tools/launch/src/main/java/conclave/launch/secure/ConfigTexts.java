@@ -2,6 +2,7 @@ package conclave.launch.secure;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /** The configuration files of a secure ensemble's members and clients. */
 final class ConfigTexts {
@@ -45,8 +46,8 @@ final class ConfigTexts {
         %s
         %s
         # Clients of ZooKeeper and of etcd need a certificate of the clients' authority.
-        secureClientPort=%d
-        %setcdClientPort=%d
+        secureClientPort=%s
+        %setcdClientPort=%s
         etcdClientPortAddress=%s
         sslEtcd=true
         ssl.keyStore.location=member.pem
@@ -55,7 +56,7 @@ final class ConfigTexts {
         4lw.commands.whitelist=srvr,mntr,ruok,isro
 
         # The AdminServer answers probes without a login, and commands only for the administrator.
-        admin.serverPort=%d
+        admin.serverPort=%s
         %s
         # The administrator has the certificate of admin.profile, or the password in admin/password.
         X509AuthenticationProvider.superUser=CN=%s
@@ -131,7 +132,10 @@ final class ConfigTexts {
   private static String escaped(String value) {
     StringBuilder text = new StringBuilder();
     for (char c : value.toCharArray()) {
-      text.append(c == '\\' ? "\\\\" : c < ' ' || c > '~' ? "\\u%04x".formatted((int) c) : c);
+      text.append(
+          c == '\\'
+              ? "\\\\"
+              : c < ' ' || c > '~' ? String.format(Locale.ROOT, "\\u%04x", (int) c) : c);
     }
     return text.toString();
   }

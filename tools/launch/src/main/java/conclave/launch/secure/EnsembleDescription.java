@@ -147,7 +147,7 @@ public record EnsembleDescription(
     if (member.isPresent()) {
       if (wantedId != null && wantedId != member.get().id()) {
         throw usage(
-            "%s is server %d. To give it another id, remove it from the ensemble first."
+            "%s is server %s. To give it another id, remove it from the ensemble first."
                 .formatted(host, member.get().id()));
       }
       return member.get();

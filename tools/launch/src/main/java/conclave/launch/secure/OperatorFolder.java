@@ -219,7 +219,7 @@ public final class OperatorFolder {
     Path file = folderOf(site.name()).resolve(FolderWriter.MY_ID);
     if (Files.exists(file) && !OutputFiles.read(file).strip().equals(Long.toString(site.id()))) {
       throw usage(
-          "%s doesn't have the id %d, and data is never overwritten. Move the folder away first."
+          "%s doesn't have the id %s, and data is never overwritten. Move the folder away first."
               .formatted(file, site.id()));
     }
   }

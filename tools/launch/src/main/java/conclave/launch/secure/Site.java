@@ -97,7 +97,7 @@ public record Site(
 
   /** Returns its line for {@code zoo.cfg}, without {@code server.} in front. */
   public String line() {
-    return "%d=%s:%d%s"
+    return "%s=%s:%s%s"
         .formatted(
             id, new HostPort(host, ports.quorum), ports.election, isObserver ? ":observer" : "");
   }
