@@ -74,6 +74,10 @@ final class AddressText {
     return "[" + text + (zone < 0 ? "" : host.substring(zone)) + "]";
   }
 
+  static boolean isIpv6(String host) {
+    return ipv6Groups(host.replaceFirst("%.*", "")) != null;
+  }
+
   private static boolean isIpv4(int[] groups) {
     return groups[5] == 0xffff && Arrays.stream(groups, 0, 5).allMatch(group -> group == 0);
   }

@@ -1,5 +1,7 @@
 package conclave.protocol;
 
+import org.jspecify.annotations.Nullable;
+
 /** A host name or address, and a port. An IPv6 address has no brackets here. */
 public record HostPort(String host, int port) {
 
@@ -9,8 +11,14 @@ public record HostPort(String host, int port) {
     return bracketed(host) + ":" + port;
   }
 
-  static String bracketed(String host) {
-    return host.indexOf(':') >= 0 ? "[" + host + "]" : host;
+  /** Returns the host as a URL has it: an IPv6 address is in brackets. */
+  public static String bracketed(String host) {
+    return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
+  /** Returns the host without the brackets of an IPv6 address. */
+  public static String unbracketed(String host) {
+    return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 
   /** Parses {@code host:port} or {@code [address]:port}. */
@@ -20,5 +28,35 @@ public record HostPort(String host, int port) {
       throw new MalformedRecordException("not HOST:PORT: " + text);
     }
     return new HostPort(parts[0], AddressText.port(parts[1]));
+  }
+
+  /**
+   * Parses a name or an address, with or without a port. An IPv6 address needs brackets before a
+   * port. Names may have underscores, and letters of any alphabet.
+   *
+   * @return null if the text has another form
+   */
+  public static @Nullable HostPort parse(String text, int defaultPort) {
+    int bracket = text.lastIndexOf(']');
+    int colon = text.lastIndexOf(':');
+    boolean hasPort = colon > bracket && (bracket >= 0 || text.indexOf(':') == colon);
+    String host = unbracketed(hasPort ? text.substring(0, colon) : text);
+    if (!host.matches("[\\p{L}\\p{Nd}._-]+") && !AddressText.isIpv6(host)) {
+      return null;
+    }
+    try {
+      return new HostPort(
+          host, hasPort ? AddressText.port(text.substring(colon + 1)) : defaultPort);
+    } catch (MalformedRecordException notAPort) {
+      return null;
+    }
+  }
+
+  /**
+   * Does the same for the authority of a URL. {@code java.net.URI} itself finds neither host nor
+   * port if the name has an underscore.
+   */
+  public static @Nullable HostPort ofAuthority(@Nullable String authority, int defaultPort) {
+    return authority == null ? null : parse(authority.replaceAll("^.*@|:$", ""), defaultPort);
   }
 }

@@ -1,5 +1,6 @@
 package conclave.client;
 
+import conclave.protocol.HostPort;
 import conclave.protocol.LookUpFailure;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -58,7 +59,7 @@ record Addresses(
                 .map(address -> new InetSocketAddress(address, server.getPort()))
                 .toList());
       } catch (UnknownHostException e) {
-        failed.put(server.getHostString() + ":" + server.getPort(), NO_SUCH_HOST);
+        failed.put(new HostPort(server.getHostString(), server.getPort()).toString(), NO_SUCH_HOST);
         if (!LookUpFailure.isNoSuchName(e.getMessage())) {
           found.put(server, byName.getOrDefault(server, List.of()));
         }

@@ -1,7 +1,7 @@
 package conclave.client;
 
+import conclave.protocol.HostPort;
 import conclave.protocol.Paths;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,37 +64,11 @@ public record ConnectString(
   }
 
   private static InetSocketAddress parseServer(String server, String text) {
-    int bracket = server.lastIndexOf(']');
-    int colon = server.lastIndexOf(':');
-    boolean hasPort = colon > bracket && (bracket >= 0 || server.indexOf(':') == colon);
-    String host = hasPort ? server.substring(0, colon) : server;
-    if (host.startsWith("[") && host.endsWith("]")) {
-      host = host.substring(1, host.length() - 1);
-    }
-    if (!isHost(host)) {
+    HostPort address = HostPort.parse(server, DEFAULT_PORT);
+    if (address == null || address.port() == 0) {
       throw malformed(text);
     }
-    return InetSocketAddress.createUnresolved(
-        host, hasPort ? parsePort(server.substring(colon + 1), text) : DEFAULT_PORT);
-  }
-
-  private static boolean isHost(String host) {
-    // Host names may contain letters of any alphabet.
-    return NetUtil.isValidIpV6Address(host)
-        || !host.isEmpty()
-            && host.chars().allMatch(c -> Character.isLetterOrDigit(c) || "-._".indexOf(c) >= 0);
-  }
-
-  private static int parsePort(String port, String text) {
-    try {
-      int number = Integer.parseInt(port);
-      if (number > 0 && number <= 65_535) {
-        return number;
-      }
-    } catch (NumberFormatException e) {
-      // Reported below, with the whole text.
-    }
-    throw malformed(text);
+    return InetSocketAddress.createUnresolved(address.host(), address.port());
   }
 
   private static IllegalArgumentException malformed(String text) {

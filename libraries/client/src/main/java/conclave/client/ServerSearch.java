@@ -1,6 +1,7 @@
 package conclave.client;
 
 import conclave.client.ConnectionLostException.Obstacle;
+import conclave.protocol.HostPort;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetAddress;
@@ -270,6 +271,6 @@ final class ServerSearch {
   }
 
   static String describe(InetSocketAddress server) {
-    return server.getAddress().getHostAddress() + ":" + server.getPort();
+    return new HostPort(server.getAddress().getHostAddress(), server.getPort()).toString();
   }
 }

@@ -1,10 +1,14 @@
 package conclave.client;
 
+import conclave.protocol.security.HostNames;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /** Adds encryption to a channel, if it is configured. */
 final class Tls {
@@ -22,9 +26,10 @@ final class Tls {
       return;
     }
     // The name in the connection string, not the result of a reverse look-up.
-    SSLEngine engine = tls.context().createSSLEngine(server.getHostString(), server.getPort());
+    String host = server.getHostString();
+    SSLEngine engine = tls.context().createSSLEngine(host, server.getPort());
     engine.setUseClientMode(true);
-    if (tls.verifyHostname()) {
+    if (tls.verifyHostname() && !HostNames.isRefusedByJdk(host)) {
       SSLParameters parameters = engine.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       engine.setSSLParameters(parameters);
@@ -32,6 +37,41 @@ final class Tls {
     SslHandler handler = new SslHandler(engine);
     handler.setHandshakeTimeoutMillis(options.connectTimeoutMs());
     channel.pipeline().addLast(handler);
+    if (tls.verifyHostname() && HostNames.isRefusedByJdk(host)) {
+      channel.pipeline().addLast(new HostGate(host, handler));
+    }
+  }
+
+  /** Reports the channel as active only when the host is verified, so nothing is sent earlier. */
+  private static final class HostGate extends ChannelInboundHandlerAdapter {
+    private final String host;
+    private final SslHandler tls;
+
+    HostGate(String host, SslHandler tls) {
+      this.host = host;
+      this.tls = tls;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      tls.handshakeFuture()
+          .addListener(
+              handshake -> {
+                if (handshake.isSuccess()) {
+                  verify(context);
+                }
+              });
+    }
+
+    private void verify(ChannelHandlerContext context) {
+      try {
+        HostNames.verify(host, tls.engine().getSession());
+        context.fireChannelActive();
+      } catch (SSLPeerUnverifiedException e) {
+        context.fireExceptionCaught(e);
+        context.close();
+      }
+    }
   }
 
   /** Whether the first bytes of an answer, read as a length, are those of a TLS record. */

@@ -2,8 +2,11 @@ package conclave.failover;
 
 import conclave.client.ConnectString;
 import conclave.protocol.FileText;
+import conclave.protocol.HostPort;
+import conclave.protocol.security.HostNames;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -299,9 +302,19 @@ public final class ConfigFile {
     String plain = withoutVariables(url);
     try {
       URI uri = URI.create(plain);
-      if (uri.getHost() == null || !List.of("http", "https").contains(uri.getScheme())) {
+      HostPort address = HostPort.ofAuthority(uri.getRawAuthority(), -1);
+      if (address == null || !List.of("http", "https").contains(uri.getScheme())) {
         throw map.wrong("http", "is \"" + url + "\"; expected an http or https URL");
       }
+      if (HostNames.isRefusedByJdk(address.host())) {
+        throw map.wrong(
+            "http",
+            "is \""
+                + url
+                + "\"; Java can't send HTTP to a host name with an underscore. Use an IP address, another name, or a command such as curl");
+      }
+      // Refuses the other URLs that the JDK's client can't call.
+      HttpRequest.newBuilder(uri);
     } catch (IllegalArgumentException e) {
       throw map.wrong("http", "is \"" + url + "\", which is not a valid URL");
     }

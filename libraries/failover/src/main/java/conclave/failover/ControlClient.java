@@ -1,10 +1,15 @@
 package conclave.failover;
 
 import conclave.http.WorkerPool;
+import conclave.protocol.HostPort;
+import conclave.protocol.security.HostNames;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -16,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Sends requests to the {@link ControlServer}s of controllers. */
 final class ControlClient implements Controllers {
@@ -55,7 +61,8 @@ final class ControlClient implements Controllers {
 
   @Override
   public NodeStatus status(String controller) throws ControlException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(uri(controller, "/status")).GET().build();
+    Supplier<HttpRequest> request =
+        () -> HttpRequest.newBuilder(uri(controller, "/status")).GET().build();
     Answer answer = send(controller, request, STATUS_MS);
     if (!answer.granted()) {
       throw new ControlException(
@@ -73,7 +80,9 @@ final class ControlClient implements Controllers {
   public Answer yield(String controller, String failover, long forMs, long withinMs)
       throws ControlException, InterruptedException {
     return send(
-        controller, yieldRequest(controller, failover, forMs, withinMs), withinMs + STATUS_MS);
+        controller,
+        () -> yieldRequest(controller, failover, forMs, withinMs),
+        withinMs + STATUS_MS);
   }
 
   private HttpRequest yieldRequest(String controller, String failover, long forMs, long withinMs) {
@@ -84,15 +93,14 @@ final class ControlClient implements Controllers {
   public Answer take(String controller, long forMs, long withinMs)
       throws ControlException, InterruptedException {
     return send(
-        controller, post(controller, "/take?ms=" + forMs + "&within=" + withinMs), withinMs);
+        controller, () -> post(controller, "/take?ms=" + forMs + "&within=" + withinMs), withinMs);
   }
 
   @Override
   public void release(List<String> controllers, String failover) throws InterruptedException {
     List<CompletableFuture<?>> sent = new ArrayList<>();
     for (String controller : controllers) {
-      HttpRequest request = yieldRequest(controller, failover, 0, STATUS_MS);
-      sent.add(http.sendAsync(request, HttpResponse.BodyHandlers.discarding()));
+      sent.add(start(() -> yieldRequest(controller, failover, 0, STATUS_MS)));
     }
     long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STATUS_MS);
     for (CompletableFuture<?> one : sent) {
@@ -143,13 +151,35 @@ final class ControlClient implements Controllers {
     return builder.build();
   }
 
+  /**
+   * Looks up a name that the JDK's client refuses, which blocks.
+   *
+   * @throws UncheckedIOException if that name is unknown
+   */
   private static URI uri(String controller, String path) {
-    return URI.create("http://" + controller + path);
+    HostPort at = HostPort.parse(controller, 80);
+    if (at == null || !HostNames.isRefusedByJdk(at.host())) {
+      return URI.create("http://" + controller + path);
+    }
+    try {
+      String address = InetAddress.getByName(at.host()).getHostAddress();
+      return URI.create("http://" + new HostPort(address, at.port()) + path);
+    } catch (UnknownHostException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  private Answer send(String controller, HttpRequest request, long withinMs)
+  private CompletableFuture<HttpResponse<String>> start(Supplier<HttpRequest> request) {
+    try {
+      return http.sendAsync(request.get(), HttpResponse.BodyHandlers.ofString());
+    } catch (UncheckedIOException unknownHost) {
+      return CompletableFuture.failedFuture(unknownHost.getCause());
+    }
+  }
+
+  private Answer send(String controller, Supplier<HttpRequest> request, long withinMs)
       throws ControlException, InterruptedException {
-    var future = http.sendAsync(request, HttpResponse.BodyHandlers.ofString());
+    var future = start(request);
     try {
       HttpResponse<String> response = future.get(withinMs, TimeUnit.MILLISECONDS);
       int status = response.statusCode();

@@ -137,6 +137,7 @@ class ConfigFileTest {
           becomeActive: {command: promote} | follow: {command: x} | line 13: hooks.becomeActive is missing; expected a command or http, and optionally a timeout.
           {command: promote} | {command: promote, http: x} | line 13: hooks.becomeActive needs exactly one of command and http.
           {command: promote} | {http: promote} | line 13: hooks.becomeActive.http is "promote"; expected an http or https URL.
+          {command: promote} | {http: "http://shop_db/"} | line 13: hooks.becomeActive.http is "http://shop_db/"; Java can't send HTTP to a host name with an underscore. Use an IP address, another name, or a command such as curl.
           - graceful: | - gracious:        | line 16: fencing[0].gracious is unknown; use graceful, ssh, shell or http.
           {timeout: 1s} | {timeout: 1s, x: 1} | line 16: fencing[0].graceful.x is unknown; the keys of fencing[0].graceful are timeout.
           failBack: 60s | failBack: soon   | line 20: election.failBack is "soon"; expected a time from 1s to 24h, such as 500ms, 10s or 2m.

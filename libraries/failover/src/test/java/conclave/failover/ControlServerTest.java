@@ -1,6 +1,7 @@
 package conclave.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.harness.Http;
 import java.net.InetAddress;
@@ -96,6 +97,18 @@ class ControlServerTest implements ControlServer.RequestHandler {
 
     assertThat(answer(client.standDown(address, "node", breadcrumb, 7, 60_000)))
         .isEqualTo("200 7 node " + breadcrumb);
+  }
+
+  @Test
+  void controllerMayHaveAnUnderscoreInItsName() throws Exception {
+    String named = address.replace("127.0.0.1", "shop_zk1");
+
+    assertThat(client.yield(named, "f", 5, 20_000).text()).isEqualTo("f 5");
+    assertThat(answer(client.standDown(named, "node", "b", 7, 60_000))).isEqualTo("200 7 node b");
+    assertThatThrownBy(() -> client.status("shop_unknown:1"))
+        .isInstanceOf(ControlException.class)
+        .hasMessageContaining("shop_unknown:1");
+    client.release(List.of("shop_unknown:1", named), "f");
   }
 
   @Test

@@ -10,6 +10,7 @@ import conclave.console.ConsoleOptions;
 import conclave.console.access.Backend;
 import conclave.console.web.JsonEndpoint;
 import conclave.http.HttpPort;
+import conclave.protocol.HostPort;
 import conclave.server.auth.ClientTls;
 import conclave.server.config.ConsoleSettings;
 import conclave.server.config.ServerConfig;
@@ -79,7 +80,7 @@ final class Consoles {
   }
 
   static String address(String host, int port) {
-    return (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+    return new HostPort(host, port).toString();
   }
 
   static JsonEndpoint endpoint(String host, int port, String path, @Nullable TlsOptions tls) {

@@ -136,11 +136,12 @@ final class HealthCommand implements Callable<Integer> {
             .variables()
             .getOrDefault("ETCD_LISTEN_CLIENT_URLS", USUAL_ETCD_URL);
     URI bound = HttpEndpoint.parse(urls.replaceFirst(",.*", "").strip());
-    if (bound == null || bound.getPort() < 0) {
+    if (bound == null || HttpEndpoint.address(bound, -1).port() < 0) {
       return null;
     }
     String url =
-        HttpEndpoint.atHost(bound, Consoles.host(bound.getHost(), Consoles.LOOPBACK))
+        HttpEndpoint.atHost(
+                bound, Consoles.host(HttpEndpoint.address(bound).host(), Consoles.LOOPBACK))
             .resolve("/")
             .toString();
     Target target = url.startsWith("https") ? connection.target().at(url) : Target.of(url);
@@ -178,7 +179,7 @@ final class HealthCommand implements Callable<Integer> {
     String host = Consoles.host(setting(variables, "admin.serverAddress", ""), Consoles.LOOPBACK);
     boolean isHttps = Boolean.parseBoolean(setting(variables, "admin.forceHttps", "false"));
     return (isHttps ? "https://" : "http://")
-        + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host)
+        + HostPort.bracketed(host)
         + ":"
         + setting(variables, "admin.serverPort", Integer.toString(DEFAULT_PORT));
   }
@@ -194,8 +195,7 @@ final class HealthCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.USAGE, "\"" + text + "\" is no address. Use HOST:PORT or https://HOST:PORT.");
     }
-    int port = url.getPort() < 0 ? DEFAULT_PORT : url.getPort();
-    URI root = URI.create(url.getScheme() + "://" + url.getHost() + ":" + port);
+    URI root = URI.create(url.getScheme() + "://" + HttpEndpoint.address(url, DEFAULT_PORT));
     // The AdminServer may have another authority than the client port, named by javax.net.ssl.*.
     boolean usesOptions =
         root.getScheme().equals("https") && System.getProperty("javax.net.ssl.trustStore") == null;

@@ -315,7 +315,9 @@ final class ServerCommand implements Callable<Integer> {
           banner, "log", config.directories().dataLogDir().toAbsolutePath().normalize().toString());
     }
     if (plain != null) {
-      String address = (isOpen(plain) ? "localhost" : plain.host()) + ":" + server.clientPort();
+      String address =
+          Consoles.address(
+              isOpen(plain) ? "localhost" : String.valueOf(plain.host()), server.clientPort());
       line(banner, "connect", "any ZooKeeper client to " + address);
       line(banner, "", "or: " + commandName() + " ls --server " + address + " /");
       if (file == null && isOpen(plain)) {

@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -247,6 +248,23 @@ class ArchitectureTest {
           true;
       default -> false;
     };
+  }
+
+  /** The stores are exempt, because their HTTP libraries have the same limit. */
+  @Test
+  void hostsOfUrlsHaveOneParser() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("conclave.backup.store..", "conclave.harness..")
+        .should()
+        .accessTargetWhere(
+            describe(
+                "URI parses a host or a port",
+                access ->
+                    access.getTargetOwner().isEquivalentTo(URI.class)
+                        && access.getName().matches("get(Host|Port|(Raw)?UserInfo)")))
+        .because("URI has neither for a name with an underscore; use HostPort.ofAuthority")
+        .check(classes);
   }
 
   /** It is on the class path only of the commands that create certificates. */

@@ -1,5 +1,9 @@
 package conclave.server.auth;
 
+import static conclave.protocol.security.HostNames.withoutRoot;
+
+import conclave.protocol.HostPort;
+import conclave.protocol.security.HostNames;
 import conclave.protocol.security.Subjects;
 import conclave.server.config.AllowedName;
 import conclave.server.config.CertificateIdentity;
@@ -11,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +72,7 @@ final class CertificateNames {
       case URI -> alternatives(certificate, URI).contains(name);
       case DNS ->
           alternatives(certificate, DNS).stream()
-              .map(CertificateNames::withoutRoot)
+              .map(HostNames::withoutRoot)
               .anyMatch(withoutRoot(name)::equals);
       case HOST -> isValidFor(certificate, name);
     };
@@ -77,16 +80,11 @@ final class CertificateNames {
 
   /** As in Go: the common name doesn't count, and an asterisk is the whole first label. */
   private static boolean isValidFor(X509Certificate certificate, String host) {
-    byte[] address =
-        NetUtil.createByteArrayFromIpAddressString(host.replaceFirst("^\\[(.*)]$", "$1"));
+    byte[] address = NetUtil.createByteArrayFromIpAddressString(HostPort.unbracketed(host));
     if (address != null) {
       return containsAddress(alternatives(certificate, ADDRESS), address);
     }
-    List<String> forms =
-        List.of(withoutRoot(host), withoutRoot(host).replaceFirst("^[^.]+\\.", "*."));
-    return alternatives(certificate, DNS).stream()
-        .map(CertificateNames::withoutRoot)
-        .anyMatch(forms::contains);
+    return HostNames.covers(alternatives(certificate, DNS), host);
   }
 
   private static List<String> alternatives(X509Certificate certificate, int type) {
@@ -163,12 +161,6 @@ final class CertificateNames {
         && lowerHost.startsWith(before)
         && lowerHost.endsWith(after)
         && !lowerHost.substring(before.length(), lowerHost.length() - after.length()).contains(".");
-  }
-
-  /** The name in lower case, without the final dot of a fully qualified name. */
-  private static String withoutRoot(String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
-    return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
   }
 
   private static List<String> names(X509Certificate certificate, int... types)

@@ -1,5 +1,6 @@
 package conclave.server.config;
 
+import conclave.protocol.HostPort;
 import conclave.server.config.ServerConfig.Listener;
 import java.net.URI;
 import java.util.List;
@@ -52,8 +53,7 @@ public record ConsoleSettings(
   /** Parses the URL of an HTTP port, or throws an IllegalArgumentException. */
   public static URI url(String text) {
     URI url = URI.create(text.strip());
-    if (url.getHost() == null
-        || url.getPort() > 65_535
+    if (HostPort.ofAuthority(url.getRawAuthority(), -1) == null
         || !url.toString().matches("https?://[^?#@]*")) {
       throw new IllegalArgumentException(text + " is not a URL such as http://zk1:8080");
     }

@@ -2,6 +2,8 @@ package conclave.server.config;
 
 import conclave.protocol.HostPort;
 import conclave.server.config.ServerConfig.Listener;
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -32,6 +34,20 @@ public record EtcdUrl(boolean tls, String host, int port) {
   /** Returns the URLs with commas between them. */
   public static String joined(List<EtcdUrl> urls) {
     return urls.stream().map(EtcdUrl::toString).collect(Collectors.joining(","));
+  }
+
+  /** Returns the text with an IPv6 address in the short form of RFC 5952. Other texts stay. */
+  public static String shortened(String text) {
+    EtcdUrl url = text.contains("[") ? parse(text) : null;
+    InetAddress address =
+        url == null
+            ? null
+            : NetUtil.createInetAddressFromIpAddressString(url.host.replaceFirst("%.*", ""));
+    if (url == null || address == null) {
+      return text;
+    }
+    String zone = url.host.replaceFirst("[^%]*", "");
+    return new EtcdUrl(url.tls, NetUtil.toAddressString(address) + zone, url.port).toString();
   }
 
   public HostPort address() {

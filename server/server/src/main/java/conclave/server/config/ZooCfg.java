@@ -1,6 +1,7 @@
 package conclave.server.config;
 
 import conclave.protocol.FileText;
+import conclave.protocol.HostPort;
 import conclave.server.config.ServerConfig.AdminServer;
 import conclave.server.config.ServerConfig.ConnectionThrottle;
 import conclave.server.config.ServerConfig.Containers;
@@ -387,7 +388,8 @@ public final class ZooCfg {
   }
 
   private static String show(Listener listener) {
-    return (listener.host() == null ? "*" : listener.host()) + ":" + listener.port();
+    return new HostPort(listener.host() == null ? "*" : listener.host(), listener.port())
+        .toString();
   }
 
   private Timing timing() {

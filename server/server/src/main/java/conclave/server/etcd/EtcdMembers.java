@@ -114,11 +114,11 @@ final class EtcdMembers {
    */
   List<KeyspaceService.Member> all() {
     Collection<ServerConfig.EnsembleServer> servers = status.config().ensemble().servers().values();
-    return servers.isEmpty()
-        ? List.of(
-            new KeyspaceService.Member(
-                id(ownId()), "standalone", List.of(ownUrl()), List.of(ownUrl()), false))
-        : servers.stream().map(this::member).toList();
+    if (!servers.isEmpty()) {
+      return servers.stream().map(this::member).toList();
+    }
+    List<String> own = List.of(EtcdUrl.shortened(ownUrl()));
+    return List.of(new KeyspaceService.Member(id(ownId()), "standalone", own, own, false));
   }
 
   /** As in etcd, a member that has never started has no name and no client URL. */
@@ -130,13 +130,13 @@ final class EtcdMembers {
         server.addresses().stream()
             .map(
                 at ->
-                    at.scheme().orElse(implied).prefix()
-                        + new HostPort(at.host(), at.quorumPort()));
+                    at.scheme().orElse(implied).prefix() + new HostPort(at.host(), at.quorumPort()))
+            .map(EtcdUrl::shortened);
     return new KeyspaceService.Member(
         id,
         known == null ? "" : known.name().isEmpty() ? "server." + server.id() : known.name(),
         (config.member() == null ? urls : urls.sorted()).toList(),
-        known == null ? List.of() : known.clientUrls(),
+        known == null ? List.of() : known.clientUrls().stream().map(EtcdUrl::shortened).toList(),
         server.observer() && !Advertisement.awaitsVote(tree.keyspace(), id));
   }
 

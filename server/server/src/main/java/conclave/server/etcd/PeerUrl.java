@@ -1,6 +1,7 @@
 package conclave.server.etcd;
 
 import conclave.protocol.EnsembleMember;
+import conclave.protocol.HostPort;
 import conclave.protocol.PeerScheme;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -34,11 +35,8 @@ record PeerUrl(
   private static PeerUrl parse(String text) throws URISyntaxException {
     URI uri = new URI(text.strip());
     boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-    if (!isHttp
-        || uri.getHost() == null
-        || uri.getPort() < 1
-        || uri.getPort() > MAX_PORT
-        || !uri.getPath().isEmpty()) {
+    HostPort address = HostPort.ofAuthority(uri.getRawAuthority(), 0);
+    if (!isHttp || address == null || address.port() == 0 || !uri.getPath().isEmpty()) {
       throw new URISyntaxException(text, "not http://HOST:PORT");
     }
     Map<String, Integer> query = new HashMap<>();
@@ -51,8 +49,8 @@ record PeerUrl(
     }
     return new PeerUrl(
         PeerScheme.in(text.strip()),
-        uri.getHost().replace("[", "").replace("]", ""),
-        uri.getPort(),
+        address.host(),
+        address.port(),
         query.getOrDefault("electionPort", 0),
         query.getOrDefault("clientPort", 0),
         query.getOrDefault("id", 0));

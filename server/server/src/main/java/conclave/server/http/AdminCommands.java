@@ -5,6 +5,7 @@ import conclave.http.Page;
 import conclave.http.PageThread;
 import conclave.http.RequestHead;
 import conclave.keyspace.MappedList;
+import conclave.protocol.HostPort;
 import conclave.protocol.Zxid;
 import conclave.replica.admission.TenantUsage;
 import conclave.server.admin.ConnectionView;
@@ -422,8 +423,7 @@ public final class AdminCommands {
   }
 
   private static String address(String host, int port) {
-    boolean isBareIpv6 = host.indexOf(':') >= 0 && !host.startsWith("[");
-    return (isBareIpv6 ? "[" + host + "]" : host) + ":" + port;
+    return new HostPort(host, port).toString();
   }
 
   private void statistics(Map<String, @Nullable Object> members) {

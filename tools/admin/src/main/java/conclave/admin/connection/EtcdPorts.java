@@ -127,10 +127,11 @@ public final class EtcdPorts {
   /** The named port may belong to a separate cluster of etcd, for which members can't stand in. */
   private boolean hasNamedHost(Contact contact) {
     return contact.members().stream()
+        .map(member -> HttpEndpoint.address(member).host())
         .anyMatch(
-            member ->
+            host ->
                 target.etcd().stream()
-                    .anyMatch(url -> Hosts.isSame(url.getHost(), member.getHost())));
+                    .anyMatch(url -> Hosts.isSame(HttpEndpoint.address(url).host(), host)));
   }
 
   private URI urlOf(String entry) {

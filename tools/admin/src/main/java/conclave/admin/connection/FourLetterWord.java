@@ -2,6 +2,7 @@ package conclave.admin.connection;
 
 import conclave.client.TlsOptions;
 import conclave.protocol.HostPort;
+import conclave.protocol.security.HostNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -105,7 +106,10 @@ public final class FourLetterWord {
       throws IOException {
     SSLSocket socket =
         (SSLSocket) tls.context().getSocketFactory().createSocket(plain, host, port, true);
-    if (tls.verifyHostname()) {
+    if (tls.verifyHostname() && HostNames.isRefusedByJdk(host)) {
+      socket.startHandshake();
+      HostNames.verify(host, socket.getSession());
+    } else if (tls.verifyHostname()) {
       SSLParameters parameters = socket.getSSLParameters();
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
       socket.setSSLParameters(parameters);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.client.TlsOptions;
 import conclave.protocol.HostPort;
+import conclave.protocol.security.HostNames;
 import conclave.recipes.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,19 +106,34 @@ public final class HttpEndpoint {
     try {
       URI url = new URI(text);
       boolean isHttp = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
-      return isHttp && url.getHost() != null && url.getPort() <= 65_535 ? url : null;
+      return isHttp && HostPort.ofAuthority(url.getRawAuthority(), -1) != null ? url : null;
     } catch (URISyntaxException e) {
       return null;
     }
   }
 
+  /**
+   * Returns the host and the port of a URL; the port is the scheme's if the URL has none.
+   *
+   * @throws IllegalArgumentException if the URL has no host
+   */
+  public static HostPort address(URI url) {
+    return address(url, "https".equals(url.getScheme()) ? 443 : 80);
+  }
+
+  /** Does the same with another default for the port. */
+  public static HostPort address(URI url, int defaultPort) {
+    HostPort address = HostPort.ofAuthority(url.getRawAuthority(), defaultPort);
+    if (address == null) {
+      throw new IllegalArgumentException(url + " has no host");
+    }
+    return address;
+  }
+
   /** Returns the same port and path at another host. */
   public static URI atHost(URI url, String host) {
     return URI.create(
-        url.getScheme()
-            + "://"
-            + new HostPort(host.replaceAll("[\\[\\]]", ""), url.getPort())
-            + url.getRawPath());
+        url.getScheme() + "://" + new HostPort(host, address(url).port()) + url.getRawPath());
   }
 
   public URI url() {
@@ -157,7 +175,7 @@ public final class HttpEndpoint {
     try {
       http.connect();
     } catch (IOException e) {
-      throw unsent(e);
+      throw unsent(isWrongHost(e) ? explained(e) : e);
     }
     try (OutputStream out = http.getOutputStream()) {
       out.write(body);
@@ -197,7 +215,21 @@ public final class HttpEndpoint {
         https.setHostnameVerifier((host, session) -> true);
       }
     }
+    if (http instanceof HttpsURLConnection https
+        && (tls == null || tls.verifyHostname())
+        && HostNames.isRefusedByJdk(address(url).host())) {
+      https.setHostnameVerifier(HttpEndpoint::isVerified);
+    }
     return http;
+  }
+
+  private static boolean isVerified(String host, SSLSession session) {
+    try {
+      HostNames.verify(host, session);
+      return true;
+    } catch (SSLPeerUnverifiedException otherHost) {
+      return false;
+    }
   }
 
   /** Returns a possible reason why a server has closed a connection without an answer. */
@@ -207,7 +239,16 @@ public final class HttpEndpoint {
         : "it may refuse this certificate as withdrawn or not listed";
   }
 
+  /** Whether {@link #isVerified} has refused the server. Only the JDK's message shows that. */
+  private static boolean isWrongHost(IOException e) {
+    return String.valueOf(e.getMessage()).contains("HTTPS hostname");
+  }
+
   private IOException explained(IOException e) {
+    if (isWrongHost(e)) {
+      return new SSLPeerUnverifiedException(
+          "the server's certificate is not for " + address(url).host());
+    }
     // Subclasses stand for timeouts, and for failed connections and handshakes.
     boolean isClosed = e.getClass() == SocketException.class || e.getClass() == IOException.class;
     return isClosed && tls != null && url.getScheme().equals("https")

@@ -76,11 +76,7 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
 
   private static String withoutScheme(String entry) {
     URI url = etcdUrl(entry);
-    if (url == null) {
-      return entry;
-    }
-    int usual = url.getScheme().equals("https") ? 443 : 80;
-    return url.getHost() + ":" + (url.getPort() < 0 ? usual : url.getPort());
+    return url == null ? entry : HttpEndpoint.address(url).toString();
   }
 
   /** Returns null unless the text is a URL of HTTP or HTTPS without a path. */

@@ -192,8 +192,9 @@ public record StateQuery(Target target, int timeoutMs) {
       return null;
     }
     String reached = server.at().host();
-    boolean isHere = Hosts.isWildcard(bound.getHost()) || Hosts.isSame(bound.getHost(), reached);
-    if (!isHere && Hosts.isLoopback(bound.getHost()) && !Hosts.isLoopback(reached)) {
+    String host = HttpEndpoint.address(bound).host();
+    boolean isHere = Hosts.isWildcard(host) || Hosts.isSame(host, reached);
+    if (!isHere && Hosts.isLoopback(host) && !Hosts.isLoopback(reached)) {
       return null;
     }
     HttpEndpoint port = target.endpoint(isHere ? HttpEndpoint.atHost(bound, reached) : bound);

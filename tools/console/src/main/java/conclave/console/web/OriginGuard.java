@@ -1,6 +1,8 @@
 package conclave.console.web;
 
+import conclave.admin.connection.HttpEndpoint;
 import conclave.http.RequestHead;
+import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
 import io.netty.util.NetUtil;
 import java.net.URI;
@@ -38,13 +40,17 @@ public final class OriginGuard {
     this.origins = urls.stream().map(OriginGuard::origin).toList();
     this.corsOrigins = corsUrls.stream().map(OriginGuard::origin).toList();
     hosts.add(host.toLowerCase(Locale.ROOT));
-    urls.forEach(url -> hosts.add(url.getHost().toLowerCase(Locale.ROOT)));
+    urls.forEach(url -> hosts.add(host(url)));
   }
 
   private static String origin(URI url) {
     int usual = url.getScheme().equals("https") ? 443 : 80;
-    String port = url.getPort() < 0 || url.getPort() == usual ? "" : ":" + url.getPort();
-    return (url.getScheme() + "://" + url.getHost() + port).toLowerCase(Locale.ROOT);
+    int port = HttpEndpoint.address(url).port();
+    return url.getScheme() + "://" + host(url) + (port == usual ? "" : ":" + port);
+  }
+
+  private static String host(URI url) {
+    return HostPort.bracketed(HttpEndpoint.address(url).host()).toLowerCase(Locale.ROOT);
   }
 
   /** Refuses unknown names, which an attacker's DNS may have pointed at this address. */

@@ -3,6 +3,7 @@ package conclave.launch.ensemble;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.Site;
+import conclave.protocol.HostPort;
 import conclave.server.ExitCode;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ServerConfig;
@@ -60,7 +61,7 @@ public final class EnsembleLayout {
       ServerConfig.@Nullable Listener etcd,
       boolean observer) {
     public String address() {
-      return host + ":" + clientPort;
+      return new HostPort(host, clientPort).toString();
     }
 
     public Path log() {

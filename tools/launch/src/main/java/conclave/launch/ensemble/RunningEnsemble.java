@@ -2,6 +2,7 @@ package conclave.launch.ensemble;
 
 import conclave.admin.EnsembleReport;
 import conclave.admin.MemberChanges;
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Queries;
 import conclave.admin.connection.Target;
 import conclave.admin.member.StateQuery;
@@ -141,7 +142,7 @@ public final class RunningEnsemble {
   private void moveOccupiedEtcdPorts() throws LaunchException {
     Set<Integer> taken = new HashSet<>();
     layout.members().forEach(member -> taken.addAll(member.ports()));
-    target().etcd().forEach(url -> taken.add(url.getPort()));
+    target().etcd().forEach(url -> taken.add(HttpEndpoint.address(url).port()));
     for (MemberProcess process : processes) {
       ServerConfig.Listener port = process.etcd();
       if (port != null && !EnsembleLayout.isFree(host(port), port.port())) {

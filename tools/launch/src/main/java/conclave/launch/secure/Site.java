@@ -55,9 +55,8 @@ public record Site(
 
   /** Returns a host name in lower case, or an address without brackets. */
   public static String host(String typed) throws LaunchException {
-    String host = typed.toLowerCase(Locale.ROOT).replaceFirst("^\\[(.*)]$", "$1");
-    boolean isName =
-        host.matches("[a-z0-9]([a-z0-9-]*[a-z0-9])?(\\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*");
+    String host = HostPort.unbracketed(typed.toLowerCase(Locale.ROOT));
+    boolean isName = host.matches("\\w([\\w-]*\\w)?(\\.\\w([\\w-]*\\w)?)*");
     boolean isBadAddress = host.matches("[\\d.]+") && !NetUtil.isValidIpV4Address(host);
     if (isBadAddress || !isName && !NetUtil.isValidIpV6Address(host) || host.matches("[0.:]+")) {
       throw new LaunchException(

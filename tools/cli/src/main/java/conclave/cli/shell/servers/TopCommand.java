@@ -141,7 +141,8 @@ public final class TopCommand implements ShellCommand {
   private HttpEndpoint adminServer(StateQuery query, HostPort server) {
     HttpEndpoint named = query.adminServer(query.ask(server));
     HostPort given = new HostPort(server.host(), adminPort > 0 ? adminPort : DEFAULT_ADMIN_PORT);
-    return named != null && (adminPort <= 0 || named.url().getPort() == adminPort)
+    return named != null
+            && (adminPort <= 0 || HttpEndpoint.address(named.url()).port() == adminPort)
         ? named
         : query.target().endpoint(URI.create("http://" + given + "/commands"));
   }
@@ -213,7 +214,7 @@ public final class TopCommand implements ShellCommand {
 
   private static void printServer(Shell shell, HostPort server, Sample earlier, Sample later)
       throws Console.Stopped {
-    String name = server.host() + ":" + server.port();
+    String name = server.toString();
     QueriedServer load = later.load;
     if (load == null) {
       if (shell.json()) {
