@@ -2,6 +2,7 @@ package conclave.cli;
 
 import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import conclave.client.ConclaveClient;
 import conclave.harness.Await;
@@ -320,6 +321,42 @@ class StoppedCommandTest {
     holder.kill();
 
     awaitEnd(worker);
+  }
+
+  /** The holder dies before it has seen the daemon. Only root can signal a daemon of su. */
+  @Test
+  void newDaemonOfALoginEndsWithAKilledHolder() throws Exception {
+    assumeTrue(Command.of("cat", "/proc/1/timerslack_ns").succeeds(), "needs CAP_SYS_NICE");
+    start(
+        conclave("lock", "/new-login"),
+        "kill -STOP $PPID; (setsid env -i prlimit --locks=unlimited sh worker.sh &); sleep 100");
+    ProcessHandle worker = worker();
+
+    holder.kill();
+
+    awaitEnd(worker);
+  }
+
+  /** With many processes on the host, each generation has ended before a search reaches it. */
+  @Test
+  void jobThatRestartsItselfEndsWithAKilledHolder() throws Exception {
+    Files.writeString(dir.resolve("job.sh"), "sleep 0.01; [ ! -e running ] || sh job.sh &");
+    String crowd = "for i in $(seq 500); do cat <&3 >/dev/null & done 3<&0; echo started; wait";
+    ChildProcess others = Command.of("sh", "-c", crowd).start(dir.resolve("crowd"));
+    try {
+      Await.until("the other processes", () -> others.log().contains("started"));
+      // All generations inherit the file lock.
+      start(
+          conclave("lock", "/restarting"),
+          "touch running; flock job.sh sh job.sh; touch started; exec sleep 100");
+      awaitFile("started");
+
+      holder.kill();
+
+      assertThat(Command.of("flock", "-w", 10, "job.sh", "true").in(dir).succeeds()).isTrue();
+    } finally {
+      others.killWithChildren();
+    }
   }
 
   /** The inner command's mark has replaced the outer one. */

@@ -76,7 +76,7 @@ final class Child {
       // Without a crash guard, the command keeps the mark of an enclosing lock.
       ProcessTree tree =
           subreaper != null && onCrash != OnLoss.ignore
-              ? startWithLimit(builder, mark, subreaper)
+              ? startMarked(builder, mark, crashGuard.timerSlackNanos(), subreaper)
               : new ProcessTree(builder, mark);
       return new Child(groupSignal, crashGuard, tree, subreaper, earlier);
     } catch (IOException e) {
@@ -96,13 +96,16 @@ final class Child {
   }
 
   /** Does without {@link ProcessMark#withLimit}, whose failure would look like the command's. */
-  private static ProcessTree startWithLimit(
-      ProcessBuilder builder, ProcessMark mark, Subreaper subreaper) throws IOException {
+  private static ProcessTree startMarked(
+      ProcessBuilder builder, ProcessMark mark, long timerSlackNanos, Subreaper subreaper)
+      throws IOException {
     long ownLimit = subreaper.setLockLimit(ProcessHandle.current(), mark.number());
+    subreaper.setTimerSlack(timerSlackNanos);
     try {
       return new ProcessTree(builder, mark);
     } finally {
       subreaper.setLockLimit(ProcessHandle.current(), ownLimit);
+      subreaper.setTimerSlack(0);
     }
   }
 

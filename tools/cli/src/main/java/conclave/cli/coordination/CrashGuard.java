@@ -22,18 +22,22 @@ final class CrashGuard {
    * Finds processes by the ids and start times in its last line of input, others by their mark, and
    * the descendants of both. Each gets SIGSTOP first, so that it can't fork or continue a script.
    * The guard of a nested lock is spared, because only that guard knows its command's mark.
+   *
+   * <p>A login by {@code su} removes the mark, but keeps the {@link #timerSlackNanos}. A search of
+   * all processes misses a job that keeps restarting itself, so short ones of the newest ids
+   * follow.
    */
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM USR1 USR2 ALRM TSTP
-      signal=$1 mark=$2 found=' ' before= known=
+      signal=$1 mark=$2 slack=$3 since=$4 found=' ' before= known=
       echo
       while read -r line; do known=$line; done
-      while [ "$found" != "$before" ]; do
-        before=$found
-        marked=$(grep -lF "$mark" /proc/[0-9]*/limits /proc/[0-9]*/environ)
-        guards=$(grep -lF CONCLAVE_GUARD=crash-guard /proc/[0-9]*/environ)
-        for dir in /proc/[0-9]*; do
+      search() {
+        marked=$(grep -lF "$mark" /proc/$1/limits /proc/$1/environ)
+        slacked=$(grep -lx "$slack" /proc/$1/timerslack_ns)
+        guards=$(grep -lF CONCLAVE_GUARD=crash-guard /proc/$1/environ)
+        for dir in /proc/$1; do
           case $guards in *"$dir/"*) continue ;; esac
           read -r stat < "$dir/stat" || continue
           set -- ${stat##*) }
@@ -41,9 +45,16 @@ final class CrashGuard {
           case $found$marked$known in
             *" $pid "*) continue ;;
             *" $parent "* | *"$dir/"* | *"($pid@$started)"*) ;;
-            *) continue ;;
+            *) [ "${slacked#*"$dir/"}" != "$slacked" ] && [ "$started" -ge "$since" ] || continue ;;
           esac
           kill -s STOP "$pid" && found="$found$pid "
+        done
+      }
+      while [ "$found" != "$before" ]; do
+        before=$found
+        search '[0-9]*'
+        for attempt in 1 2 3 4 5 6 7 8 9 10; do
+          read -r _ _ _ _ newest < /proc/loadavg && search "${newest%??}[0-9]*"
         done
       done
       kill -s "$signal" $found
@@ -67,6 +78,14 @@ final class CrashGuard {
   }
 
   /**
+   * Returns the timer slack for the command. It is below Linux's default of 50 µs, so it delays no
+   * timer. Reading it needs CAP_SYS_NICE, and so few values can't replace the mark.
+   */
+  long timerSlackNanos() {
+    return 10_001 + mark.number() % 39_999;
+  }
+
+  /**
    * Starts the shell in a session of its own, where it survives a SIGKILL to this process group.
    */
   synchronized void arm() throws IOException {
@@ -79,8 +98,18 @@ final class CrashGuard {
         .findFirst()
         .ifPresent(command::add);
     String signal = onLoss == OnLoss.kill ? "KILL" : "TERM";
-    command.addAll(
-        List.of("/bin/sh", "-c", SCRIPT, "crash-guard", signal, Long.toString(mark.number())));
+    long sinceTicks =
+        ProcessStat.of(ProcessHandle.current()).map(ProcessStat::startTicks).orElse(0L);
+    Stream.of(
+            "/bin/sh",
+            "-c",
+            SCRIPT,
+            "crash-guard",
+            signal,
+            mark.number(),
+            timerSlackNanos(),
+            sinceTicks)
+        .forEach(word -> command.add(word.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(Redirect.DISCARD);
     // Variables such as SHELLOPTS would change the script's meaning.
     builder.environment().keySet().retainAll(Set.of("PATH"));

@@ -16,7 +16,7 @@ final class LossOptions {
 
   static final String CRASH =
       "On Linux, if conclave is killed or crashes, a helper process sends SIGKILL to the command and "
-          + "its descendants, unless --on-loss is term (SIGTERM) or ignore. It can miss a daemon "
+          + "its descendants, unless --on-loss is term (SIGTERM) or ignore. Without CAP_SYS_NICE, it can miss a daemon "
           + "that su has started within the last second. A paused "
           + "conclave can't stop the command: use CONCLAVE_TOKEN as a fencing token.";
 

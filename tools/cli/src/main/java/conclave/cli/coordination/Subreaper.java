@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * environment, session or user. See PR_SET_CHILD_SUBREAPER in prctl(2).
  */
 final class Subreaper {
+  private static final int PR_SET_TIMERSLACK = 29;
   private static final int PR_SET_CHILD_SUBREAPER = 36;
   private static final int RLIMIT_LOCKS = 10;
   private static final int P_ALL = 0;
@@ -26,15 +27,21 @@ final class Subreaper {
 
   private final Function waitid;
   private final Function prlimit;
+  private final Function prctl;
 
   private Subreaper() {
     NativeLibrary libc = NativeLibrary.getProcess();
     waitid = libc.getFunction("waitid");
     prlimit = libc.getFunction("prlimit64");
+    prctl = libc.getFunction("prctl");
+    if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) {
+      throw new LastErrorException(Native.getLastError());
+    }
+  }
+
+  private int prctl(int option, long value) {
     NativeLong unused = new NativeLong(0);
-    libc.getFunction("prctl", Function.THROW_LAST_ERROR)
-        .invokeInt(
-            new Object[] {PR_SET_CHILD_SUBREAPER, new NativeLong(1), unused, unused, unused});
+    return prctl.invokeInt(new Object[] {option, new NativeLong(value), unused, unused, unused});
   }
 
   /** Makes this process a subreaper. Returns null on other systems, and after a warning. */
@@ -66,6 +73,11 @@ final class Subreaper {
       prlimit.invokeInt(new Object[] {pid, RLIMIT_LOCKS, new long[] {limit, softAndHard[1]}, null});
     }
     return softAndHard[0];
+  }
+
+  /** Sets the calling thread's timer slack, which its new children inherit. 0 is the default. */
+  void setTimerSlack(long nanos) {
+    prctl(PR_SET_TIMERSLACK, nanos);
   }
 
   /**
