@@ -1,9 +1,14 @@
 package conclave.backup.store;
 
+import conclave.backup.store.ProxyRules.Route;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
@@ -18,7 +23,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLContext;
 
 /**
  * Sends requests to one container of Blob Storage. Answers are read whole, because the JDK's client
@@ -34,6 +38,7 @@ final class AzureClient {
   private final String location;
   private final String containerUrl;
   private final AzureCredentials credentials;
+  private final Route route;
   private final HttpClient http;
 
   /** An answer without its request, whose URL may have a SAS. */
@@ -65,15 +70,22 @@ final class AzureClient {
   /**
    * @param location names the store in messages
    */
-  AzureClient(String location, String containerUrl, AzureCredentials credentials, SSLContext tls) {
+  AzureClient(
+      String location, String containerUrl, AzureCredentials credentials, StoreNetwork network)
+      throws IOException {
     this.location = location;
     this.containerUrl = containerUrl;
     this.credentials = credentials;
+    route = network.routeTo(URI.create(containerUrl));
     http =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Timeouts.CONNECT)
-            .sslContext(tls)
+            .sslContext(network.tls())
+            .proxy(
+                route.proxy().type() == Proxy.Type.HTTP
+                    ? ProxySelector.of((InetSocketAddress) route.proxy().address())
+                    : HttpClient.Builder.NO_PROXY)
             .build();
   }
 
@@ -102,9 +114,13 @@ final class AzureClient {
 
   private Answer attempt(String target, Duration limit, UnaryOperator<HttpRequest.Builder> details)
       throws IOException {
+    HttpRequest.Builder builder = credentials.request(containerUrl + target);
+    if (!route.login().isEmpty()) {
+      builder.header(StoreNetwork.PROXY_AUTHORIZATION, StoreNetwork.authorization(route));
+    }
     HttpRequest request =
         details
-            .apply(credentials.request(containerUrl + target))
+            .apply(builder)
             .header("x-ms-version", API_VERSION)
             .header("x-ms-date", DATE.format(Instant.now()))
             .build();
@@ -120,14 +136,14 @@ final class AzureClient {
     } catch (TimeoutException e) {
       pending.cancel(true);
       throw new UnreachableStoreException(
-          location, "no answer in " + limit.toSeconds() + " s", null);
+          location, "no answer in " + limit.toSeconds() + " s" + route.advice(), null);
     } catch (ExecutionException e) {
       // The JDK's ConnectException has no message, and other causes may quote the URL.
       String reason =
           e.getCause() instanceof ConnectException
               ? "no connection to " + request.uri().getAuthority()
               : AzureSettings.withoutSecrets(String.valueOf(e.getMessage()));
-      throw new UnreachableStoreException(location, reason, null);
+      throw new UnreachableStoreException(location, reason + StoreNetwork.advice(route, e), null);
     }
   }
 
@@ -137,10 +153,12 @@ final class AzureClient {
    * @param action a verb and its object
    */
   void check(Answer answer, String action) throws IOException {
+    // An answer without a code may be the proxy's.
+    String proxy = answer.code().isEmpty() ? route.advice() : "";
     if (mayPass(answer.status()) || answer.code().equals("Md5Mismatch")) {
       throw new UnreachableStoreException(
           location,
-          answer.reason(),
+          answer.reason() + proxy,
           null,
           answer.status() == TOO_MANY_REQUESTS || answer.code().equals("ServerBusy"));
     }
@@ -151,7 +169,8 @@ final class AzureClient {
                   + credentials.advice()
                   + ", and that the account's firewall admits this machine"
               : "";
-      throw new IOException(location + " refuses to " + action + ": " + answer.reason() + advice);
+      throw new IOException(
+          location + " refuses to " + action + ": " + answer.reason() + advice + proxy);
     }
   }
 }

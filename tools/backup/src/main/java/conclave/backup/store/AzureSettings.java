@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +20,7 @@ public record AzureSettings(
     @Nullable String endpoint,
     @Nullable Path sasFile,
     Function<String, @Nullable String> variables,
-    SSLContext tls) {
+    StoreNetwork network) {
   private static final String SAS = "AZURE_STORAGE_SAS_TOKEN";
   private static final String TOKEN_FILE = "AZURE_FEDERATED_TOKEN_FILE";
 
@@ -35,11 +34,11 @@ public record AzureSettings(
     if (endpoint == null) {
       return "https://" + account + ".blob.core.windows.net";
     }
-    if (!endpoint.matches("https?://[\\w.:\\[\\]-]+[\\w./-]*")
-        || URI.create(endpoint).getHost() == null) {
+    if (!endpoint.matches("https?://[\\w.:\\[\\]-]+[\\w./-]*")) {
       throw new IllegalArgumentException(
           "--azure-endpoint must be a URL without a SAS, as in https://ACCOUNT.blob.core.windows.net");
     }
+    StoreNetwork.checkHost("--azure-endpoint", URI.create(endpoint));
     return endpoint.replaceFirst("/+$", "");
   }
 
@@ -66,11 +65,12 @@ public record AzureSettings(
       throw new IllegalArgumentException(
           "A workload identity needs https:// in --azure-endpoint and AZURE_AUTHORITY_HOST");
     }
+    StoreNetwork.checkHost("AZURE_AUTHORITY_HOST", URI.create(host));
     return new WorkloadIdentity(
         host.replaceFirst("/+$", "") + "/" + ofIdentity("AZURE_TENANT_ID"),
         ofIdentity("AZURE_CLIENT_ID"),
         Path.of(ofIdentity(TOKEN_FILE)),
-        tls);
+        network);
   }
 
   private String ofIdentity(String name) {

@@ -54,7 +54,7 @@ public final class AzureStore implements MultipartStore {
             location,
             settings.urlOf(account) + "/" + container,
             settings.credentials(),
-            settings.tls());
+            settings.network());
   }
 
   /**

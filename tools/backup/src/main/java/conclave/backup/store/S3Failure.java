@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Objects;
 import java.util.Set;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
@@ -28,11 +29,23 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
     String text =
         Objects.requireNonNullElse(
             answer.awsErrorDetails().errorMessage(), "the request has failed");
+    // An answer without a code may be the proxy's.
+    String advice = code.isEmpty() ? header(e, AwsHttp.ADVICE) : "";
     return new S3Failure(
         e,
         answer.statusCode(),
         code,
-        text.replaceFirst("\\.$", "") + " (" + (answer.statusCode() + " " + code).strip() + ")");
+        text.replaceFirst("\\.$", "")
+            + " ("
+            + (answer.statusCode() + " " + code).strip()
+            + ")"
+            + advice);
+  }
+
+  private static String header(RuntimeException e, String name) {
+    return e instanceof AwsServiceException answer && answer.awsErrorDetails() != null
+        ? answer.awsErrorDetails().sdkHttpResponse().firstMatchingHeader(name).orElse("")
+        : "";
   }
 
   boolean isMissingFile() {

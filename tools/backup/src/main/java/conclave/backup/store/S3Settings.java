@@ -10,7 +10,6 @@ import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSupplier;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
@@ -36,7 +35,8 @@ public record S3Settings(
     @Nullable String profile,
     @Nullable Path credentialsFile,
     @Nullable String serverSideEncryption,
-    @Nullable String kmsKeyId) {
+    @Nullable String kmsKeyId,
+    StoreNetwork network) {
   /**
    * @throws IllegalArgumentException if a setting is unusable
    */
@@ -44,13 +44,12 @@ public record S3Settings(
     if (kmsKeyId != null && !String.valueOf(serverSideEncryption).startsWith("aws:kms")) {
       throw new IllegalArgumentException("--s3-sse-kms-key-id needs --s3-sse aws:kms");
     }
+    AwsHttp http = new AwsHttp(network);
+    AwsHttp.ForSts.use(http);
     S3ClientBuilder builder =
         S3Client.builder()
             .defaultsMode(DefaultsMode.STANDARD)
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(Timeouts.CONNECT)
-                    .socketTimeout(Timeouts.READ))
+            .httpClient(http)
             // The SDK's own retries must not multiply a timeout. An upload sets a longer limit.
             .overrideConfiguration(options -> options.apiCallTimeout(Timeouts.READ))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -60,6 +59,7 @@ public record S3Settings(
       if (!endpoint.toString().matches("https?://.+")) {
         throw new IllegalArgumentException("The endpoint must begin with https:// or http://");
       }
+      StoreNetwork.checkHost("--s3-endpoint", endpoint);
       builder.endpointOverride(endpoint).forcePathStyle(!usesHostStyle).region(Region.US_EAST_1);
     }
     Optional<String> regionOfProfile = addCredentials(builder);

@@ -1,12 +1,19 @@
 package conclave.backup.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.microsoft.aad.msal4j.ClientCredentialFactory;
 import com.microsoft.aad.msal4j.ClientCredentialParameters;
 import com.microsoft.aad.msal4j.ConfidentialClientApplication;
+import com.microsoft.aad.msal4j.HttpResponse;
 import com.microsoft.aad.msal4j.IAuthenticationResult;
+import com.microsoft.aad.msal4j.IHttpResponse;
 import com.microsoft.aad.msal4j.MsalServiceException;
+import conclave.backup.store.ProxyRules.Route;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
@@ -16,7 +23,6 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +34,8 @@ final class WorkloadIdentity implements AzureCredentials {
   private static final Duration RENEWAL_MARGIN = Duration.ofMinutes(5);
 
   private final String authority;
+  private final StoreNetwork network;
+  private final Route route;
   private final ConfidentialClientApplication application;
 
   /** MSAL's own cache doesn't find the tokens of every authority. */
@@ -38,9 +46,11 @@ final class WorkloadIdentity implements AzureCredentials {
    *
    * @param tokenFile is read for each exchange, because the kubelet replaces it
    */
-  WorkloadIdentity(String authority, String clientId, Path tokenFile, SSLContext tls)
+  WorkloadIdentity(String authority, String clientId, Path tokenFile, StoreNetwork network)
       throws IOException {
     this.authority = authority;
+    this.network = network;
+    route = network.routeTo(URI.create(authority));
     if (Files.readString(tokenFile).isBlank()) {
       throw new IOException(tokenFile + " has no token");
     }
@@ -54,10 +64,28 @@ final class WorkloadIdentity implements AzureCredentials {
             .instanceDiscovery(false)
             .validateAuthority(false)
             .disableInternalRetries()
-            .sslSocketFactory(tls.getSocketFactory())
-            .connectTimeoutForDefaultHttpClient((int) Timeouts.CONNECT.toMillis())
-            .readTimeoutForDefaultHttpClient((int) Timeouts.READ.toMillis())
+            .httpClient(this::post)
             .build();
+  }
+
+  /** MSAL's own client can't log in at a proxy. An exchange has no other kind of request. */
+  private IHttpResponse post(com.microsoft.aad.msal4j.HttpRequest request) throws IOException {
+    HttpURLConnection connection = network.open(URI.create(request.url().toString()), route);
+    request.headers().forEach(connection::setRequestProperty);
+    connection.setDoOutput(true);
+    connection.getOutputStream().write(request.body().getBytes(UTF_8));
+    int status = connection.getResponseCode();
+    HttpResponse answer = new HttpResponse().statusCode(status);
+    connection
+        .getHeaderFields()
+        .forEach(
+            (name, values) -> answer.headers().put(Objects.requireNonNullElse(name, ""), values));
+    try (InputStream body =
+        status < HttpURLConnection.HTTP_BAD_REQUEST
+            ? connection.getInputStream()
+            : connection.getErrorStream()) {
+      return answer.body(body == null ? "" : new String(body.readAllBytes(), UTF_8));
+    }
   }
 
   @Override
@@ -102,7 +130,8 @@ final class WorkloadIdentity implements AzureCredentials {
             && answer.statusCode() != null
             && !AzureClient.mayPass(answer.statusCode())
         ? new IOException(authority + " refuses the pod's identity: " + reason)
-        : new UnreachableStoreException(authority, reason, null);
+        : new UnreachableStoreException(
+            authority, reason + StoreNetwork.advice(route, failure), null);
   }
 
   @Override

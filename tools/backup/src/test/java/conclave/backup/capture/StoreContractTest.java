@@ -15,6 +15,8 @@ import conclave.backup.store.ObjectStore.Version;
 import conclave.backup.store.RetryingStore;
 import conclave.backup.store.S3Settings;
 import conclave.backup.store.S3Store;
+import conclave.backup.store.StoreNetwork;
+import conclave.backup.store.TestNetwork;
 import conclave.backup.store.TestRetries;
 import conclave.backup.store.UnreachableStoreException;
 import conclave.harness.Await;
@@ -75,14 +77,25 @@ class StoreContractTest extends FollowFixture {
     return S3Store.at(
         "s3://backups" + prefix,
         new S3Settings(
-            minio.endpoint(), false, "us-east-1", null, minio.credentialsFile(), null, null));
+            minio.endpoint(),
+            false,
+            "us-east-1",
+            null,
+            minio.credentialsFile(),
+            null,
+            null,
+            TestNetwork.DIRECT));
   }
 
   private static ObjectStore inAzurite(String prefix, Path sasFile, Map<String, String> variables)
       throws Exception {
     return AzureStore.at(
         Azurite.CONTAINER + prefix,
-        new AzureSettings(azurite.endpoint(), sasFile, variables::get, azurite.trust()));
+        new AzureSettings(
+            azurite.endpoint(),
+            sasFile,
+            variables::get,
+            StoreNetwork.of(servers.resolve("azurite.pem"), name -> null)));
   }
 
   private void connect(Kind kind) throws Exception {

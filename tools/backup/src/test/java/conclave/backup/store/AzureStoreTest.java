@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,7 +67,7 @@ class AzureStoreTest {
   private ObjectStore store(String location, String variable, String value) throws Exception {
     return AzureStore.at(
         location,
-        new AzureSettings(endpoint, null, Map.of(variable, value)::get, SSLContext.getDefault()));
+        new AzureSettings(endpoint, null, Map.of(variable, value)::get, TestNetwork.DIRECT));
   }
 
   private ObjectStore store() throws Exception {

@@ -77,7 +77,8 @@ class S3StoreTest {
     store =
         S3Store.at(
             "s3://bucket/a b//",
-            new S3Settings(endpoint, false, "us-east-1", null, credentials, null, null));
+            new S3Settings(
+                endpoint, false, "us-east-1", null, credentials, null, null, TestNetwork.DIRECT));
   }
 
   @AfterEach
@@ -155,7 +156,9 @@ class S3StoreTest {
         credentials, "[eu]\naws_access_key_id=id\naws_secret_access_key=key\nregion=eu-west-3\n");
     try (ObjectStore profiled =
         S3Store.at(
-            "s3://bucket", new S3Settings(endpoint, false, null, "eu", credentials, null, null))) {
+            "s3://bucket",
+            new S3Settings(
+                endpoint, false, null, "eu", credentials, null, null, TestNetwork.DIRECT))) {
       profiled.delete("file");
     }
     assertThat(received.getFirst("Authorization")).contains("Credential=id/", "/eu-west-3/");
@@ -167,7 +170,8 @@ class S3StoreTest {
         credentials,
         "[default]\naws_access_key_id=id\naws_secret_access_key=key\nregion=eu-west-3\n");
     return S3Store.at(
-        "s3://bucket", new S3Settings(endpoint, false, null, null, credentials, null, null));
+        "s3://bucket",
+        new S3Settings(endpoint, false, null, null, credentials, null, null, TestNetwork.DIRECT));
   }
 
   @Test
@@ -187,7 +191,9 @@ class S3StoreTest {
     System.setProperty("aws.profile", "default");
     try (ObjectStore profiled =
         S3Store.at(
-            "s3://bucket", new S3Settings(endpoint, false, null, null, credentials, null, null))) {
+            "s3://bucket",
+            new S3Settings(
+                endpoint, false, null, null, credentials, null, null, TestNetwork.DIRECT))) {
       profiled.delete("file");
     } finally {
       System.setProperties(before);
@@ -228,7 +234,8 @@ class S3StoreTest {
     try (ObjectStore encrypting =
         S3Store.at(
             "s3://bucket",
-            new S3Settings(endpoint, false, "r", null, credentials, "aws:kms", "k"))) {
+            new S3Settings(
+                endpoint, false, "r", null, credentials, "aws:kms", "k", TestNetwork.DIRECT))) {
       encrypting.replace("index", null, DATA);
       assertThat(received.getFirst("x-amz-server-side-encryption")).isEqualTo("aws:kms");
       assertThat(received.getFirst("x-amz-server-side-encryption-aws-kms-key-id")).isEqualTo("k");
@@ -248,7 +255,7 @@ class S3StoreTest {
         };
     URI named = URI.create("http://localhost:" + endpoint.getPort());
     try (S3Client client =
-        new S3Settings(named, true, "r", null, credentials, null, null)
+        new S3Settings(named, true, "r", null, credentials, null, null, TestNetwork.DIRECT)
             .clientBuilder()
             .overrideConfiguration(options -> options.addExecutionInterceptor(neverSends))
             .build()) {

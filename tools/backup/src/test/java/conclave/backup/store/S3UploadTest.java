@@ -54,7 +54,8 @@ class S3UploadTest {
             directory.resolve("credentials"),
             "[default]\naws_access_key_id=a\naws_secret_access_key=b\n");
     URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    var settings = new S3Settings(endpoint, false, "r", null, credentials, "aws:kms", "k");
+    var settings =
+        new S3Settings(endpoint, false, "r", null, credentials, "aws:kms", "k", TestNetwork.DIRECT);
     store = new RetryingStore(S3Store.at("s3://bucket", settings), TestRetries.IMMEDIATE);
   }
 

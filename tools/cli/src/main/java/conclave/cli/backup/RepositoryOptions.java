@@ -10,13 +10,12 @@ import conclave.backup.store.ObjectStore;
 import conclave.backup.store.Retries;
 import conclave.backup.store.S3Settings;
 import conclave.backup.store.S3Store;
+import conclave.backup.store.StoreNetwork;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.NoSuchAlgorithmException;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -94,6 +93,14 @@ public final class RepositoryOptions {
       description = "The storage account's URL. Default: that in Azure's public cloud.")
   @Nullable String azureEndpoint;
 
+  @Option(
+      names = "--store-ca-file",
+      paramLabel = "FILE",
+      order = 70,
+      defaultValue = "${env:CONCLAVE_STORE_CA_FILE}",
+      description = "A PEM file with a store's private CA. Default: $CONCLAVE_STORE_CA_FILE.")
+  @Nullable Path caFile;
+
   static boolean isRemote(String location) {
     return location.startsWith(S3Store.SCHEME) || location.startsWith(AzureStore.SCHEME);
   }
@@ -122,7 +129,7 @@ public final class RepositoryOptions {
       return new Repository(store(location), encryption, retries);
     } catch (IOException e) {
       throw misuse(Failures.reason(e));
-    } catch (IllegalArgumentException | NoSuchAlgorithmException e) {
+    } catch (IllegalArgumentException e) {
       throw misuse(String.valueOf(e.getMessage()));
     }
   }
@@ -132,7 +139,7 @@ public final class RepositoryOptions {
     return new CommandFailure(ExitCode.USAGE, AzureSettings.withoutSecrets(reason) + ".");
   }
 
-  private ObjectStore store(String location) throws IOException, NoSuchAlgorithmException {
+  private ObjectStore store(String location) throws IOException {
     if (location.startsWith(S3Store.SCHEME)) {
       return S3Store.at(
           location,
@@ -143,13 +150,18 @@ public final class RepositoryOptions {
               profile,
               credentialsFile,
               serverSideEncryption,
-              kmsKeyId));
+              kmsKeyId,
+              network()));
     }
     if (location.startsWith(AzureStore.SCHEME)) {
       return AzureStore.at(
-          location,
-          new AzureSettings(azureEndpoint, sasFile, System::getenv, SSLContext.getDefault()));
+          location, new AzureSettings(azureEndpoint, sasFile, System::getenv, network()));
     }
     return new DirectoryStore(Path.of(location));
+  }
+
+  private StoreNetwork network() throws IOException {
+    return StoreNetwork.of(
+        caFile == null || caFile.toString().isEmpty() ? null : caFile, System::getenv);
   }
 }
