@@ -13,7 +13,7 @@ public record HostPort(String host, int port) {
 
   /** Returns the host as a URL has it: an IPv6 address is in brackets. */
   public static String bracketed(String host) {
-    return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
+    return host.indexOf(':') >= 0 ? "[" + unbracketed(host) + "]" : host;
   }
 
   /** Returns the host without the brackets of an IPv6 address. */
