@@ -95,9 +95,13 @@ tls:
   # A secret with tls.key, tls.crt and ca.crt; or let cert-manager create it.
   existingSecret: ""
   certManager:
-    # For example {name: my-ca, kind: ClusterIssuer}. The issuer must supply ca.crt.
+    # For example {name: my-ca, kind: ClusterIssuer}. Without caBundle, it must supply ca.crt.
     issuerRef: {}
     extraDnsNames: []
+  # A PEM file of CAs that replaces the secret's ca.crt, also for secure.companyCa: the name of a
+  # config map or a secret, as trust-manager writes it, and its entry. Each CA in it can issue a
+  # member's name.
+  caBundle: {configMap: "", secret: "", key: ca.crt}
   # Whether clients need a certificate: none, want or need.
   clientAuth: need
   # Keeps port 2181 open beside 2281.
@@ -161,6 +165,8 @@ backup:
     workloadIdentity: false
     # The storage account's URL, outside Azure's public cloud.
     endpoint: ""
+  # A PEM file with the store's private CA: the name of a config map or a secret, and its entry.
+  storeCa: {configMap: "", secret: "", key: ca.crt}
   # A secret whose entry "key" encrypts the repository.
   keySecret: ""
   extraArgs: []
@@ -186,6 +192,7 @@ restore:
     sasSecret: ""
     workloadIdentity: false
     endpoint: ""
+  storeCa: {configMap: "", secret: "", key: ca.crt}
   keySecret: ""
   extraArgs: []
 

@@ -13,6 +13,7 @@ etcd:
 tls:
   enabled: true
   allowPlaintext: true
+  caBundle: {configMap: company, key: bundle.pem}
   certManager:
     issuerRef: {name: ca, kind: ClusterIssuer}
     extraDnsNames: [zk.example.com]
@@ -25,6 +26,7 @@ metrics:
   rules: {enabled: true, labels: {release: prometheus}}
 backup:
   enabled: true
+  storeCa: {secret: minio}
   repository: s3://backups/conclave
   existingClaim: backups
   credentialsSecret: s3
@@ -33,6 +35,7 @@ backup:
 restore:
   from: s3://backups/conclave
   to: 10m ago
+  storeCa: {configMap: stores, key: root.pem}
   existingClaim: backups
   credentialsSecret: s3
   keySecret: backup-key

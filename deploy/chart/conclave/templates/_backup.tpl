@@ -16,6 +16,7 @@
       secretName: {{ . }}
   {{- end }}
   {{- include "conclave.azureVolumes" $backup | nindent 2 }}
+  {{- include "conclave.storeCaVolumes" $backup | nindent 2 }}
 containers:
   - name: backup
     {{- include "conclave.container" . | nindent 4 }}
@@ -27,6 +28,7 @@ containers:
       - {name: key, mountPath: /key, readOnly: true}
       {{- end }}
       {{- include "conclave.azureMounts" $backup | nindent 6 }}
+      {{- include "conclave.storeCaMounts" $backup | nindent 6 }}
     envFrom:
       - configMapRef:
           name: {{ include "conclave.name" $ }}-members

@@ -135,11 +135,23 @@ volumes:
   - name: tmp
     emptyDir: {}
   {{- if include "conclave.usesTls" . }}
+  {{- /* The job before an upgrade may precede the secret. */}}
+  {{- $isOptional := .isBeforeUpgrade | default false }}
   - name: tls
+    {{- with include "conclave.caSource" (list .Values.tls.caBundle $isOptional) }}
+    # The bundle has the path of the secret's ca.crt, because pods of two revisions share settings.
+    projected:
+      sources:
+        - secret:
+            name: {{ include "conclave.tlsSecret" $ }}
+            items: [{key: tls.key, path: tls.key}, {key: tls.crt, path: tls.crt}]
+            optional: {{ $isOptional }}
+        - {{ . }}
+    {{- else }}
     secret:
       secretName: {{ include "conclave.tlsSecret" . }}
-      # The job before an upgrade may precede the secret.
-      optional: {{ .isBeforeUpgrade | default false }}
+      optional: {{ $isOptional }}
+    {{- end }}
   {{- end }}
   {{- with .Values.extraVolumes }}
   {{- toYaml . | nindent 2 }}

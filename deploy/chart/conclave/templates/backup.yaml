@@ -55,6 +55,7 @@ spec:
               value: {{ quote .Values.replicaCount }}
             - name: CONCLAVE_LOG_FORMAT
               value: {{ .Values.log.format }}
+            {{- include "conclave.storeCaEnv" $backup | nindent 12 }}
             {{- with .Values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

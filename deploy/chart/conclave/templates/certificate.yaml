@@ -9,6 +9,9 @@
 {{- fail "secure.companyCa needs secure.enabled, and its own existingSecret in place of secure.existingSecret" }}
 {{- end }}
 {{- end }}
+{{- if and (include "conclave.caSource" (list .Values.tls.caBundle false)) (not .Values.tls.enabled) (not (include "conclave.companySecret" .)) }}
+{{- fail "tls.caBundle needs tls.enabled or secure.companyCa" }}
+{{- end }}
 {{- $sources := list .Values.tls.existingSecret .Values.tls.certManager.issuerRef | compact | len }}
 {{- if ne $sources (ternary 1 0 .Values.tls.enabled) }}
 {{- fail "TLS needs tls.enabled, and either tls.existingSecret or tls.certManager.issuerRef" }}

@@ -39,6 +39,7 @@ spec:
           secret: {secretName: {{ quote . }}, optional: true}
         {{- end }}
         {{- include "conclave.azureVolumes" $restore | nindent 8 }}
+        {{- include "conclave.storeCaVolumes" $restore | nindent 8 }}
       {{- with .Values.initContainers }}
       initContainers: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -74,6 +75,7 @@ spec:
             - {name: restore-key, mountPath: /key, readOnly: true}
             {{- end }}
             {{- include "conclave.azureMounts" $restore | nindent 12 }}
+            {{- include "conclave.storeCaMounts" $restore | nindent 12 }}
           envFrom:
             - configMapRef:
                 name: {{ include "conclave.name" $ }}-members
@@ -92,6 +94,7 @@ spec:
             {{- end }}
             - name: CONCLAVE_RESTORE
               value: {{ join "\n" $arguments | quote }}
+            {{- include "conclave.storeCaEnv" $restore | nindent 12 }}
             {{- end }}
             - name: CONCLAVE_DOMAIN
               value: {{ include "conclave.domain" . }}

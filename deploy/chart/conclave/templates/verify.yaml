@@ -40,12 +40,12 @@ spec:
                 {{- /* The options that describe the repository, with their values. */}}
                 {{- $applies := false }}
                 {{- range $backup.extraArgs }}
-                {{- $applies = hasPrefix "-" . | ternary (regexMatch "^--(s3-|azure-|key-file)" .) $applies }}
+                {{- $applies = hasPrefix "-" . | ternary (regexMatch "^--(s3-|azure-|store-|key-file)" .) $applies }}
                 {{- if $applies }}
                 - {{ quote . }}
                 {{- end }}
                 {{- end }}
-              {{- with .Values.extraEnv }}
+              {{- with concat (include "conclave.storeCaEnv" $backup | fromYamlArray) (.Values.extraEnv | default list) }}
               env: {{- toYaml . | nindent 16 }}
               {{- end }}
               resources: {{- toYaml .Values.resources | nindent 16 }}

@@ -76,6 +76,9 @@ class ChartTest {
     "'restore.from=azure://acc/zks,restore.azure.workloadIdentity=true', needs serviceAccountName",
     "'secure.enabled=true,tls.enabled=true', its own certificates",
     "'secure.enabled=true,config.protect\\.keys=false', the chart depends on it",
+    "tls.caBundle.configMap=a, tls.caBundle needs",
+    "'secure.enabled=true,tls.caBundle.configMap=a', tls.caBundle needs",
+    "'tls.enabled=true,tls.existingSecret=a,tls.caBundle.configMap=a,tls.caBundle.secret=b', not both",
     "restore.from=/backup/a, restore.existingClaim",
     "recover=conclave-1, recover",
     "recover=other-1:5d1c0f7a93b2e847, names no pod of this release",
@@ -273,6 +276,48 @@ class ChartTest {
                 .get(2)
                 .toString())
         .doesNotContain("azure.workload.identity");
+  }
+
+  @Test
+  void allPodsTrustTheBundleAndThoseWithAStoreItsCa() throws Exception {
+    RenderedChart chart = RenderedChart.with(EVERYTHING);
+    Object server = at(chart.object("StatefulSet", "conclave"), "spec.template.spec");
+    Object backup = at(chart.object("Deployment", "conclave-backup"), "spec.template.spec");
+    Object verify =
+        at(chart.object("CronJob", "conclave-verify"), "spec.jobTemplate.spec.template.spec");
+    Object console = at(chart.object("Deployment", "conclave-console"), "spec.template.spec");
+    Object job = at(chart.job("add-members"), "spec.template.spec");
+    for (Object pod : List.of(server, backup, verify, console, job)) {
+      assertThat(fileAt(pod, "/tls/ca.crt")).isEqualTo("configMap company bundle.pem");
+      assertThat(fileAt(pod, "/tls/tls.key")).isEqualTo("secret conclave-tls tls.key");
+    }
+    for (Object pod : List.of(server, backup, verify)) {
+      String file = text(named(pod, "containers.0.env", "CONCLAVE_STORE_CA_FILE"), "value");
+      assertThat(fileAt(pod, file))
+          .isEqualTo(pod == server ? "configMap stores root.pem" : "secret minio ca.crt");
+    }
+  }
+
+  /** Returns the kind, the name and the entry from which a projected volume has a file. */
+  private static String fileAt(Object pod, String path) {
+    for (Object mount : list(pod, "containers.0.volumeMounts")) {
+      for (Object source : list(named(pod, "volumes", text(mount, "name")), "projected.sources")) {
+        String kind = at(source, "secret") == null ? "configMap" : "secret";
+        for (Object item : list(source, kind + ".items")) {
+          if (path.equals(text(mount, "mountPath") + "/" + text(item, "path"))) {
+            return kind + " " + text(source, kind + ".name") + " " + text(item, "key");
+          }
+        }
+      }
+    }
+    return "no file";
+  }
+
+  private static Object named(Object pod, String path, String name) {
+    return list(pod, path).stream()
+        .filter(each -> text(each, "name").equals(name))
+        .findFirst()
+        .orElse(null);
   }
 
   @Test
