@@ -70,7 +70,7 @@ find_archive() {
 
 add_archive_flags() {
   local archive='' unarchived unlinked
-  [ "${CONCLAVE_ARCHIVE:-on}" != off ] || return 0
+  [[ ${CONCLAVE_ARCHIVE:-on} != off && -z ${only_checks:-} ]] || return 0
   # An archive fits only the layout of objects that it was made with, which changes from 32 GiB of heap.
   unarchived='SharedArchiveFile|ArchiveClassesAtExit|-Xshare|AOT|[+]UseZGC|-UseCompressed|-UseCompactObjectHeaders'
   ((heap_mb < 32768)) && ! [[ $asked =~ $unarchived ]] || return 0

@@ -28,14 +28,14 @@ move_command_first() {
   ((i == 0 || i >= $#)) || arguments=("${arguments[i]}" "${@:1:i}" "${@:i+2}")
 }
 
-# Sets `config` to the file of a server with the arguments $@, or leaves it empty. A server with options has no file.
+# Sets `config` to the file of a server with the arguments $@, or leaves it empty. Other options exclude a file.
 find_config() {
   local word name plain=() options=()
   while [ $# -gt 0 ]; do
     word=$1
     shift
     case $word in
-      --debug) options=(--debug) ;;
+      --debug | --check | --check=true) options+=("$word") ;;
       --) plain+=("$@") && break ;;
       -*) return 0 ;;
       *) plain+=("$word") ;;
@@ -53,9 +53,13 @@ find_config() {
   fi
 }
 
-# Sets `command` and `subcommand` from the arguments $@, which begin with the command.
+# Sets `command`, `subcommand` and `only_checks` from the arguments $@, which begin with the command.
 read_command() {
-  command=${1:-}
+  local word
+  command=${1:-} only_checks=
+  for word in "$@"; do
+    [[ $command != server || ($word != --check && $word != --check=true) ]] || only_checks=yes
+  done
   shift || true
   while [ "${1:-}" = --debug ]; do
     shift

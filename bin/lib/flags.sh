@@ -120,7 +120,7 @@ add_common_flags() {
 # such as jconsole can attach to any JVM of the same user, and starting the JMX agent takes a tenth of a second.
 jmx_flags() {
   jmx=()
-  case ${JMXDISABLE:-false} in false) ;; *) return 0 ;; esac
+  case ${only_checks:-${JMXDISABLE:-false}} in false) ;; *) return 0 ;; esac
   if [ -n "${JMXPORT:-}" ]; then
     jmx+=(-Dcom.sun.management.jmxremote "-Dcom.sun.management.jmxremote.port=$JMXPORT"
       "-Dcom.sun.management.jmxremote.authenticate=${JMXAUTH:-false}"
@@ -181,6 +181,36 @@ add_server_flags() {
     flags+=("-Dzookeeper.log.dir=$ZOO_LOG_DIR" "-Dzookeeper.log.file=zookeeper-${USER:-}-server-${HOSTNAME:-}.log")
   fi
   [ -z "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ] || flags+=(-Dzookeeper.datadir.autocreate=false)
+  [ -z "$only_checks" ] || keep_settings_only
+}
+
+# For "server --check": keeps the properties and what sizes the heap, which some settings depend on. Any other flag
+# could open a port or write a file of the running server, such as its GC log.
+keep_settings_only() {
+  local word words=("${defaults[@]}" ${flags[@]+"${flags[@]}"}) open='' quotes
+  set -f
+  for word in $asked; do
+    # The JVM removes the quotes in its own variables and files.
+    if [[ -n $open || " ${given[*]:-} " != *" $word "* ]]; then
+      word=$open$word quotes=${word//[!\"\']/}
+      open="$word "
+      ((${#quotes} % 2 == 0)) || continue
+      open='' word=${word//[\"\']/}
+    fi
+    words+=("$word")
+  done
+  set +f
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  defaults=(-XX:+IgnoreUnrecognizedVMOptions -XX:-UsePerfData -XX:TieredStopAtLevel=1 -Dconclave.log.level=WARN)
+  flags=() given=()
+  for word in "${words[@]}"; do
+    case $word in
+      -Dcom.sun.management.* | -Dlogback.* | -Djava.util.logging.*) ;;
+      -D* | -Xmx* | -Xmn* | -XX:Max*Size=* | -XX:M??RAM* | -XX:[+-]Use*GC | -XX:*Ratio=* | --enable-native-access=* | --sun-misc-*)
+        flags+=("$word")
+        ;;
+    esac
+  done
 }
 
 # For a command that loads all data of a stopped server. It gets that server's heap, if that is more than the default.

@@ -1,7 +1,9 @@
 package conclave.cli;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.VisibleText;
 import conclave.cli.log.BackgroundLog;
+import conclave.launch.container.SettingsCheck;
 import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
 import conclave.server.ServerProcess;
@@ -29,6 +31,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -100,10 +103,18 @@ final class ServerCommand implements Callable<Integer> {
               + "combined with ZOO.CFG.")
   @Nullable String consolePort;
 
+  @Option(
+      names = "--check",
+      description = "Check the configuration and exit, without opening a port or writing a file.")
+  boolean onlyChecks;
+
   @Override
   public Integer call() throws CommandFailure {
     if (file == null) {
       ServerConfig config = withoutFile();
+      if (onlyChecks) {
+        return check(config);
+      }
       logVersion();
       return run(config, Supervisor.NONE, etcdPort == null, consolePort == null);
     }
@@ -122,7 +133,21 @@ final class ServerCommand implements Callable<Integer> {
               + file
               + " instead.");
     }
-    return run(file);
+    return onlyChecks ? check(configuration(file)) : run(file);
+  }
+
+  private static int check(ServerConfig config) throws CommandFailure {
+    config.extraProperties().forEach(System::setProperty);
+    config.warnings().forEach(warning -> System.err.println(VisibleText.of(warning)));
+    try {
+      SettingsCheck.run(config);
+    } catch (IOException e) {
+      throw failure(config, e);
+    } catch (StorageException e) {
+      throw failure(config, e);
+    }
+    System.out.println("The configuration is valid.");
+    return ExitCode.OK;
   }
 
   static int run(@Nullable Path file) throws CommandFailure {
@@ -166,33 +191,38 @@ final class ServerCommand implements Callable<Integer> {
               ServerConsole.start(server, System.out);
             }
           });
-    } catch (DataDirectoryException e) {
-      throw new CommandFailure(
-          ExitCode.DATA_DIRECTORY,
-          e.getMessage()
-              + "."
-              + FullDisk.advice(config, e).map(" "::concat).orElse(elsewhere(config.file())),
-          e);
     } catch (StorageException e) {
-      throw new CommandFailure(
-          e.exitCode(),
-          e.getMessage() + FullDisk.advice(config, e).map(". "::concat).orElse(""),
-          e);
-    } catch (TlsException e) {
-      throw new CommandFailure(
-          ExitCode.BAD_INVOCATION, "TLS can't be set up: " + e.getMessage() + ".", e);
-    } catch (SaslSetupException e) {
-      throw new CommandFailure(ExitCode.BAD_INVOCATION, e.getMessage() + ".", e);
-    } catch (BindException e) {
-      throw new CommandFailure(ExitCode.PORT, e.getMessage() + ". " + otherPort(config, e), e);
+      throw failure(config, e);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.PORT, "The server can't start: " + e.getMessage() + ".", e);
+      throw failure(config, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.UNEXPECTED;
     } finally {
       log.close();
     }
+  }
+
+  private static CommandFailure failure(ServerConfig config, StorageException e) {
+    Optional<String> advice = FullDisk.advice(config, e);
+    String rest =
+        e instanceof DataDirectoryException
+            ? "." + advice.map(" "::concat).orElse(elsewhere(config.file()))
+            : advice.map(". "::concat).orElse("");
+    return new CommandFailure(e.exitCode(), e.getMessage() + rest, e);
+  }
+
+  private static CommandFailure failure(ServerConfig config, IOException e) {
+    if (e instanceof TlsException) {
+      return new CommandFailure(
+          ExitCode.BAD_INVOCATION, "TLS can't be set up: " + e.getMessage() + ".", e);
+    }
+    if (e instanceof SaslSetupException) {
+      return new CommandFailure(ExitCode.BAD_INVOCATION, e.getMessage() + ".", e);
+    }
+    return e instanceof BindException bind
+        ? new CommandFailure(ExitCode.PORT, e.getMessage() + ". " + otherPort(config, bind), e)
+        : new CommandFailure(ExitCode.PORT, "The server can't start: " + e.getMessage() + ".", e);
   }
 
   /** Environment variables can make a production server, whose TLS a console would bypass. */

@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -71,6 +72,48 @@ class ServerCommandTest {
           .contains(
               "Cannot listen on 127.0.0.1:" + taken.getLocalPort() + ": address already in use. ");
     }
+  }
+
+  private static int check(Path file) throws CommandFailure {
+    return CommandLine.populateCommand(new ServerCommand(), "--check", file.toString()).call();
+  }
+
+  @Test
+  void aCheckNeedsNeitherThePortNorTheDirectory() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Path file =
+          write(
+              "dataDir=%s%nclientPortAddress=127.0.0.1%nclientPort=%s%nadmin.enableServer=false%n"
+                  .formatted(directory.resolve("data"), taken.getLocalPort()));
+
+      assertThat(check(file)).isZero();
+
+      assertThat(directory.toFile().list()).containsExactly("zoo.cfg");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "tickTime=soon",
+    "secureClientPort=0",
+    "secureClientPort=0;ssl.keyStore.location=DIR/none.p12",
+    "datadir.autocreate=false",
+    "dataDir=DIR/etcd",
+    "dataDir=DIR/logs;dataLogDir=DIR/snapshots"
+  })
+  void aCheckFailsAsAStartDoes(String settings) throws Exception {
+    for (String name :
+        List.of("etcd/member/snap/db", "logs/version-2/log.1", "snapshots/version-2/snapshot.1")) {
+      Files.createDirectories(directory.resolve(name).getParent());
+      Files.createFile(directory.resolve(name));
+    }
+    String lines = (settings.contains("dataDir") ? "" : "dataDir=DIR/data;") + settings;
+    Path file =
+        write("clientPort=0\n" + lines.replace("DIR", directory.toString()).replace(';', '\n'));
+
+    assertThatThrownBy(() -> check(file))
+        .isInstanceOfSatisfying(
+            CommandFailure.class, e -> assertThat(e.text()).isEqualTo(failure(file, e.exitCode())));
   }
 
   @Test

@@ -524,6 +524,37 @@ class StartScriptTest {
   }
 
   @Test
+  void aCheckGetsTheServersSettingsButNoFlagThatWritesOrListens() throws Exception {
+    Path conf = Files.createDirectory(home.resolve("conf"));
+    Path config = Files.createFile(conf.resolve("zoo.cfg"));
+    Files.writeString(conf.resolve("java.env"), "JMXPORT=9010\nJVMFLAGS=-Dzookeeper.a=it\\'s\n");
+    Path file = Files.writeString(conf.resolve("flags"), "-Db=\"x y\"\n-Xloggc:unwanted.log\n");
+    Files.writeString(
+        home.resolve("jdk/bin/java"), "#!/bin/sh\nprintf '%s\\n' $JAVA_TOOL_OPTIONS \"$@\"\n");
+    Map<String, String> environment =
+        Map.of(
+            "CONCLAVE_ARCHIVE",
+            "on",
+            "ZOOCFGDIR",
+            conf.toString(),
+            "JAVA_TOOL_OPTIONS",
+            "-javaagent:unwanted.jar -Dc=3",
+            "SERVER_JVMFLAGS",
+            "-Xmx3g -Xlog:gc:file=unwanted.log -agentlib:jdwp=unwanted -XX:+UsePerfData"
+                + " -Dlogback.configurationFile=unwanted.xml @"
+                + file);
+
+    Called called = call(environment, "server", "--check", "zoo.cfg");
+
+    assertThat(called.arguments())
+        .contains("-Xmx3g", "-Dzookeeper.a=it's", "-Db=x y", "-Dc=3", "-XX:-UsePerfData")
+        .noneMatch(word -> word.matches(".*(unwanted|jmxremote|[+]UsePerfData).*|@.*"))
+        .endsWith("server", config.toString(), "--check");
+    assertThat(called.said()).isEmpty();
+    assertThat(home.resolve("target/dist/archive")).doesNotExist();
+  }
+
+  @Test
   void withoutAPortJmxIsLocal() throws Exception {
     assertThat(jmx(call(Map.of("JMXLOCALONLY", "true"), "server")))
         .containsExactly(JMX, JMX + ".local.only=true");

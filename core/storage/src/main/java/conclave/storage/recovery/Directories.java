@@ -19,13 +19,7 @@ final class Directories {
    * earlier start may have created without syncing them.
    */
   static void prepare(Disk disk, Path directory, boolean create) throws IOException {
-    if (!disk.exists(directory)) {
-      if (!create) {
-        throw new DataDirectoryException(
-            "the data directory "
-                + directory
-                + " is missing, and datadir.autocreate=false prevents creating it");
-      }
+    if (isToBeCreated(disk, directory, create)) {
       disk.createDirectories(directory);
     }
     Path parent = directory.toAbsolutePath().getParent();
@@ -38,6 +32,18 @@ final class Directories {
       }
       parent = parent.getParent();
     }
+  }
+
+  /** Whether a directory is missing. Refuses that unless it may be created. */
+  static boolean isToBeCreated(Disk disk, Path directory, boolean create) throws IOException {
+    boolean isMissing = !disk.exists(directory);
+    if (isMissing && !create) {
+      throw new DataDirectoryException(
+          "the data directory "
+              + directory
+              + " is missing, and datadir.autocreate=false prevents creating it");
+    }
+    return isMissing;
   }
 
   /** Refuses to begin empty beside etcd's data, which its clients would take for deleted. */

@@ -95,13 +95,25 @@ public final class Storage implements AutoCloseable {
    *     is unfinished
    */
   public static Storage openForStart(StorageOptions options, Disk disk, int retained) {
+    checkForStart(options, disk);
+    return open(options, disk, new StartupPurge(options, retained));
+  }
+
+  /** Makes those checks of {@link #openForStart} that need no lock and no write. */
+  public static void checkForStart(StorageOptions options, Disk disk) {
+    Path snapshots = options.snapshotDirectory();
+    Path logs = options.logDirectory();
     try {
       Directories.checkNotOfEtcd(disk, options);
       new MajorityRecovery(disk, options).checkFinished();
+      boolean isNew = Directories.isToBeCreated(disk, snapshots, options.createDirectories());
+      isNew |= Directories.isToBeCreated(disk, logs, options.createDirectories());
+      if (!isNew && !logs.equals(snapshots)) {
+        Directories.checkNotSwapped(disk, snapshots, logs);
+      }
     } catch (IOException e) {
       throw unusable(options, e);
     }
-    return open(options, disk, new StartupPurge(options, retained));
   }
 
   private static DataDirectoryException unusable(StorageOptions options, IOException cause) {

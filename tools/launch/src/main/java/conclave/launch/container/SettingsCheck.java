@@ -3,31 +3,53 @@ package conclave.launch.container;
 import conclave.launch.LaunchException;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.QuorumSasl;
+import conclave.server.auth.QuorumTls;
 import conclave.server.auth.SaslLogin;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.TlsPort;
 import conclave.server.config.ZooCfg;
+import conclave.server.host.ServerFiles;
+import conclave.server.members.DynamicConfiguration;
 import conclave.server.names.HostResolver;
 import conclave.server.names.NameService;
+import conclave.storage.DataDirectoryException;
+import conclave.storage.RealDisk;
+import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/**
- * Finds the settings that would stop the start of a pod, without a volume or the network. A missing
- * file is no fault, because the check precedes the secrets of its upgrade.
- */
+/** Finds the settings that would stop a start. Opens no port, and writes nothing. */
 public final class SettingsCheck {
   private static final Pod ANY_POD = new Pod("conclave", 1, "invalid", 1, 0, null);
 
   private SettingsCheck() {}
 
   /**
-   * Fails with the message of a failed start.
+   * Throws what a start of this server would throw, except for its ports and the content of its
+   * data files.
+   */
+  public static void run(ServerConfig config) throws IOException {
+    checkTls(config, tls -> true);
+    checkSasl(config);
+    Storage.checkForStart(ServerFiles.options(config), new RealDisk());
+    checkWritable(config.directories().dataDir());
+    checkWritable(config.directories().dataLogDir());
+    if (config.ensemble().isDistributed() && config.ensemble().reconfigEnabled()) {
+      var unused = new DynamicConfiguration(config);
+    }
+  }
+
+  /**
+   * Checks a pod's settings, without a volume or the network. A missing file is no fault, because
+   * the check precedes the secrets of its upgrade.
    *
    * @param properties the JVM's
    */
@@ -40,8 +62,7 @@ public final class SettingsCheck {
               PodStart.settingsOf(ANY_POD, Image.of(variables).settings(variables)),
               properties,
               environment.with(Environment.MY_ID, String.valueOf(ANY_POD.id())));
-      checkTls(config.clientTls());
-      checkTls(config.ensemble().security().tls());
+      checkTls(config, SettingsCheck::hasAllFiles);
       String jaas = properties.get(ContainerSetup.JAAS_FILE);
       if (jaas == null || worksOffline(Path.of(jaas))) {
         checkSasl(config);
@@ -51,10 +72,41 @@ public final class SettingsCheck {
     }
   }
 
-  private static void checkTls(ServerConfig.Tls tls) throws IOException {
-    if (exists(tls.keyStore()) && exists(tls.trustStore())) {
-      new ClientTls(tls).close();
+  private static void checkTls(ServerConfig config, Predicate<ServerConfig.Tls> isChecked)
+      throws IOException {
+    for (TlsPort port : TlsPort.values()) {
+      ServerConfig.Tls tls = port.settings(config);
+      boolean isOff = port == TlsPort.ADMIN_SERVER && !config.adminServer().enabled();
+      if (tls == null || isOff || !isChecked.test(tls)) {
+        continue;
+      }
+      if (port == TlsPort.MEMBERS) {
+        try (HostResolver resolver = new HostResolver(NameService.SYSTEM)) {
+          new QuorumTls(tls, Set::of, resolver).close();
+        }
+      } else {
+        new ClientTls(tls).close();
+      }
     }
+  }
+
+  private static void checkWritable(Path directory) {
+    Path nearest = directory.toAbsolutePath().resolve("version-2");
+    while (!Files.exists(nearest) && nearest.getParent() != null) {
+      nearest = nearest.getParent();
+    }
+    if (!Files.isDirectory(nearest) || !Files.isWritable(nearest)) {
+      throw new DataDirectoryException(
+          "cannot use the data directory %s: this user can't create files in %s"
+              .formatted(directory, nearest));
+    }
+  }
+
+  private static boolean hasAllFiles(ServerConfig.Tls tls) {
+    return exists(tls.keyStore())
+        && exists(tls.trustStore())
+        && Stream.of(tls.connectingKeyStore(), tls.connectingTrustStore())
+            .allMatch(store -> store.location() == null || exists(store));
   }
 
   private static boolean exists(ServerConfig.Store store) {
@@ -68,7 +120,7 @@ public final class SettingsCheck {
 
   private static void checkSasl(ServerConfig config) throws IOException {
     SaslLogin.open(config.security());
-    if (config.ensemble().security().saslEnabled()) {
+    if (config.ensemble().isDistributed() && config.ensemble().security().saslEnabled()) {
       try (HostResolver resolver = new HostResolver(NameService.SYSTEM)) {
         QuorumSasl.open(config.ensemble().security(), Set::of, resolver).close();
       }
