@@ -99,8 +99,8 @@ class EtcdImageTest {
 
     for (String words :
         List.of(
-            "snapshot restore a.db --data-dir last",
-            "--data-dir first snapshot restore a.db",
+            "snapshot restore a.db --data-dir last --initial-memory-map-size 0 --timeout=5s",
+            "--timeout 5s --initial-memory-map-size=0 --data-dir first snapshot restore a.db",
             "snapshot --data-dir=between --skip-hash-check restore a.db",
             "-w table --data-dir snapshot snapshot restore a.db")) {
       server.exec(inVolume + "etcdutl " + words).orFail();
@@ -109,8 +109,13 @@ class EtcdImageTest {
     for (String directory : List.of("last", "first", "between", "snapshot")) {
       assertThat(engine.volume("etcd").resolve(directory + "/member")).isNotEmptyDirectory();
     }
-    assertThat(server.exec(inVolume + "etcdutl --write-out=table snapshot status a.db").orFail())
+    assertThat(
+            server
+                .exec(inVolume + "etcdutl --timeout=5s --write-out=table snapshot status a.db")
+                .orFail())
         .contains("TOTAL KEYS");
+    assertThat(server.exec("etcdutl version").orFail())
+        .matches("etcdutl version: 3[.]5[.]\\d+\\sAPI version: 3[.]5\\s*");
     assertThat(server.exec("etcdutl --data-dir first defrag").err()).contains("has only");
   }
 
