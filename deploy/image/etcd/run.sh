@@ -62,7 +62,8 @@ ctl() {
 
 # Enables the users while only this container can connect. Each member does so, because any of them may be the first.
 if [ -n "$password" ] && [ ! -e "$data/users-enabled" ]; then
-  CONCLAVE_ETCD_CLIENT_URLS=http://127.0.0.1:2379 etcd "$@" &
+  # Clients that wait for the log must not take this server for the final one.
+  CONCLAVE_LOG_LEVEL=WARN CONCLAVE_ETCD_CLIENT_URLS=http://127.0.0.1:2379 etcd "$@" &
   server=$!
   trap 'kill "$server"; wait "$server"; exit' TERM INT
   until [[ $(ctl get users-enabled) == *'user name is empty'* ]]; do

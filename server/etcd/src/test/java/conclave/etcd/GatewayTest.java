@@ -32,7 +32,8 @@ class GatewayTest {
           60_000,
           60_000,
           1_000,
-          EtcdVersions.API);
+          EtcdVersions.API,
+          5_000);
   private static final String CLOSE = "Connection: close\r\n";
 
   private TestServer server;

@@ -10,10 +10,13 @@ import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
 import conclave.server.Supervisor;
 import conclave.server.admin.Assessment;
+import conclave.server.admin.DaemonThreads;
 import conclave.server.host.SystemdNotice;
 import conclave.server.status.Version;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 
 /** Runs a server by etcd's flags. They follow Go's rules, so picocli doesn't parse them. */
@@ -60,7 +63,7 @@ final class EtcdCommand implements Callable<Integer> {
       }
       LogSetup.choose(start.logLevel(), start.logsJson());
       ServerCommand.logVersion();
-      return ServerCommand.runConfigured(start.prepare(), new Systemd());
+      return ServerCommand.runConfigured(start.prepare(), new Readiness());
     } catch (LaunchException e) {
       throw new CommandFailure(e.exitCode(), e.text(), e);
     }
@@ -78,7 +81,9 @@ final class EtcdCommand implements Callable<Integer> {
   }
 
   /** As in etcd, a member is ready when it has a leader. */
-  private static final class Systemd implements Supervisor {
+  private static final class Readiness implements Supervisor {
+    private static final long POLL_NANOS = 20_000_000;
+
     @Override
     public Assessment assessment() {
       return Assessment.NONE;
@@ -86,9 +91,23 @@ final class EtcdCommand implements Callable<Integer> {
 
     @Override
     public void started(ConclaveServer server, Runnable stop) {
+      DaemonThreads.named("conclave-readiness").newThread(() -> report(server)).start();
+    }
+
+    private static void report(ConclaveServer server) {
+      while (!server.view().isServing()) {
+        LockSupport.parkNanos(POLL_NANOS);
+      }
+      // Testcontainers and tests in Go wait for these texts of etcd.
+      LoggerFactory.getLogger(EtcdCommand.class)
+          .atInfo()
+          .addKeyValue("status", "SERVING")
+          .log(
+              "ready to serve client requests"
+                  + (LogSetup.isJson() ? "" : " {\"status\":\"SERVING\"}"));
       String socket = System.getenv("NOTIFY_SOCKET");
       if (socket != null && !socket.isEmpty()) {
-        SystemdNotice.sendWhen(server.view()::isServing, socket);
+        SystemdNotice.send(socket);
       }
     }
   }

@@ -17,6 +17,11 @@ final class JsonLogLine extends LayoutBase<ILoggingEvent> {
     fields.put("logger", event.getLoggerName());
     fields.put("thread", event.getThreadName());
     fields.put("message", event.getFormattedMessage());
+    if (event.getKeyValuePairs() != null) {
+      event
+          .getKeyValuePairs()
+          .forEach(pair -> fields.putIfAbsent(pair.key, String.valueOf(pair.value)));
+    }
     if (event.getThrowableProxy() != null) {
       fields.put("exception", ThrowableProxyUtil.asString(event.getThrowableProxy()));
     }

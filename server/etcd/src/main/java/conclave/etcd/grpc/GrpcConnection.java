@@ -62,7 +62,7 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
   private final PageStream.Site site;
   private final String commonName;
   private final RequestWindows windows;
-  private final PingLimit pings = new PingLimit();
+  private final PingLimit pings;
   private final Http2Connection.PropertyKey callKey;
   private @Nullable ChannelHandlerContext context;
   private @Nullable ClientAccounts accounts;
@@ -89,6 +89,7 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
     this.methods = methods;
     this.site = site;
     this.windows = new RequestWindows(this, methods.admission().connectionBytes());
+    this.pings = new PingLimit(methods.options().minPingIntervalMs());
     this.callKey = connection().newKey();
     connection()
         .addListener(

@@ -18,6 +18,7 @@ import conclave.keyspace.Limits;
  * @param leaderTimeoutMs the time without a leader after which calls end that insist on one
  * @param idleTimeoutMs the time after which an HTTP/1.1 connection without a call is closed
  * @param statusVersion the version of etcd that {@code Status} reports
+ * @param minPingIntervalMs a client with a call that pings more often is disconnected
  */
 public record EtcdOptions(
     Limits keyspace,
@@ -29,7 +30,8 @@ public record EtcdOptions(
     long progressIntervalMs,
     long leaderTimeoutMs,
     long idleTimeoutMs,
-    String statusVersion) {
+    String statusVersion,
+    long minPingIntervalMs) {
 
   /** Longer than common clients keep an idle connection, so that they close it first. */
   private static final long IDLE_TIMEOUT_MS = 30 * 60_000;
@@ -39,7 +41,7 @@ public record EtcdOptions(
       new EtcdOptions(
           Limits.DEFAULT, 1_572_864, 10_000, 100_000, 256 << 20, 30_000, 600_000, 3_000);
 
-  /** With the default idle timeout and version. */
+  /** With the default idle timeout, version and interval of pings. */
   public EtcdOptions(
       Limits keyspace,
       int maxRequestBytes,
@@ -59,7 +61,8 @@ public record EtcdOptions(
         progressIntervalMs,
         leaderTimeoutMs,
         IDLE_TIMEOUT_MS,
-        EtcdVersions.API);
+        EtcdVersions.API,
+        5_000);
   }
 
   /** The maximum size of a message: as in etcd, it is larger than that of a change. */

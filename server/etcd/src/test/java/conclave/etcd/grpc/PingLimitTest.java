@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 class PingLimitTest {
-  private final PingLimit limit = new PingLimit();
+  private final PingLimit limit = new PingLimit(5_000);
 
   @Test
   void thirdEarlyPingIsTooMuch() {

@@ -155,6 +155,10 @@ public final class Settings {
       ALL.own("etcdProgressNotifyInterval", integer(600_000, 1, "ms"))
           .etcdFlag(DURATION, "watch-progress-notify-interval", "10m")
           .help("Idle watchers get a progress notification at this interval.");
+  public static final Setting<Integer> ETCD_KEEP_ALIVE_MIN_TIME =
+      ALL.ownInFile("etcdKeepAliveMinTime", integer(5_000, 1, "ms"))
+          .etcdFlag(DURATION, "grpc-keepalive-min-time", "5s")
+          .help("A gRPC client that pings more often is disconnected.");
   public static final Setting<String> ETCD_STATUS_VERSION =
       ALL.own(
               "etcdStatusVersion",

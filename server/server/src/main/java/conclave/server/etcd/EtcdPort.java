@@ -119,7 +119,7 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
       this.server =
           new EtcdServer(
               keyspace,
-              options(settings, config.get(Settings.ETCD_STATUS_VERSION)),
+              options(config),
               address,
               settings.tls() ? this.tls : null,
               eventLoops,
@@ -206,7 +206,8 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
     };
   }
 
-  private static EtcdOptions options(ServerConfig.Etcd config, String statusVersion) {
+  private static EtcdOptions options(ServerConfig server) {
+    ServerConfig.Etcd config = server.ports().etcd();
     EtcdOptions defaults = EtcdOptions.DEFAULT;
     return new EtcdOptions(
         config.requestLimits(),
@@ -218,7 +219,8 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
         config.progressIntervalMs(),
         defaults.leaderTimeoutMs(),
         defaults.idleTimeoutMs(),
-        statusVersion);
+        server.get(Settings.ETCD_STATUS_VERSION),
+        server.get(Settings.ETCD_KEEP_ALIVE_MIN_TIME));
   }
 
   /** See {@link EtcdServer#openMetricsPort}. */

@@ -13,24 +13,22 @@ import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.unix.DomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Notifies systemd that a service of {@code Type=notify} is ready. */
 public final class SystemdNotice {
   private static final Logger LOG = LoggerFactory.getLogger("conclave.server.SystemdNotice");
-  private static final long POLL_MS = 20;
   private static final String FAILED = "Cannot notify systemd at {}: {}. Use Type=simple.";
 
   private SystemdNotice() {}
 
   /**
-   * Sends the notice as soon as the condition holds. Doesn't block.
+   * Sends the notice. Doesn't block.
    *
    * @param socket the value of {@code NOTIFY_SOCKET}
    */
-  public static void sendWhen(BooleanSupplier isReady, String socket) {
+  public static void send(String socket) {
     if (!Epoll.isAvailable()) {
       LOG.warn(FAILED, socket, "Netty's native library is missing");
       return;
@@ -38,14 +36,6 @@ public final class SystemdNotice {
     EventLoopGroup loop =
         new MultiThreadIoEventLoopGroup(
             1, DaemonThreads.named("conclave-systemd"), EpollIoHandler.newFactory());
-    loop.execute(() -> poll(loop, isReady, socket));
-  }
-
-  private static void poll(EventLoopGroup loop, BooleanSupplier isReady, String socket) {
-    if (!isReady.getAsBoolean()) {
-      loop.schedule(() -> poll(loop, isReady, socket), POLL_MS, TimeUnit.MILLISECONDS);
-      return;
-    }
     // An address in the abstract namespace begins with a zero byte.
     ChannelFuture connected =
         new Bootstrap()

@@ -31,8 +31,13 @@ final class Arguments {
 
   /**
    * @param place the flag, variable or key as the operator has written it
+   * @param digits the text, or the digits of a whole number that a file has in another notation
    */
-  private record Value(String text, String place) {}
+  private record Value(String text, String place, String digits) {
+    Value(String text, String place) {
+      this(text, place, text);
+    }
+  }
 
   private final Map<String, Value> values = new LinkedHashMap<>();
   private final List<String> problems = new ArrayList<>();
@@ -123,12 +128,14 @@ final class Arguments {
     values.keySet().removeIf(name -> flag(name).support() != Support.OWN);
     YamlFile.read(file)
         .forEach(
-            (name, text) -> {
+            (name, value) -> {
               Flag flag = FlagTable.ALL.find(name);
               if (flag == null) {
                 warnings.add(file + ": " + name + " names no flag, and is ignored" + guess(name));
               } else {
-                values.putIfAbsent(flag.name(), new Value(text, file + ": " + name));
+                values.putIfAbsent(
+                    flag.name(),
+                    new Value(value.toString(), file + ": " + name, YamlFile.digits(value)));
               }
             });
   }
@@ -142,12 +149,16 @@ final class Arguments {
               flag.isBoolean()
                   ? !isOn(name)
                   : value.text().isEmpty() || flag.harmless().contains(value.text());
-          if (flag.support() == Support.REFUSED && !asksNothing) {
+          if (flag.support() == Support.REFUSED && !asksNothing && hasEffectInEtcd(name)) {
             // The value may be a secret.
             problems.add(value.place() + " is not supported: " + flag.note().replace('`', '"'));
-          } else if (FlagTable.NOTICEABLE.contains(name) && !asksNothing) {
+          } else if (asksNothing
+              ? FlagTable.NOTICEABLE_IF_OFF.contains(name) && isGiven(name)
+              : FlagTable.NOTICEABLE.contains(name)) {
             warnOfNoEffect(value.place(), flag);
-          } else if (flag.support() == Support.WITHOUT_EFFECT && !asksNothing) {
+          } else if (flag.support() != Support.HONOURED
+              && flag.support() != Support.OWN
+              && !asksNothing) {
             withoutEffect.add(name);
           }
         });
@@ -156,6 +167,44 @@ final class Arguments {
           "These flags have no effect in Conclave (docs/reference/commands/etcd.md): "
               + String.join(", ", withoutEffect));
     }
+  }
+
+  /** Whether etcd would use a refused flag beside the other flags. */
+  private boolean hasEffectInEtcd(String name) {
+    return switch (name) {
+      case "auto-tls" -> hasClientTls() && !isGiven("cert-file");
+      case "peer-auto-tls" ->
+          hasScheme("https", "listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster")
+              && !isGiven("peer-cert-file");
+      case "client-crl-file" -> hasClientTls() && needsCertificates("");
+      case "peer-crl-file" -> hasScheme("https", "listen-peer-urls") && needsCertificates("peer-");
+      case "host-whitelist" -> hasScheme("http", "listen-client-urls", "listen-client-http-urls");
+      default -> true;
+    };
+  }
+
+  private boolean hasClientTls() {
+    return hasScheme(
+        "https",
+        "listen-client-urls",
+        "listen-client-http-urls",
+        "listen-metrics-urls",
+        "listen-zookeeper-url",
+        "listen-console-url");
+  }
+
+  private boolean hasScheme(String scheme, String... names) {
+    return Stream.of(names)
+        .anyMatch(name -> text(name).toLowerCase(Locale.ROOT).contains(scheme + "://"));
+  }
+
+  /**
+   * Whether a port with TLS demands a certificate.
+   *
+   * @param prefix {@code peer-}, or empty for clients
+   */
+  boolean needsCertificates(String prefix) {
+    return isOn(prefix + "client-cert-auth") || isGiven(prefix + "trusted-ca-file");
   }
 
   private void checkGates() {
@@ -186,6 +235,11 @@ final class Arguments {
     return value != null && isGiven(name) ? value.text() : flag(name).byDefault();
   }
 
+  private String digits(String name) {
+    Value value = values.get(name);
+    return value != null && isGiven(name) ? value.digits() : flag(name).byDefault();
+  }
+
   boolean isOn(String name) {
     String text = text(name).toLowerCase(Locale.ROOT);
     if (!text.isEmpty() && !TRUE.contains(text) && !FALSE.contains(text)) {
@@ -197,7 +251,7 @@ final class Arguments {
   /** Returns a number of at least {@code least}, in Go's notation. */
   long number(String name, long least) {
     try {
-      long number = Long.decode(text(name).replace("_", ""));
+      long number = Long.decode(digits(name).replace("_", ""));
       if (number >= least) {
         return number;
       }
@@ -211,9 +265,11 @@ final class Arguments {
 
   /** A number without a unit means nanoseconds, which is the only form in etcd's file. */
   long durationMs(String name) {
-    String text = text(name);
     try {
-      return DurationText.parseAsEtcd(text, Duration.ofNanos(1)).toMillis();
+      // Rounded up, because 0 means the default.
+      return DurationText.parseAsEtcd(digits(name), Duration.ofNanos(1))
+          .plusNanos(999_999)
+          .toMillis();
     } catch (IllegalArgumentException e) {
       refuse(name, "use a duration such as 5s or 1m30s");
       return 0;

@@ -11,7 +11,7 @@ public final class FlagPage {
 
   public static String text() {
     return "These are the flags of etcd 3.5 to 3.7. Each may have the prefix `experimental-`. A start logs\n"
-        + "those without effect. A refused flag stops the start, unless it is empty or false.\n"
+        + "those without effect. A refused flag stops the start, unless etcd would ignore it.\n"
         + "\n## Honoured\n\n"
         + described(Support.HONOURED)
         + "\n## Only in Conclave\n\n"

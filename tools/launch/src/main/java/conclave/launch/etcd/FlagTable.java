@@ -25,7 +25,19 @@ final class FlagTable {
 
   /** Clients can notice that these flags have no effect, so each gets a warning of its own. */
   static final Set<String> NOTICEABLE =
-      Set.of("auth-token-ttl", "enable-lease-checkpoint", "enable-lease-checkpoint-persist");
+      Set.of(
+          "auth-token-ttl",
+          "enable-lease-checkpoint",
+          "enable-lease-checkpoint-persist",
+          "grpc-keepalive-interval",
+          "grpc-keepalive-timeout",
+          "cors",
+          "enable-v2",
+          "enable-v2v3");
+
+  /** The same holds for these if they are false. */
+  static final Set<String> NOTICEABLE_IF_OFF =
+      Set.of("strict-reconfig-check", "enable-grpc-gateway");
 
   /** The feature gates by which etcd 3.6 replaces such flags. */
   static final Map<String, String> NOTICEABLE_GATES =
@@ -141,9 +153,11 @@ final class FlagTable {
     accept(
         "tokens don't expire, and are valid until their user's password changes", "auth-token-ttl");
     accept(
+        "the server sends no pings, so clients must ping to keep an idle connection open",
+        "grpc-keepalive-interval grpc-keepalive-timeout");
+    accept(
         "connections have fixed settings",
-        "grpc-keepalive-min-time grpc-keepalive-interval grpc-keepalive-timeout"
-            + " socket-reuse-port? socket-reuse-address? set-member-localaddr?");
+        "socket-reuse-port? socket-reuse-address? set-member-localaddr?");
     accept(
         "JSON is always served with the same checks, but never to browsers",
         "enable-grpc-gateway? client-cert-file client-key-file cors");

@@ -82,17 +82,13 @@ final class TlsTranslation {
   /** As in etcd, the scheme decides. */
   private void warnIfUnused(String flags, String urls) {
     if (arguments.isGiven(flags + "cert-file")
-        || needsCertificates(flags)
+        || arguments.isOn(flags + "auto-tls")
+        || arguments.needsCertificates(flags)
         || !listFlags(flags).isEmpty()) {
       arguments.warn(
           "%s has no https:// URL, so its connections are neither encrypted nor checked, despite the flags for TLS"
               .formatted(urls));
     }
-  }
-
-  private boolean needsCertificates(String flags) {
-    return arguments.isOn(flags + "client-cert-auth")
-        || arguments.isGiven(flags + "trusted-ca-file");
   }
 
   private void add(String keys, String flags) {
@@ -101,7 +97,7 @@ final class TlsTranslation {
       addFile(keys + "trustStore.location", flags + "trusted-ca-file");
       settings.set(keys + "trustStore.type", "PEM");
     }
-    settings.set(keys + "clientAuth", needsCertificates(flags) ? "need" : "none");
+    settings.set(keys + "clientAuth", arguments.needsCertificates(flags) ? "need" : "none");
     addAllowedNames(keys, flags);
     settings.set(keys + "enabledProtocols", protocols(), "tls-min-version");
     if (arguments.isGiven("cipher-suites")) {

@@ -4,6 +4,7 @@ import conclave.launch.LaunchException;
 import conclave.protocol.FileText;
 import conclave.server.ExitCode;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -28,15 +29,22 @@ final class YamlFile {
   private YamlFile() {}
 
   /** Returns the values by the names of their flags. */
-  static Map<String, String> read(String file) throws LaunchException {
+  static Map<String, Object> read(String file) throws LaunchException {
     Object root = load(file);
-    Map<String, String> values = new LinkedHashMap<>();
+    Map<String, Object> values = new LinkedHashMap<>();
     if (root instanceof Map<?, ?> top) {
       top.forEach((key, value) -> add(values, String.valueOf(key), value));
     } else if (root != null) {
       throw new LaunchException(ExitCode.BAD_INVOCATION, file + " must be a map of etcd's flags.");
     }
     return values;
+  }
+
+  /** As in etcd, a whole number may have an exponent, which is how Helm prints large ones. */
+  static String digits(Object value) {
+    return value instanceof Double number && Double.isFinite(number)
+        ? BigDecimal.valueOf(number).stripTrailingZeros().toPlainString()
+        : value.toString();
   }
 
   private static @Nullable Object load(String file) throws LaunchException {
@@ -59,7 +67,7 @@ final class YamlFile {
     throw new LaunchException(ExitCode.BAD_INVOCATION, file + problem + ".");
   }
 
-  private static void add(Map<String, String> values, String name, @Nullable Object value) {
+  private static void add(Map<String, Object> values, String name, @Nullable Object value) {
     if (value instanceof Map<?, ?> inner) {
       inner.forEach((key, each) -> add(values, flagOf(name, String.valueOf(key)), each));
     } else if (value instanceof List<?> list) {
@@ -70,7 +78,7 @@ final class YamlFile {
               .map(String::valueOf)
               .collect(Collectors.joining(",")));
     } else if (value != null) {
-      values.put(name, value.toString());
+      values.put(name, value);
     }
   }
 

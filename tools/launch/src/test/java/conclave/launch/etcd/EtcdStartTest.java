@@ -112,6 +112,8 @@ class EtcdStartTest {
           --listen-client-urls=http://[::1]:1,http://:2     | etcdClientUrls=http://[::1]:1,http://0.0.0.0:2
           --initial-advertise-peer-urls=http://h:1          | server.1=h:1:1:participant
           --listen-console-url=http://localhost:2180        | clientPortAddress=127.0.0.1
+          --grpc-keepalive-min-time=500ms                   | etcdKeepAliveMinTime=500
+          --grpc-keepalive-min-time=1ns                     | etcdKeepAliveMinTime=1
           --proxy=off --auto-tls=false --discovery=         | etcdName=default
           """)
   void flagsFollowGosRules(String words, String line) throws Exception {
@@ -147,17 +149,79 @@ class EtcdStartTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--client-crl-file=a",
-        "--peer-auto-tls",
+        "--client-crl-file=a --client-cert-auth --listen-client-urls=https://h:1",
+        "--peer-crl-file=a --peer-trusted-ca-file=a --listen-peer-urls=https://h:1",
+        "--auto-tls --listen-metrics-urls=https://h:1",
+        "--peer-auto-tls --listen-peer-urls=https://h:1",
+        "--peer-auto-tls --initial-cluster=default=https://h:1",
         "--auth-token=jwt,priv-key=secret",
         "--host-whitelist=a",
         "--discovery-srv=example.com"
       })
   void aProtectionIsNeverIgnored(String flag) {
     assertThatThrownBy(() -> config(flag))
-        .hasMessageContaining(flag.split("=")[0] + " is not supported: ")
+        .hasMessageContaining(flag.split("[= ]")[0] + " is not supported: ")
         .message()
         .doesNotContain("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--auto-tls CLIENT_TLS",
+        "--auto-tls",
+        "--peer-auto-tls --peer-cert-file=DIR/a --peer-key-file=DIR/a --listen-peer-urls=https://h:2 --initial-advertise-peer-urls=https://h:2",
+        "--peer-auto-tls",
+        "--client-crl-file=a --client-cert-auth",
+        "--client-crl-file=a CLIENT_TLS",
+        "--peer-crl-file=a",
+        "--host-whitelist=a CLIENT_TLS"
+      })
+  void aFlagThatWouldChangeNothingInEtcdIsOnlyLogged(String words) throws Exception {
+    Files.createFile(dir.resolve("a"));
+    String tls = "--cert-file=DIR/a --key-file=DIR/a --listen-client-urls=https://h:1";
+    EtcdStart start = start(words.replace("CLIENT_TLS", tls), Map.of());
+
+    start.configText();
+
+    assertThat(start.warnings().get(0))
+        .contains("no effect")
+        .endsWith(words.split("[= ]")[0].substring(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--grpc-keepalive-interval=30s",
+        "--grpc-keepalive-timeout=5s",
+        "--cors=https://a",
+        "--enable-v2",
+        "--enable-v2v3=/a",
+        "--strict-reconfig-check=false",
+        "--enable-grpc-gateway=false"
+      })
+  void aFlagThatClientsMissHasItsOwnWarning(String flag) throws Exception {
+    assertThat(start(flag, Map.of()).warnings())
+        .singleElement()
+        .asString()
+        .startsWith(flag.split("=")[0] + " has no effect: ");
+  }
+
+  @Test
+  void aWholeNumberInAFileMayHaveAnExponent() throws Exception {
+    Path file = dir.resolve("etcd.yaml");
+    String start = "data-dir: " + dir.resolve("data") + "\nname: 1.0\nquota-backend-bytes: ";
+
+    Files.writeString(file, start + "8.589934592e+09\nwatch-progress-notify-interval: 5e+09");
+    assertThat(config("--config-file " + file).lines())
+        .contains(
+            "etcdQuotaBackendBytes=8589934592", "etcdProgressNotifyInterval=5000", "etcdName=1.0");
+
+    for (String refused : List.of("1.5", "1e21", ".inf", "'1e+09'")) {
+      Files.writeString(file, start + refused);
+      assertThatThrownBy(() -> config("--config-file " + file))
+          .hasMessageContaining("whole number");
+    }
   }
 
   @Test
