@@ -10,34 +10,21 @@ import java.nio.charset.StandardCharsets;
  * @param maxBytes the limit for the history
  */
 public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) {
-  /** For how long after its last compaction a client is expected to compact again. */
-  private static final long CLIENT_PERIOD_MS = 25 * 3_600_000;
-
-  /** etcd counts revisions at this interval, and its clients rely on reading those in between. */
-  private static final long REVISION_PERIOD_MS = 5 * 60_000;
-
   /** Kubernetes writes this key before its first compaction. */
   private static final byte[] KUBERNETES_KEY =
       "compact_rev_key".getBytes(StandardCharsets.US_ASCII);
 
-  /**
-   * Returns the compaction that is due.
-   *
-   * @param clientCompactionMs when a client last asked for a compaction, or {@link Long#MIN_VALUE}
-   * @param nowMs milliseconds since 1970, like {@code clientCompactionMs}
-   */
+  /** Returns the compaction that is due. */
   public static AutoCompaction of(
-      Keyspace keyspace, Limits limits, Retention retention, long clientCompactionMs, long nowMs) {
+      Keyspace keyspace, Limits limits, Retention retention, RetentionClock clock) {
     long maxBytes =
-        isLeftToServer(keyspace, retention, clientCompactionMs, nowMs)
+        isLeftToServer(keyspace, retention, clock)
             ? limits.historyBytes(keyspace.sizeBytes())
             : limits.spareBytes(keyspace.sizeBytes());
-    long retained = firstRetained(keyspace, retention, clientCompactionMs, nowMs);
+    long retained = firstRetained(keyspace, retention, clock, clock.expiredRevision());
     // With a margin, so that one compaction is enough for many revisions.
     long fitting =
-        keyspace.historyBytes() > maxBytes
-            ? keyspace.compactionDue(Long.MIN_VALUE, maxBytes / 8 * 7)
-            : 0;
+        keyspace.historyBytes() > maxBytes ? keyspace.compactionDue(maxBytes / 8 * 7) : 0;
     // Scripts compact at the current revision after a deletion, and fail if that has been done.
     fitting = Math.min(fitting, keyspace.revision() - 1);
     long revision = Math.max(retained, fitting);
@@ -47,31 +34,42 @@ public record AutoCompaction(long revision, boolean isForMemory, long maxBytes) 
   }
 
   /**
-   * Returns the revision at which the retention alone compacts; 0 or less for none. The arguments
-   * are those of {@link #of}.
+   * Whether a logged compaction discards revisions that the retention would keep. Both clocks must
+   * agree: the wall clock may have jumped, and this member may have started after the leader.
+   *
+   * @param timeMs of the compaction, in milliseconds since 1970
    */
-  public static long firstRetained(
-      Keyspace keyspace, Retention retention, long clientCompactionMs, long nowMs) {
-    if (retention instanceof Retention.Periodic periodic) {
+  public static boolean isEarly(
+      Keyspace before, long revision, long timeMs, Retention retention, RetentionClock clock) {
+    long expired =
+        Math.max(
+            clock.expiredRevision(), before.history().lastBefore(timeMs - retention.periodMs()));
+    return revision > firstRetained(before, retention, clock, expired);
+  }
+
+  /** Returns the revision at which the retention alone compacts; 0 or less for none. */
+  private static long firstRetained(
+      Keyspace keyspace, Retention retention, RetentionClock clock, long expired) {
+    if (keyspace.history().indexOf(expired + 1) == 0) {
+      return 0;
+    }
+    if (retention instanceof Retention.Periodic) {
       // The revision that was current at the start of the period stays readable, as in etcd.
-      return keyspace.history().lastBefore(nowMs - periodic.periodMs());
+      return expired;
     }
     if (retention instanceof Retention.Revisions revisions) {
-      return Math.min(
-          keyspace.revision() - revisions.count(),
-          keyspace.history().lastBefore(nowMs - REVISION_PERIOD_MS));
+      return Math.min(keyspace.revision() - revisions.count(), expired);
     }
-    return retention instanceof Retention.UnlessClientsCompact standard
-            && isLeftToServer(keyspace, retention, clientCompactionMs, nowMs)
-        ? keyspace.compactionDue(nowMs - standard.periodMs(), Long.MAX_VALUE)
+    return isLeftToServer(keyspace, retention, clock)
+        ? Math.min(expired + 1, keyspace.revision())
         : 0;
   }
 
   /** Whether neither the operator nor a client has chosen how much history stays. */
   private static boolean isLeftToServer(
-      Keyspace keyspace, Retention retention, long clientCompactionMs, long nowMs) {
+      Keyspace keyspace, Retention retention, RetentionClock clock) {
     return retention instanceof Retention.UnlessClientsCompact
-        && clientCompactionMs < nowMs - CLIENT_PERIOD_MS
+        && !clock.isClientCompacting()
         && keyspace.get(KUBERNETES_KEY) == null;
   }
 }

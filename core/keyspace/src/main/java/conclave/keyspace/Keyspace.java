@@ -515,7 +515,6 @@ public final class Keyspace {
    * The revision to compact at, so that the history is limited. The leader logs it like a client's
    * request, so the history begins at the same revision on all members.
    *
-   * @param sinceMs keeps no revision that is older, in milliseconds since 1970
    * @param maxBytes the limit for the history, in estimated memory
    * @return 0 if the history is within its limits
    */

@@ -203,15 +203,10 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
     return next == entries.size() ? null : entries.get(next).before;
   }
 
-  /**
-   * The first revision that is young enough, and has few enough bytes after it; 0 if it is the
-   * first one already.
-   */
-  long compactionDue(long sinceMs, long maxBytes) {
+  /** The first revision that has few enough bytes after it; 0 if it is the first one already. */
+  long compactionDue(long maxBytes) {
     int size = entries.size();
-    int index =
-        entries.indexOf(
-            entry -> entry.timeMs < sinceMs || totalBytes - entry.bytesBefore > maxBytes ? 1 : -1);
+    int index = entries.indexOf(entry -> totalBytes - entry.bytesBefore > maxBytes ? 1 : -1);
     return index == 0 ? 0 : entries.get(Math.min(index, size - 1)).revision;
   }
 

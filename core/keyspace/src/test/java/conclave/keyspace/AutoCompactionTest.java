@@ -22,9 +22,27 @@ class AutoCompactionTest {
     keyspace = keyspace.evaluate(request, Limits.DEFAULT, minute * MINUTE_MS).next();
   }
 
+  /** Returns a clock that has run up to a minute, and seen each revision in its own minute. */
+  private static RetentionClock clock(Retention retention, long clientMs, int minute) {
+    RetentionClock clock = new RetentionClock(retention);
+    if (clientMs != NEVER) {
+      clock.noteClientCompaction();
+      clock.advance(clientMs, 1);
+    }
+    for (int revision = 1; revision <= 30; revision++) {
+      clock.advance(revision * MINUTE_MS, revision);
+    }
+    clock.advance(minute * MINUTE_MS, 30);
+    return clock;
+  }
+
+  private AutoCompaction due(Limits limits, Retention retention) {
+    return AutoCompaction.of(keyspace, limits, retention, clock(retention, NEVER, 30));
+  }
+
   private long due(Retention retention, long clientMs, int minute) {
     AutoCompaction due =
-        AutoCompaction.of(keyspace, Limits.DEFAULT, retention, clientMs, minute * MINUTE_MS);
+        AutoCompaction.of(keyspace, Limits.DEFAULT, retention, clock(retention, clientMs, minute));
     assertThat(due.isForMemory()).isFalse();
     return due.revision();
   }
@@ -70,7 +88,7 @@ class AutoCompactionTest {
   @Test
   void lackOfMemoryOverrulesEveryRetention() {
     Limits limits = Limits.DEFAULT.within(100_000, 100_000);
-    AutoCompaction due = AutoCompaction.of(keyspace, limits, new Retention.All(), 0, 0);
+    AutoCompaction due = due(limits, new Retention.All());
     assertThat(due.isForMemory()).isTrue();
     run(new Request.Compact(due.revision()), 30);
     assertThat(keyspace.historyBytes()).isBetween(60_000L, due.maxBytes());
@@ -79,11 +97,10 @@ class AutoCompactionTest {
   @Test
   void lackOfMemoryLeavesTheCurrentRevisionToClients() {
     Limits limits = Limits.DEFAULT.within(1_000, 1_000);
-    assertThat(AutoCompaction.of(keyspace, limits, new Retention.All(), 0, 0).revision())
-        .isEqualTo(29);
+    assertThat(due(limits, new Retention.All()).revision()).isEqualTo(29);
 
     run(new Request.Compact(29), 30);
-    assertThat(AutoCompaction.of(keyspace, limits, new Retention.All(), 0, 0).revision()).isZero();
+    assertThat(due(limits, new Retention.All()).revision()).isZero();
   }
 
   @Test
@@ -91,11 +108,30 @@ class AutoCompactionTest {
     Retention one = new Retention.Revisions(1);
     assertThat(due(one, NEVER, 30)).isEqualTo(24);
 
-    AutoCompaction due =
-        AutoCompaction.of(
-            keyspace, Limits.DEFAULT.within(50_000, 1 << 20), one, NEVER, 30 * MINUTE_MS);
+    AutoCompaction due = due(Limits.DEFAULT.within(50_000, 1 << 20), one);
 
     assertThat(due.revision()).isGreaterThan(24);
     assertThat(due.isForMemory()).isTrue();
+  }
+
+  @Test
+  void afterARestartTheRetentionCountsAnew() {
+    RetentionClock clock = new RetentionClock(Retention.DEFAULT);
+    clock.advance(-60 * MINUTE_MS, 30);
+    clock.advance(-50 * MINUTE_MS, 30);
+    assertThat(AutoCompaction.of(keyspace, Limits.DEFAULT, Retention.DEFAULT, clock).revision())
+        .isZero();
+
+    clock.advance(-49 * MINUTE_MS, 30);
+    assertThat(AutoCompaction.of(keyspace, Limits.DEFAULT, Retention.DEFAULT, clock).revision())
+        .isEqualTo(30);
+  }
+
+  @Test
+  void compactionOnTimeIsNotEarlyAfterTheWallClockWasSetBack() {
+    RetentionClock clock = clock(Retention.DEFAULT, NEVER, 30);
+
+    assertThat(AutoCompaction.isEarly(keyspace, 20, 0, Retention.DEFAULT, clock)).isFalse();
+    assertThat(AutoCompaction.isEarly(keyspace, 21, 0, Retention.DEFAULT, clock)).isTrue();
   }
 }

@@ -215,32 +215,19 @@ class KeyspaceTest {
   }
 
   @Test
-  void historyIsLimitedByAge() {
-    for (int i = 0; i < 10; i++) {
-      put("a", "1");
-      nowMs += 100;
-    }
-    assertThat(keyspace.compactionDue(1_000, Long.MAX_VALUE)).isZero();
-    assertThat(keyspace.compactionDue(1_250, Long.MAX_VALUE)).isEqualTo(5);
-    assertThat(keyspace.compactionDue(9_000, Long.MAX_VALUE)).isEqualTo(keyspace.revision());
-    run(new Request.Compact(5));
-    assertThat(keyspace.compactionDue(1_250, Long.MAX_VALUE)).isZero();
-  }
-
-  @Test
   void historyIsLimitedByMemory() {
     put("a", "x".repeat(1_000_000));
     for (int i = 0; i < 10; i++) {
       put("a", "1");
     }
-    assertThat(keyspace.compactionDue(0, 2_000_000)).isZero();
+    assertThat(keyspace.compactionDue(2_000_000)).isZero();
     assertThat(keyspace.historyBytes()).isBetween(1_000_000L, 1_020_000L);
-    assertThat(keyspace.compactionDue(0, 500_000)).as("after the large value").isEqualTo(4);
-    assertThat(Images.reload(keyspace).compactionDue(0, 500_000)).isEqualTo(4);
+    assertThat(keyspace.compactionDue(500_000)).as("after the large value").isEqualTo(4);
+    assertThat(Images.reload(keyspace).compactionDue(500_000)).isEqualTo(4);
     run(new Request.Compact(4));
     assertThat(keyspace.historyBytes()).isLessThan(20_000);
-    assertThat(keyspace.compactionDue(0, 500_000)).isZero();
-    assertThat(keyspace.compactionDue(0, 1)).isEqualTo(keyspace.revision());
+    assertThat(keyspace.compactionDue(500_000)).isZero();
+    assertThat(keyspace.compactionDue(1)).isEqualTo(keyspace.revision());
   }
 
   /** The leader's clock may be behind that of the one before. */
@@ -249,7 +236,7 @@ class KeyspaceTest {
     put("a", "1");
     nowMs -= 500;
     put("a", "2");
-    assertThat(keyspace.compactionDue(1_000, Long.MAX_VALUE)).isZero();
+    assertThat(keyspace.history().lastBefore(1_000)).isZero();
   }
 
   // --- members

@@ -162,6 +162,7 @@ public class ReplicaState {
   public void time(long monotonicMs, long wallTimeMs) {
     nowMs = monotonicMs;
     wallMs = wallTimeMs;
+    state.keys().advanceClock(monotonicMs);
     work.beginBatch();
   }
 

@@ -8,6 +8,7 @@ import conclave.keyspace.Keyspace;
 import conclave.keyspace.Limits;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
+import conclave.keyspace.RetentionClock;
 import conclave.protocol.Acl;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
@@ -48,10 +49,8 @@ public final class ReplicatedKeys {
   /** The keyspace contains the changes up to this transaction. */
   private long zxid;
 
-  /**
-   * When a client last asked for a compaction. Followers note it, too, since they may lead later.
-   */
-  private long clientCompactionMs = Long.MIN_VALUE;
+  /** Runs on followers, too, since they may lead later. */
+  private final RetentionClock clock;
 
   private volatile boolean isCompactedForMemory;
 
@@ -78,6 +77,7 @@ public final class ReplicatedKeys {
     this.preparer = preparer;
     this.logger = logger;
     this.exist = existIn(tree);
+    this.clock = new RetentionClock(stateLimits.retention());
   }
 
   static boolean isStoredIn(String path, List<Acl> acl) {
@@ -121,7 +121,7 @@ public final class ReplicatedKeys {
     Evaluation evaluation = pending().evaluate(request, limits, timeMs, tree.progress::step);
     // A refused compaction counts, too: its client wants more history than the server has kept.
     if (request.plain() instanceof Request.Compact && caller.sessionId() != 0) {
-      clientCompactionMs = timeMs;
+      clock.noteClientCompaction();
     }
     Txn txn =
         preparer.setReserved(Paths.KEYS, evaluation.change().toByteArray(), caller, zxid, timeMs);
@@ -161,10 +161,14 @@ public final class ReplicatedKeys {
     return before.reply(request, change, tree.progress::step);
   }
 
-  /** The compaction that a leader has to make at a time, in milliseconds since 1970. */
-  public AutoCompaction autoCompaction(long nowMs) {
-    return AutoCompaction.of(
-        keyspace, limits(), stateLimits.retention(), clientCompactionMs, nowMs);
+  /** Lets the revisions age. */
+  public void advanceClock(long monotonicMs) {
+    clock.advance(monotonicMs, keyspace.revision());
+  }
+
+  /** The compaction that a leader has to make at the time of {@link #advanceClock}. */
+  public AutoCompaction autoCompaction() {
+    return AutoCompaction.of(keyspace, limits(), stateLimits.retention(), clock);
   }
 
   /**
@@ -222,16 +226,19 @@ public final class ReplicatedKeys {
       Change change = Change.read(new JuteReader(data == null ? new byte[0] : data));
       keyspace = keyspace.apply(change, header.timeMs(), tree.progress::step);
       if (change.effect() instanceof Effect.Compact && header.clientId() != 0) {
-        clientCompactionMs = header.timeMs();
+        clock.noteClientCompaction();
       }
     }
     if (keyspace.compactRevision() > before.compactRevision()) {
       isCompactedForMemory =
           header.clientId() == 0
               && before.historyBytes() > stateLimits.leastHistoryBytes()
-              && keyspace.compactRevision()
-                  > AutoCompaction.firstRetained(
-                      before, stateLimits.retention(), clientCompactionMs, header.timeMs());
+              && AutoCompaction.isEarly(
+                  before,
+                  keyspace.compactRevision(),
+                  header.timeMs(),
+                  stateLimits.retention(),
+                  clock);
     }
     exist = true;
     zxid = Math.max(zxid, header.zxid());
@@ -258,6 +265,7 @@ public final class ReplicatedKeys {
   public void restore(Keyspace image, long imageZxid) {
     keyspace = image;
     zxid = imageZxid;
+    clock.reset();
   }
 
   /**

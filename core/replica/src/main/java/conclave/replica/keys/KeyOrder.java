@@ -258,11 +258,11 @@ public final class KeyOrder {
     Keyspace keyspace = keys().keyspace();
     // The first condition is cheap, and true whenever the second is.
     return keyspace.historyBytes() > keys().limits().historyBytes(keyspace.sizeBytes())
-        && keys().autoCompaction(replica.wallMs()).isForMemory();
+        && keys().autoCompaction().isForMemory();
   }
 
   private void limitHistory() {
-    AutoCompaction due = keys().autoCompaction(replica.wallMs());
+    AutoCompaction due = keys().autoCompaction();
     if (due.revision() <= compacting) {
       return;
     }

@@ -9,10 +9,12 @@ import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.ImportStep;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Lease;
+import conclave.keyspace.Limits;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.keyspace.RequestCodec;
+import conclave.keyspace.Retention;
 import conclave.keyspace.UnavailableException;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.ForwardedRequest;
@@ -35,6 +37,8 @@ import conclave.state.StateMachine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys of the etcd API on a member: the leader, with server 1 as its follower, or a follower. */
 class KeysTest extends OneMember {
@@ -256,6 +260,36 @@ class KeysTest extends OneMember {
     assertThat(warned).hasSize(1);
     assertThat(commit(leader, PUT)).isEqualTo(new Reply.Refused(Refusal.NO_SPACE));
     assertThat(warned).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {7_200_000, -7_200_000})
+  void jumpOfTheWallClockDoesNotMoveACompaction(long jumpMs) {
+    Retention retention = new Retention.Periodic(10_000);
+    long bytes = 2_000_000;
+    StateLimits limits =
+        new StateLimits(bytes, bytes, 10, bytes, bytes, () -> bytes, retention, Limits.DEFAULT);
+    state = new StateMachine(withLimits(StateConfig.DEFAULT, limits));
+    wallMs = 1_800_000_000_000L;
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    pass(leader, 1);
+    commit(leader, PUT);
+    commit(leader, PUT);
+
+    wallMs += jumpMs;
+
+    assertThat(compactRevisionAfter(leader, 9)).isEqualTo(-1);
+    assertThat(compactRevisionAfter(leader, 4)).isEqualTo(3);
+  }
+
+  private long compactRevisionAfter(Replica leader, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      wallMs += 1000;
+      pass(leader, 1000);
+      leader.durable(leader.history().lastZxid());
+      ack(leader, LINK, leader.history().lastZxid());
+    }
+    return leader.state().keys().keyspace().compactRevision();
   }
 
   private Reply commit(Replica leader, Request request) {

@@ -57,6 +57,7 @@ public abstract class OneMember {
 
   public StateMachine state;
   public long now = 1000;
+  public long wallMs;
 
   /** How long each step of a batch takes. */
   long stepMs;
@@ -250,7 +251,7 @@ public abstract class OneMember {
   public void pass(Replica replica, long ms) {
     now += ms + elapsedMs;
     elapsedMs = 0;
-    replica.begin(now, 0);
+    replica.begin(now, wallMs);
     if (now >= replica.nextWakeMs()) {
       replica.tick();
     }
