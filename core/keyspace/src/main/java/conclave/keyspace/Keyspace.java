@@ -518,8 +518,18 @@ public final class Keyspace {
    * @param maxBytes the limit for the history, in estimated memory
    * @return 0 if the history is within its limits
    */
-  public long compactionDue(long sinceMs, long maxBytes) {
-    return history.compactionDue(sinceMs, maxBytes);
+  public long compactionDue(long maxBytes) {
+    return history.compactionDue(maxBytes);
+  }
+
+  /** The number of events that compactions have discarded since these keys were loaded. */
+  public long compactedEvents() {
+    return history.eventsBefore(0);
+  }
+
+  /** The number of events in the history from a revision on. */
+  public long eventsFrom(long first) {
+    return history.eventsBefore(Long.MAX_VALUE) - history.eventsBefore(first);
   }
 
   // --- for this package

@@ -184,6 +184,17 @@ record RevisionHistory(SortedTree<Entry> entries, long compactRevision, long tot
     }
   }
 
+  /** The number of events before a revision, counted since the keys were loaded. */
+  long eventsBefore(long revision) {
+    int index = indexOf(revision);
+    if (index < entries.size()) {
+      return entries.get(index).eventsBefore;
+    }
+    return index == 0
+        ? 0
+        : entries.get(index - 1).eventsBefore + entries.get(index - 1).events.size();
+  }
+
   long ageMs(long nowMs) {
     return entries.size() == 0 ? 0 : Math.max(0, nowMs - entries.get(0).timeMs);
   }

@@ -4,6 +4,7 @@ import conclave.keyspace.AutoCompaction;
 import conclave.keyspace.Change;
 import conclave.keyspace.Effect;
 import conclave.keyspace.Evaluation;
+import conclave.keyspace.KeyWrite;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Limits;
 import conclave.keyspace.Reply;
@@ -18,6 +19,7 @@ import conclave.protocol.TxnHeader;
 import conclave.protocol.TxnLength;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,8 @@ public final class ReplicatedKeys {
   private final RetentionClock clock;
 
   private volatile boolean isCompactedForMemory;
+  private final AtomicLong puts = new AtomicLong();
+  private final AtomicLong deletes = new AtomicLong();
 
   /** Adds header and digest to a transaction. */
   interface TxnLogger {
@@ -60,7 +64,7 @@ public final class ReplicatedKeys {
   }
 
   /** The keyspace after a transaction that isn't applied yet. */
-  private record InFlight(long zxid, Keyspace next) {}
+  private record InFlight(long zxid, Effect effect, Keyspace next) {}
 
   /**
    * A request that has become a transaction.
@@ -126,7 +130,7 @@ public final class ReplicatedKeys {
     Txn txn =
         preparer.setReserved(Paths.KEYS, evaluation.change().toByteArray(), caller, zxid, timeMs);
     if (!(txn instanceof Txn.Error)) {
-      inFlight.addLast(new InFlight(zxid, evaluation.next()));
+      inFlight.addLast(new InFlight(zxid, evaluation.change().effect(), evaluation.next()));
     }
     return new Prepared(
         logger.logged(txn, caller, zxid, timeMs), evaluation.change(), evaluation.reply());
@@ -222,9 +226,11 @@ public final class ReplicatedKeys {
     InFlight first = inFlight.peekFirst();
     if (first != null && first.zxid == header.zxid()) {
       keyspace = inFlight.removeFirst().next;
+      count(first.effect);
     } else if (header.zxid() > zxid) {
       Change change = Change.read(new JuteReader(data == null ? new byte[0] : data));
       keyspace = keyspace.apply(change, header.timeMs(), tree.progress::step);
+      count(change.effect());
       if (change.effect() instanceof Effect.Compact && header.clientId() != 0) {
         clock.noteClientCompaction();
       }
@@ -243,6 +249,24 @@ public final class ReplicatedKeys {
     exist = true;
     zxid = Math.max(zxid, header.zxid());
     listener.accept(keyspace);
+  }
+
+  private void count(Effect effect) {
+    if (effect instanceof Effect.Write change) {
+      for (KeyWrite write : change.writes()) {
+        (write instanceof KeyWrite.Put ? puts : deletes).incrementAndGet();
+      }
+    }
+  }
+
+  /** The number of applied puts. Any thread, without a lock. */
+  public long puts() {
+    return puts.get();
+  }
+
+  /** The number of applied deletions of ranges. Any thread, without a lock. */
+  public long deletes() {
+    return deletes.get();
   }
 
   /** ZooKeeper has let a client delete the znode, which gives up the keys. */
@@ -294,7 +318,7 @@ public final class ReplicatedKeys {
     Caller server = new Caller(0, 0, List.of());
     Txn txn = preparer.setReserved(Paths.KEYS, change.toByteArray(), server, txnZxid, timeMs);
     if (!(txn instanceof Txn.Error)) {
-      inFlight.addLast(new InFlight(txnZxid, next));
+      inFlight.addLast(new InFlight(txnZxid, change.effect(), next));
     }
     return logger.logged(txn, server, txnZxid, timeMs);
   }

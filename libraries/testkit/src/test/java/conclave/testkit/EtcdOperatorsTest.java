@@ -108,6 +108,32 @@ class EtcdOperatorsTest {
     }
   }
 
+  /** The expected values are those of etcd 3.5 after the same calls. */
+  @Test
+  @Tag("full")
+  void operationsAreCountedAsInEtcd() throws Exception {
+    try (TestEnsemble ensemble = TestEnsemble.start(3)) {
+      String leader = ensemble.etcdEndpoint(ensemble.leader());
+      String follower = ensemble.etcdEndpoint(ensemble.followers().get(0));
+      Await.until("a put", () -> send("POST", leader + "/v3/kv/put", KEY).contains("revision"));
+      String txn = "{\"compare\":[%s],\"failure\":[{\"request_put\":%s},{\"request_range\":%s}]}";
+      send("POST", leader + "/v3/kv/txn", txn.formatted(KEY, KEY, KEY));
+      send("POST", leader + "/v3/kv/range", KEY);
+      send("POST", leader + "/v3/kv/deleterange", KEY);
+      assertThat(sum(leader, "etcd_mvcc_range_total")).isEqualTo(3);
+      assertThat(sum(leader, "etcd_mvcc_txn_total")).isOne();
+      send("POST", leader + "/v3/kv/compaction", "{\"revision\":4}");
+
+      for (String member : List.of(leader, follower)) {
+        Await.until(
+            "a compaction", () -> sum(member, "etcd_debugging_mvcc_db_compaction_keys_total") == 2);
+        assertThat(sum(member, "etcd_mvcc_put_total")).isEqualTo(2);
+        assertThat(sum(member, "etcd_mvcc_delete_total")).isOne();
+      }
+      assertThat(sum(follower, "etcd_mvcc_range_total")).isZero();
+    }
+  }
+
   private static Etcdctl etcdctl(String endpoint) {
     return new Etcdctl(URI.create(endpoint).getPort());
   }

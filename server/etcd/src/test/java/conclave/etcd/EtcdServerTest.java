@@ -17,6 +17,8 @@ import conclave.etcd.wire.RangeResponse;
 import conclave.etcd.wire.WatchCreateRequest;
 import conclave.etcd.wire.WatchRequest;
 import conclave.etcd.wire.WatchResponse;
+import conclave.harness.Await;
+import conclave.harness.Http;
 import conclave.http.SocketShare;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
@@ -87,6 +89,7 @@ class EtcdServerTest {
       for (int i = 0; i < 12; i++) {
         put(value);
       }
+      Await.until("pending events", () -> pendingEvents() > 0);
       stream.take(Integer.MAX_VALUE);
       List<Long> revisions = new ArrayList<>();
       while (revisions.size() < 12) {
@@ -95,7 +98,15 @@ class EtcdServerTest {
         }
       }
       assertThat(revisions).isEqualTo(LongStream.range(2, 14).boxed().toList());
+      Await.until("no pending events", () -> pendingEvents() == 0);
     }
+  }
+
+  private long pendingEvents() throws Exception {
+    String page = Http.at(server.port()).get("/metrics").body();
+    String name = "\netcd_debugging_mvcc_pending_events_total ";
+    assertThat(page).contains(name);
+    return Long.parseLong(page.split(name)[1].lines().findFirst().orElseThrow());
   }
 
   @Test

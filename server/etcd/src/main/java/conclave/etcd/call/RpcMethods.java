@@ -162,7 +162,7 @@ public final class RpcMethods {
       EtcdHost host,
       Iterable<EventExecutor> eventLoops) {
     this.admission = new PortAdmission(eventLoops, host, options.maxBytes());
-    this.metrics = new PortMetrics(service, host, watchers::used);
+    this.metrics = new PortMetrics(service, host, watchers::used, this::firstUnsentRevision);
     this.clients = new PortClients(host.admission().gate());
     this.service = service;
     this.options = options;
@@ -171,7 +171,7 @@ public final class RpcMethods {
     this.memory = new Budget(options.maxBytes());
     this.pieceMemory = new Budget(options.maxBytes() / 2, memory);
     this.watcherMemory = new WatcherMemory(memory, options.maxBytes(), service::roomBytes);
-    add(new KeyValueMethods(service, options).all());
+    add(new KeyValueMethods(service, options, metrics).all());
     add(new LeaseMethods(service, memory).all());
     add(new ServerMethods(service, options.statusVersion()).all());
     add(new ClusterMethods(service, host).all());
@@ -193,6 +193,12 @@ public final class RpcMethods {
 
   private WatchStream watch(ReplyStream replies) {
     return new WatchStream(service, options, hub(replies.eventLoop()), watcherMemory, replies);
+  }
+
+  private long firstUnsentRevision() {
+    return hubs.values().stream()
+        .mapToLong(WatchHub::firstUnsentRevision)
+        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   private WatchHub hub(EventExecutor eventLoop) {

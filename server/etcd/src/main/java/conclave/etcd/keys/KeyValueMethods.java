@@ -2,6 +2,7 @@ package conclave.etcd.keys;
 
 import com.google.protobuf.Message;
 import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.metrics.PortMetrics;
 import conclave.etcd.rpc.GrpcStatus;
 import conclave.etcd.rpc.PieceEncoder;
 import conclave.etcd.rpc.ReplyStream;
@@ -32,10 +33,12 @@ import java.util.stream.Stream;
 public final class KeyValueMethods {
   private final KeyspaceService service;
   private final EtcdOptions options;
+  private final PortMetrics metrics;
 
-  public KeyValueMethods(KeyspaceService service, EtcdOptions options) {
+  public KeyValueMethods(KeyspaceService service, EtcdOptions options, PortMetrics metrics) {
     this.service = service;
     this.options = options;
+    this.metrics = metrics;
   }
 
   public List<RpcMethod<?>> all() {
@@ -117,7 +120,14 @@ public final class KeyValueMethods {
 
   private Reply read(Keyspace keyspace, Request.Operation request, String user) {
     Refusal denial = keyspace.denial(user, request);
-    return denial == null ? keyspace.read(request, options.keyspace()) : new Reply.Refused(denial);
+    return denial == null
+        ? counted(request, keyspace.read(request, options.keyspace()))
+        : new Reply.Refused(denial);
+  }
+
+  private Reply counted(Request request, Reply reply) {
+    metrics.count(request, reply);
+    return reply;
   }
 
   private void change(Message message, Request request, ReplyStream replies) {
@@ -128,7 +138,8 @@ public final class KeyValueMethods {
     replies.markExecuted();
     long keys = service.applied().keysInRangesOf(request);
     replies.await(
-        replies.execute(request), reply -> replies.scan(keys, () -> answer(reply, replies)));
+        replies.execute(request),
+        reply -> replies.scan(keys, () -> answer(counted(request, reply), replies)));
   }
 
   private void answerInChunks(Reply reply, ReplyStream replies) {

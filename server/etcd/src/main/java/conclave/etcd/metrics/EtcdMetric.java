@@ -16,6 +16,13 @@ public enum EtcdMetric implements Metric {
   ETCD_DEBUGGING_MVCC_CURRENT_REVISION("the last revision"),
   ETCD_DEBUGGING_MVCC_COMPACT_REVISION("the revision of the last compaction"),
   ETCD_DEBUGGING_MVCC_WATCHER_TOTAL("watchers on this server"),
+  ETCD_DEBUGGING_MVCC_PENDING_EVENTS_TOTAL("events that the slowest watcher is behind"),
+  ETCD_DEBUGGING_MVCC_DB_COMPACTION_KEYS_TOTAL(
+      Type.COUNTER, "events that compactions have discarded"),
+  ETCD_MVCC_PUT_TOTAL(Type.COUNTER, "applied puts"),
+  ETCD_MVCC_DELETE_TOTAL(Type.COUNTER, "applied deletions that have found a key"),
+  ETCD_MVCC_RANGE_TOTAL(Type.COUNTER, "reads and comparisons for this server's clients"),
+  ETCD_MVCC_TXN_TOTAL(Type.COUNTER, "transactions of this server's clients"),
   ETCD_HISTORY_AGE_SECONDS("age of the oldest revision that can be watched"),
   ETCD_HISTORY_TOO_SHORT(
       "1 for ten minutes after a compaction for lack of memory has cancelled a watcher"),

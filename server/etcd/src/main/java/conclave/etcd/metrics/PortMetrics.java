@@ -6,6 +6,9 @@ import conclave.etcd.values.EtcdVersions;
 import conclave.http.PrometheusText;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
+import conclave.keyspace.Reply;
+import conclave.keyspace.Request;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,12 +20,43 @@ public final class PortMetrics {
   private final KeyspaceService service;
   private final EtcdHost host;
   private final LongSupplier watchers;
+  private final LongSupplier firstUnsentRevision;
+  private final LongAdder ranges = new LongAdder();
+  private final LongAdder txns = new LongAdder();
   private final Map<String, MethodMetrics> methods = new ConcurrentHashMap<>();
 
-  public PortMetrics(KeyspaceService service, EtcdHost host, LongSupplier watchers) {
+  public PortMetrics(
+      KeyspaceService service,
+      EtcdHost host,
+      LongSupplier watchers,
+      LongSupplier firstUnsentRevision) {
     this.service = service;
     this.host = host;
     this.watchers = watchers;
+    this.firstUnsentRevision = firstUnsentRevision;
+  }
+
+  /** Counts the reads of a request. As in etcd, a comparison is a read. */
+  public void count(Request request, Reply reply) {
+    if (reply instanceof Reply.Txn) {
+      txns.increment();
+    }
+    int reads = reads(request, reply);
+    if (reads > 0) {
+      ranges.add(reads);
+    }
+  }
+
+  private static int reads(Request request, Reply reply) {
+    if (!(request instanceof Request.Txn txn && reply instanceof Reply.Txn result)) {
+      return reply instanceof Reply.Range ? 1 : 0;
+    }
+    List<Request.Operation> branch = result.succeeded() ? txn.success() : txn.failure();
+    int reads = txn.compares().size();
+    for (int i = 0; i < result.replies().size(); i++) {
+      reads += reads(branch.get(i), result.replies().get(i));
+    }
+    return reads;
   }
 
   public MethodMetrics of(RpcMethod<?> method) {
@@ -58,6 +92,13 @@ public final class PortMetrics {
     text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_CURRENT_REVISION, keyspace.revision());
     text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_COMPACT_REVISION, keyspace.compactRevision());
     text.single(EtcdMetric.ETCD_DEBUGGING_MVCC_WATCHER_TOTAL, watchers.getAsLong());
+    text.single(
+        EtcdMetric.ETCD_DEBUGGING_MVCC_PENDING_EVENTS_TOTAL,
+        keyspace.eventsFrom(firstUnsentRevision.getAsLong()));
+    text.single(
+        EtcdMetric.ETCD_DEBUGGING_MVCC_DB_COMPACTION_KEYS_TOTAL, keyspace.compactedEvents());
+    text.single(EtcdMetric.ETCD_MVCC_RANGE_TOTAL, ranges.sum());
+    text.single(EtcdMetric.ETCD_MVCC_TXN_TOTAL, txns.sum());
 
     boolean isLearner =
         service.members().stream()

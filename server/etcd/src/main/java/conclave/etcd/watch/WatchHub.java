@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ public final class WatchHub {
 
   /** Keyspaces that arrived since the last delivery; guarded by itself. */
   private final ArrayDeque<Keyspace> inbox = new ArrayDeque<>();
+
+  /** The next revision of each watcher that lags; any thread may read it. */
+  private final Map<KeyWatcher, Long> lagging = new ConcurrentHashMap<>();
 
   private KeyspaceService.@Nullable Subscription subscription;
   private Keyspace keyspace = Keyspace.EMPTY;
@@ -81,6 +85,11 @@ public final class WatchHub {
 
   // --- any thread
 
+  /** The oldest revision that a lagging watcher needs, or {@link Long#MAX_VALUE}. */
+  public long firstUnsentRevision() {
+    return lagging.values().stream().reduce(Long.MAX_VALUE, Math::min);
+  }
+
   private void receive(Keyspace next) {
     boolean isFirst;
     synchronized (inbox) {
@@ -108,6 +117,7 @@ public final class WatchHub {
   /** From now on, a watcher gets the events after those of {@link #update}. */
   public void add(KeyWatcher watcher) {
     watcher.isSynced = true;
+    lagging.remove(watcher);
     if (watcher.range.end().length == 0) {
       byKey
           .computeIfAbsent(ByteBuffer.wrap(watcher.range.key()), key -> new LinkedHashSet<>())
@@ -117,8 +127,13 @@ public final class WatchHub {
     }
   }
 
+  void noteLag(KeyWatcher watcher) {
+    lagging.put(watcher, watcher.nextRevision);
+  }
+
   public void remove(KeyWatcher watcher) {
     watcher.isSynced = false;
+    lagging.remove(watcher);
     if (watcher.range.end().length > 0) {
       byRange.remove(watcher);
       return;

@@ -143,7 +143,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
     if (start > revision) {
       hub.add(watcher);
     } else {
-      suspended.add(watcher);
+      enqueue(watcher);
       continueLater();
     }
   }
@@ -257,7 +257,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
     // A watcher may start at a later revision.
     watcher.nextRevision = Math.max(watcher.nextRevision, nextRevision);
     hub.remove(watcher);
-    suspended.add(watcher);
+    enqueue(watcher);
     continueLater();
   }
 
@@ -265,6 +265,11 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
   public void onWritable() {
     // Later, because the hub may be delivering events to this stream.
     continueLater();
+  }
+
+  private void enqueue(KeyWatcher watcher) {
+    suspended.add(watcher);
+    hub.noteLag(watcher);
   }
 
   private void continueLater() {
@@ -314,7 +319,7 @@ public final class WatchStream implements CallHandler<WatchRequest>, WatcherOwne
       if (watcher.nextRevision > keyspace.revision()) {
         hub.add(watcher);
       } else {
-        suspended.add(watcher);
+        enqueue(watcher);
       }
     }
     if (suspended.isEmpty()) {

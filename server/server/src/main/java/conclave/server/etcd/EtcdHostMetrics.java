@@ -6,6 +6,7 @@ import conclave.server.admin.ReplicationMetrics;
 import conclave.server.config.ServerConfig;
 import conclave.server.http.JvmMetrics;
 import conclave.server.loop.ReplicaLoop;
+import conclave.server.loop.SharedTree;
 import conclave.server.quorum.LearnerTraffic;
 import conclave.server.quorum.QuorumNetwork;
 import conclave.server.status.ServerStatus;
@@ -21,13 +22,13 @@ final class EtcdHostMetrics {
   static final long CHECK_MS = 500;
 
   private final ReplicaLoop replica;
-
+  private final SharedTree tree;
   private final ServerStatus status;
   private final Map<Long, Long> failedChecks = new ConcurrentHashMap<>();
 
-  EtcdHostMetrics(ReplicaLoop replica, ServerStatus status) {
+  EtcdHostMetrics(ReplicaLoop replica, SharedTree tree, ServerStatus status) {
     this.replica = replica;
-
+    this.tree = tree;
     this.status = status;
   }
 
@@ -58,6 +59,8 @@ final class EtcdHostMetrics {
     text.single(EtcdMetric.ETCD_SERVER_LEADER_CHANGES_SEEN_TOTAL, metrics.terms().sum());
     text.single(EtcdMetric.ETCD_SERVER_PROPOSALS_COMMITTED_TOTAL, transactions);
     text.single(EtcdMetric.ETCD_SERVER_PROPOSALS_APPLIED_TOTAL, transactions);
+    text.single(EtcdMetric.ETCD_MVCC_PUT_TOTAL, tree.keyPuts());
+    text.single(EtcdMetric.ETCD_MVCC_DELETE_TOTAL, tree.keyDeletes());
     text.single(EtcdMetric.ETCD_HISTORY_AGE_SECONDS, status.historyAgeSeconds());
     text.single(EtcdMetric.ETCD_HISTORY_TOO_SHORT, status.isHistoryTooShort() ? 1 : 0);
     text.family(EtcdMetric.ETCD_DISK_WAL_FSYNC_DURATION_SECONDS);

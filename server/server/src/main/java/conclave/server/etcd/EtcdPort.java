@@ -103,7 +103,7 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
         new ReplicatedKeyspace(
             replica, tree, status.health(), members::all, members::status, status::keyLimitBytes);
 
-    EtcdHostMetrics metrics = new EtcdHostMetrics(replica, status);
+    EtcdHostMetrics metrics = new EtcdHostMetrics(replica, tree, status);
     boolean epoll = Epoll.isAvailable();
     this.eventLoops =
         new MultiThreadIoEventLoopGroup(

@@ -193,6 +193,16 @@ public final class SharedTree {
     return state.keys().isCompactedForMemory();
   }
 
+  /** The number of applied puts of keys. Any thread, without the lock. */
+  public long keyPuts() {
+    return state.keys().puts();
+  }
+
+  /** The number of applied deletions of keys. Any thread, without the lock. */
+  public long keyDeletes() {
+    return state.keys().deletes();
+  }
+
   /** The approximate number of sessions in the tree. Any thread, without the lock. */
   public int sessionCount() {
     return state.sessionCount();
