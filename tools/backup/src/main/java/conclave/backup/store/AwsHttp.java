@@ -13,6 +13,7 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.SdkHttpService;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.utils.AttributeMap;
@@ -58,7 +59,10 @@ final class AwsHttp implements SdkHttpClient {
       Route route = network.routeTo(target);
       HttpURLConnection connection = network.open(target, route);
       return new Explained(
-          UrlConnectionHttpClient.create(uri -> connection).prepareRequest(request), route);
+          UrlConnectionHttpClient.create(uri -> connection).prepareRequest(request),
+          request.httpRequest(),
+          route,
+          network);
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
@@ -67,7 +71,8 @@ final class AwsHttp implements SdkHttpClient {
   @Override
   public void close() {}
 
-  private record Explained(ExecutableHttpRequest request, Route route)
+  private record Explained(
+      ExecutableHttpRequest request, SdkHttpRequest head, Route route, StoreNetwork network)
       implements ExecutableHttpRequest {
     @Override
     public HttpExecuteResponse call() throws IOException {
@@ -75,7 +80,14 @@ final class AwsHttp implements SdkHttpClient {
         HttpExecuteResponse answer = request.call();
         return HttpExecuteResponse.builder()
             .response(answer.httpResponse().toBuilder().putHeader(ADVICE, route.advice()).build())
-            .responseBody(answer.responseBody().orElse(null))
+            .responseBody(
+                answer
+                    .responseBody()
+                    .orElseGet(
+                        () ->
+                            answer.httpResponse().isSuccessful()
+                                ? null
+                                : EarlyRefusal.read(head, route, network.tls())))
             .build();
       } catch (IOException e) {
         String advice = StoreNetwork.advice(route, e);

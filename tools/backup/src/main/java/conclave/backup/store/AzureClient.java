@@ -96,6 +96,10 @@ final class AzureClient {
         || status >= HttpURLConnection.HTTP_INTERNAL_ERROR;
   }
 
+  static boolean isThrottled(int status, String retryAfter) {
+    return status == TOO_MANY_REQUESTS || (mayPass(status) && !retryAfter.isEmpty());
+  }
+
   /**
    * Returns the answer to a request, whatever its status.
    *
@@ -160,7 +164,8 @@ final class AzureClient {
           location,
           answer.reason() + proxy,
           null,
-          answer.status() == TOO_MANY_REQUESTS || answer.code().equals("ServerBusy"));
+          isThrottled(answer.status(), answer.header("Retry-After"))
+              || answer.code().equals("ServerBusy"));
     }
     if (!answer.isSuccess()) {
       String advice =

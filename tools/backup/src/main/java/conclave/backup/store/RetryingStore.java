@@ -79,6 +79,8 @@ public final class RetryingStore implements ObjectStore {
   private <T> T retry(@Nullable String readName, Call<T> call) throws IOException {
     long beganNanos = 0;
     int failuresOfFile = 0;
+    Retries allowed =
+        hasAnswered ? retries : new Retries(ATTEMPTS_AT_FIRST_CONTACT, retries.firstPause());
     for (int attempt = 1; ; attempt++) {
       try {
         T result = call.run();
@@ -86,22 +88,26 @@ public final class RetryingStore implements ObjectStore {
         return result;
       } catch (UnreachableStoreException e) {
         beganNanos = attempt == 1 ? System.nanoTime() : beganNanos;
+        if (!hasAnswered && e.isThrottled()) {
+          // The address is right, and even follow ends if its first call fails.
+          allowed = retries.prolonged();
+        }
         if (readName != null && attempt > 1) {
           failuresOfFile = !e.isThrottled() && answersBeside(readName) ? failuresOfFile + 1 : 0;
           if (failuresOfFile == FAILURES_OF_UNREADABLE_FILE) {
             throw new UnreadableFileException(readName, e.reason(), e);
           }
         }
-        if (failuresOfFile == 0 && isLast(attempt, beganNanos)) {
+        if (failuresOfFile == 0 && isLast(attempt, allowed, beganNanos)) {
           throw e;
         }
-        retries.pauseAfter(failuresOfFile == 0 ? attempt : failuresOfFile + 1);
+        allowed.pauseAfter(failuresOfFile == 0 ? attempt : failuresOfFile + 1);
       }
     }
   }
 
-  private boolean isLast(int attempt, long beganNanos) {
-    return attempt >= (hasAnswered ? retries.attempts() : ATTEMPTS_AT_FIRST_CONTACT)
+  private static boolean isLast(int attempt, Retries allowed, long beganNanos) {
+    return attempt >= allowed.attempts()
         || System.nanoTime() - beganNanos > LONGEST_OUTAGE.toNanos();
   }
 

@@ -37,6 +37,15 @@ final class S3Clients implements AutoCloseable {
         if (cause.getClass().getName().equals("org.bouncycastle.crypto.IllegalKeyException")) {
           throw new IOException("With FIPS, the secret key for S3 needs at least 10 characters", e);
         }
+        if (String.valueOf(cause.getMessage()).matches("(?s).*'(sso|signin)' service module.*")) {
+          throw new IOException(
+              "A profile of \"aws sso login\" or \"aws login\" can't be used directly. In ~/.aws/config, add a second profile with the line \"credential_process = aws configure export-credentials --profile NAME\", and name it with --s3-profile",
+              e);
+        }
+      }
+      if (e instanceof IllegalArgumentException || e instanceof IllegalStateException) {
+        // The SDK evaluates a profile at the first request.
+        throw new IOException("Check the settings for S3: " + e.getMessage(), e);
       }
       throw e;
     }

@@ -88,6 +88,12 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
         || PASSING_CODES.contains(code);
   }
 
+  /** MinIO also sends Retry-After with SlowDownRead, its code for a damaged object. */
+  private boolean isThrottled() {
+    return (cause instanceof AwsServiceException answer && answer.isThrottlingException())
+        || (!header(cause, "Retry-After").isEmpty() && !code.equals("SlowDownRead"));
+  }
+
   IOException ofRead(ObjectStore store, String name) {
     return mayPass() || code.equals("NoSuchBucket")
         ? of(store, "read " + name)
@@ -96,7 +102,7 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
 
   IOException ofWrite(ObjectStore store, String name) {
     return status == INSUFFICIENT_STORAGE || code.endsWith("QuotaExceeded")
-        ? new FullStoreException(store, name, cause)
+        ? new FullStoreException(store, name + ": " + reason, cause)
         : of(store, "write " + name);
   }
 
@@ -105,8 +111,7 @@ record S3Failure(RuntimeException cause, int status, String code, String reason)
    */
   IOException of(ObjectStore store, String action) {
     return mayPass()
-        ? new UnreachableStoreException(
-            store.toString(), reason, cause, status == TOO_MANY_REQUESTS || code.equals("SlowDown"))
+        ? new UnreachableStoreException(store.toString(), reason, cause, isThrottled())
         : new IOException(store + " refuses to " + action + ": " + reason, cause);
   }
 }

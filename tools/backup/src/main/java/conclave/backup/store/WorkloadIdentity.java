@@ -75,6 +75,11 @@ final class WorkloadIdentity implements AzureCredentials {
     connection.setDoOutput(true);
     connection.getOutputStream().write(request.body().getBytes(UTF_8));
     int status = connection.getResponseCode();
+    if (AzureClient.isThrottled(
+        status, Objects.requireNonNullElse(connection.getHeaderField("Retry-After"), ""))) {
+      connection.disconnect();
+      throw new UnreachableStoreException(authority, "throttled with " + status, null, true);
+    }
     HttpResponse answer = new HttpResponse().statusCode(status);
     connection
         .getHeaderFields()
@@ -123,6 +128,9 @@ final class WorkloadIdentity implements AzureCredentials {
 
   /** The result has no cause, because that may quote a token. */
   private IOException explained(Throwable failure) {
+    if (failure.getCause() instanceof UnreachableStoreException throttled) {
+      return throttled;
+    }
     String reason =
         AzureSettings.withoutSecrets(
             String.valueOf(failure.getMessage()).lines().findFirst().orElse(""));

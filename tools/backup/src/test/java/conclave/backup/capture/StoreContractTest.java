@@ -12,6 +12,7 @@ import conclave.backup.store.DirectoryStore;
 import conclave.backup.store.ObjectStore;
 import conclave.backup.store.ObjectStore.Listed;
 import conclave.backup.store.ObjectStore.Version;
+import conclave.backup.store.Retries;
 import conclave.backup.store.RetryingStore;
 import conclave.backup.store.S3Settings;
 import conclave.backup.store.S3Store;
@@ -234,6 +235,14 @@ class StoreContractTest extends FollowFixture {
     tokens.refuseWith(503);
 
     assertContent("a/file", DATA, 0);
+  }
+
+  @Test
+  void throttlingOfTheFirstTokenExchangeGetsAllAttempts() throws Exception {
+    connect(Kind.AZURITE_WITH_IDENTITY);
+    tokens.refuseWith(429);
+    assertThatThrownBy(() -> store.list("")).isInstanceOf(UnreachableStoreException.class);
+    assertThat(tokens.requests()).isEqualTo(Retries.PATIENT.attempts());
   }
 
   @Test

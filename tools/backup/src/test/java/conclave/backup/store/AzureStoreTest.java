@@ -147,6 +147,27 @@ class AzureStoreTest {
     assertThat(store.read("index")).isNotNull();
   }
 
+  @ParameterizedTest
+  @CsvSource({"503, Retry-After, 9", "429, Other, 9", "503, Other, 3"})
+  void throttlingOfTheFirstRequestGetsAllAttempts(int status, String header, int attempts)
+      throws Exception {
+    answer =
+        exchange -> {
+          exchange.getResponseHeaders().set(header, "10");
+          exchange.sendResponseHeaders(status, -1);
+        };
+    ObjectStore store = new RetryingStore(store(), TestRetries.IMMEDIATE);
+    assertThatThrownBy(() -> store.list("")).isInstanceOf(UnreachableStoreException.class);
+    assertThat(queries).hasSize(attempts);
+  }
+
+  @Test
+  void anEndpointWithAnUnderscoreIsExplained() {
+    var settings = new AzureSettings("http://shop_azurite", null, name -> null, TestNetwork.DIRECT);
+    assertThatThrownBy(() -> AzureStore.at(LOCATION, settings))
+        .hasMessageContainingAll("--azure-endpoint", "underscore");
+  }
+
   @Test
   void aPartGetsMoreAttemptsThanOtherCalls(@TempDir Path directory) throws Exception {
     int lastRefused = 1 + TestRetries.IMMEDIATE.attempts();

@@ -18,12 +18,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -319,6 +321,7 @@ class S3StoreTest {
     answer =
         exchange -> {
           if (path.endsWith("file")) {
+            exchange.getResponseHeaders().set("Retry-After", "60");
             refuse(exchange, status, code);
           } else {
             send(exchange, 200, "<ListBucketResult></ListBucketResult>");
@@ -346,6 +349,74 @@ class S3StoreTest {
     answer = exchange -> refuse(exchange, status, code);
     assertThatThrownBy(() -> store.replace("index", OLD, DATA))
         .isInstanceOf(FullStoreException.class);
+  }
+
+  @Tag("full")
+  @Test
+  void throttlingOfTheFirstRequestIsRetried() throws IOException {
+    // The SDK makes up to four requests for each of the three attempts at a first contact.
+    AtomicInteger refusals = new AtomicInteger(12);
+    answer =
+        exchange -> {
+          exchange.getResponseHeaders().set("Retry-After", "10");
+          exchange.sendResponseHeaders(refusals.getAndDecrement() > 0 ? 503 : 204, -1);
+        };
+    new RetryingStore(store, TestRetries.IMMEDIATE).delete("file");
+    assertThat(refusals).hasNegativeValue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "sso_account_id=1 sso_role_name=r sso_region=r sso_start_url=u, export-credentials",
+    "login_session=ann, export-credentials",
+    "sso_account_id=1, sso_role_name"
+  })
+  void anUnusableProfileIsRefusedWithTheWayOut(String lines, String advice) throws IOException {
+    Path config =
+        Files.writeString(
+            directory.resolve("config"), "[profile ann]\n" + lines.replace(' ', '\n'));
+    Properties before = (Properties) System.getProperties().clone();
+    System.setProperty("aws.configFile", config.toString());
+    System.setProperty("aws.sharedCredentialsFile", directory.resolve("missing").toString());
+    var settings =
+        new S3Settings(endpoint, false, "r", "ann", null, null, null, TestNetwork.DIRECT);
+    try (ObjectStore profiled = S3Store.at("s3://bucket", settings)) {
+      assertThatThrownBy(() -> profiled.list(""))
+          .isExactlyInstanceOf(IOException.class)
+          .hasMessageContaining(advice);
+    } finally {
+      System.setProperties(before);
+    }
+  }
+
+  @Test
+  void anEndpointWithAnUnderscoreIsExplained() {
+    URI named = URI.create("http://shop_minio:9000");
+    var settings =
+        new S3Settings(named, false, "r", null, credentials, null, null, TestNetwork.DIRECT);
+    assertThatThrownBy(() -> S3Store.at("s3://bucket", settings))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("--s3-endpoint", "underscore");
+  }
+
+  @Test
+  void anAnswerOfTheProxyNamesTheProxy() throws IOException {
+    status = headers -> 407;
+    var network =
+        StoreNetwork.of(null, Map.of("HTTP_PROXY", "a:b@" + endpoint.getAuthority())::get);
+    URI named = URI.create("http://store.corp.test");
+    var settings = new S3Settings(named, false, "r", null, credentials, null, null, network);
+    try (ObjectStore proxied = S3Store.at("s3://bucket", settings)) {
+      assertThatThrownBy(() -> proxied.delete("file"))
+          .hasMessageContainingAll("407", endpoint.getAuthority(), "store.corp.test to NO_PROXY");
+    }
+    assertThat(received.getFirst("Proxy-Authorization")).isEqualTo("Basic YTpi");
+  }
+
+  @Test
+  void aCaFileWithoutACertificateIsRefused() {
+    assertThatThrownBy(() -> StoreNetwork.of(credentials, name -> null))
+        .hasMessageContainingAll("--store-ca-file", credentials.toString(), "no certificate");
   }
 
   @Test
