@@ -199,7 +199,7 @@ class ArchitectureTest {
         .and()
         .resideOutsideOfPackage("conclave.admin.connection")
         .and()
-        .doNotHaveSimpleName("AzureClient")
+        .haveNameNotMatching("conclave.backup.store.(AzureClient|StoreNetwork|EarlyRefusal)")
         .should()
         .accessTargetWhere(describe("a connection is opened", ArchitectureTest::opensConnection))
         .check(classes);

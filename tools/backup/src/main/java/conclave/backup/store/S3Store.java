@@ -4,6 +4,7 @@ import conclave.http.Upload;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +76,11 @@ public final class S3Store implements MultipartStore {
     } catch (SdkException e) {
       throw new IllegalArgumentException(
           "S3's settings are incomplete; check --s3-region: " + e.getMessage(), e);
+    } catch (RuntimeException e) {
+      throw e.getCause() instanceof URISyntaxException
+          ? new IllegalArgumentException(
+              "The endpoint in AWS's variables or profile " + StoreNetwork.HOST_RULE, e)
+          : e;
     }
   }
 

@@ -35,6 +35,8 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 /** The proxy and the trusted CAs for a store and for the service that issues its tokens. */
 public final class StoreNetwork {
   static final String PROXY_AUTHORIZATION = "Proxy-Authorization";
+  static final String HOST_RULE =
+      "needs a host name of letters, digits, hyphens and dots, and a numeric port. For a host with an underscore, use an alias or its address";
 
   private static final Pattern UNKNOWN_CA =
       Pattern.compile("PKIX path building|CertPathBuilder|trust ?[aA]nchors|No X509TrustManager");
@@ -100,9 +102,7 @@ public final class StoreNetwork {
   /** Refuses an endpoint that the HTTP clients can't use. */
   static void checkHost(String setting, URI endpoint) {
     if (endpoint.getHost() == null) {
-      throw new IllegalArgumentException(
-          setting
-              + " needs a host name of letters, digits, hyphens and dots, and a numeric port. For a host with an underscore, use an alias or its address");
+      throw new IllegalArgumentException(setting + " " + HOST_RULE);
     }
   }
 

@@ -400,6 +400,20 @@ class S3StoreTest {
   }
 
   @Test
+  void anUnderscoreInTheSdksOwnEndpointIsExplained() {
+    Properties before = (Properties) System.getProperties().clone();
+    System.setProperty("aws.endpointUrlS3", "http://shop_minio:9000");
+    var settings =
+        new S3Settings(null, false, "r", null, credentials, null, null, TestNetwork.DIRECT);
+    try {
+      assertThatThrownBy(() -> S3Store.at("s3://bucket", settings))
+          .hasMessageContaining("underscore");
+    } finally {
+      System.setProperties(before);
+    }
+  }
+
+  @Test
   void anAnswerOfTheProxyNamesTheProxy() throws IOException {
     status = headers -> 407;
     var network =
