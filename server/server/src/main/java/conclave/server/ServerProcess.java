@@ -2,7 +2,9 @@ package conclave.server;
 
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
+import conclave.server.auth.ServerNames;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.TlsPort;
 import conclave.server.host.FullDisk;
 import conclave.server.host.MemoryReport;
 import conclave.server.host.Signals;
@@ -19,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +78,7 @@ public final class ServerProcess implements FatalErrorHandler {
     Signals.handle("INT", process::signalled);
     // As in ZooKeeper, unknown settings become system properties, which other code may read.
     config.extraProperties().forEach(System::setProperty);
+    ServerNames.ignoreUnlessNeeded(Stream.of(TlsPort.values()).map(port -> port.settings(config)));
     MemoryReport.log(config);
     openEnsemblePorts(config).ifPresent(LOG::warn);
     missingLog(config.directories()).ifPresent(LOG::warn);

@@ -14,10 +14,12 @@ import conclave.console.ensemble.Member;
 import conclave.console.web.JsonEndpoint;
 import conclave.history.Archive;
 import conclave.protocol.HostPort;
+import conclave.server.auth.ServerNames;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ConsoleSettings;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
+import conclave.server.config.TlsPort;
 import conclave.server.config.ZooCfg;
 import conclave.server.host.Signals;
 import java.io.IOException;
@@ -34,6 +36,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -150,6 +153,7 @@ final class ConsoleCommand implements Callable<Integer> {
       List<URI> ports = etcd == null ? target.etcd() : List.of(ConsoleSettings.url(etcd));
       Target keys = ports.isEmpty() ? null : target.withoutCredentials().withEtcd(ports);
       Archive archive = source.isGiven() ? source.open() : null;
+      ServerNames.ignoreUnlessNeeded(Stream.of(TlsPort.CONSOLE.settings(config)));
       return Consoles.open(
           config,
           tls -> {},

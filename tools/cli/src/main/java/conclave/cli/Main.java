@@ -39,8 +39,6 @@ public final class Main {
     // Libraries format numbers and dates, and change the case of names, by the default locale.
     Locale.setDefault(Locale.ROOT);
     NameCache.shorten();
-    // The JDK refuses a client whose SNI has an underscore. This must precede the first handshake.
-    System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
     int code = ExitCode.REFUSED;
     try {
       UndecodedText.refuse(args, Invocation.of(args).command());

@@ -10,6 +10,7 @@ import conclave.harness.Http;
 import conclave.harness.Issuer;
 import conclave.harness.Jvm;
 import conclave.harness.MemberPorts;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +63,39 @@ class HostNamesTest {
                 .runMerged();
         assertThat(refused.exitCode()).isNotZero();
         assertThat(refused.out()).contains("not for shop_zk2");
+      }
+    }
+  }
+
+  @Test
+  void serverNameChoosesAmongSeveralKeys() throws Exception {
+    List<String> hosts = List.of("a.test", "b.test");
+    for (String host : hosts) {
+      Jvm.tool("keytool")
+          .with("-genkeypair", "-keyalg", "EC", "-alias", host, "-dname", "CN=" + host)
+          .with("-keystore", dir.resolve("keys.p12"), "-storepass", "change-it")
+          .run()
+          .orFail();
+    }
+    Files.write(
+        dir.resolve("zoo.cfg"),
+        List.of(
+            "dataDir=data",
+            "admin.enableServer=false",
+            "secureClientPortAddress=127.0.0.1",
+            "secureClientPort=" + ports.client(),
+            "ssl.clientAuth=none",
+            "ssl.keyStore.location=keys.p12",
+            "ssl.keyStore.password=change-it"));
+    try (ChildProcess server =
+        conclave.with("server", "zoo.cfg").in(dir).start(dir.resolve("log"))) {
+      Await.until("the start", 60_000, () -> server.log().contains("port " + ports.client()));
+
+      for (String host : hosts) {
+        Command hello =
+            Command.of("openssl", "s_client", "-connect", "127.0.0.1:" + ports.client());
+        assertThat(hello.with("-servername", host).runMerged().out())
+            .containsPattern("subject=CN ?= ?" + host);
       }
     }
   }
