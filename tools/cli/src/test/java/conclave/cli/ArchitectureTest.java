@@ -199,7 +199,8 @@ class ArchitectureTest {
         .and()
         .resideOutsideOfPackage("conclave.admin.connection")
         .and()
-        .haveNameNotMatching("conclave.backup.store.(AzureClient|StoreNetwork|EarlyRefusal)")
+        .haveNameNotMatching(
+            "conclave.backup.store.(AzureClient|StoreNetwork|EarlyRefusal|ProxyTunnels.*)")
         .should()
         .accessTargetWhere(describe("a connection is opened", ArchitectureTest::opensConnection))
         .check(classes);

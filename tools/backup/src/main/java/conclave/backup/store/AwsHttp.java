@@ -87,7 +87,7 @@ final class AwsHttp implements SdkHttpClient {
                         () ->
                             answer.httpResponse().isSuccessful()
                                 ? null
-                                : EarlyRefusal.read(head, route, network.tls())))
+                                : EarlyRefusal.read(head, route, network)))
             .build();
       } catch (IOException e) {
         String advice = StoreNetwork.advice(route, e);

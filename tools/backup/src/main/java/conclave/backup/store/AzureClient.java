@@ -1,14 +1,17 @@
 package conclave.backup.store;
 
 import conclave.backup.store.ProxyRules.Route;
+import conclave.protocol.security.HostNames;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
@@ -84,7 +87,7 @@ final class AzureClient {
             .sslContext(network.tls())
             .proxy(
                 route.proxy().type() == Proxy.Type.HTTP
-                    ? ProxySelector.of((InetSocketAddress) route.proxy().address())
+                    ? ProxySelector.of(usable((InetSocketAddress) route.proxy().address()))
                     : HttpClient.Builder.NO_PROXY)
             .build();
   }
@@ -94,6 +97,19 @@ final class AzureClient {
     return status == HttpURLConnection.HTTP_CLIENT_TIMEOUT
         || status == TOO_MANY_REQUESTS
         || status >= HttpURLConnection.HTTP_INTERNAL_ERROR;
+  }
+
+  /** The JDK's client makes a URI of the proxy's name, which fails with an underscore. */
+  private InetSocketAddress usable(InetSocketAddress proxy) throws IOException {
+    if (!HostNames.isRefusedByJdk(proxy.getHostString())) {
+      return proxy;
+    }
+    try {
+      byte[] address = InetAddress.getByName(proxy.getHostString()).getAddress();
+      return new InetSocketAddress(InetAddress.getByAddress(address), proxy.getPort());
+    } catch (UnknownHostException e) {
+      throw new IOException("Unknown host " + proxy.getHostString() + route.advice(), e);
+    }
   }
 
   static boolean isThrottled(int status, String retryAfter) {
@@ -120,7 +136,7 @@ final class AzureClient {
       throws IOException {
     HttpRequest.Builder builder = credentials.request(containerUrl + target);
     if (!route.login().isEmpty()) {
-      builder.header(StoreNetwork.PROXY_AUTHORIZATION, StoreNetwork.authorization(route));
+      builder.header(Route.LOGIN_HEADER, route.authorization());
     }
     HttpRequest request =
         details

@@ -1,7 +1,5 @@
 package conclave.backup.store;
 
-import static conclave.backup.store.StoreNetwork.PROXY_AUTHORIZATION;
-import static conclave.backup.store.StoreNetwork.authorization;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.backup.store.ProxyRules.Route;
@@ -29,35 +27,33 @@ final class EarlyRefusal {
   private EarlyRefusal() {}
 
   /** Returns null for other requests, and if the store gives no reason. */
-  static @Nullable AbortableInputStream read(SdkHttpRequest request, Route route, SSLContext tls) {
+  static @Nullable AbortableInputStream read(
+      SdkHttpRequest request, Route route, StoreNetwork network) {
     if (request.firstMatchingHeader("Expect").isEmpty()) {
       return null;
     }
     boolean isSecure = request.protocol().equals("https");
     boolean isProxied = route.proxy().type() == Proxy.Type.HTTP;
+    boolean isForwarded = isProxied && !isSecure;
     InetSocketAddress server =
-        isProxied
+        isForwarded
             ? (InetSocketAddress) route.proxy().address()
             : InetSocketAddress.createUnresolved(request.host(), request.port());
-    String login =
-        route.login().isEmpty() ? "" : PROXY_AUTHORIZATION + ": " + authorization(route) + "\r\n";
     String url = request.getUri().toString();
     StringBuilder head = new StringBuilder("Connection: close\r\n");
     request.forEachHeader(
         (name, values) -> head.append(name + ": " + String.join(",", values) + "\r\n"));
-    try (Socket plain = new Socket(isProxied ? Proxy.NO_PROXY : route.proxy())) {
+    try (Socket plain =
+        isProxied && isSecure
+            ? network.tunnels(route).createSocket()
+            : new Socket(isProxied ? Proxy.NO_PROXY : route.proxy())) {
       plain.setSoTimeout(LIMIT_MS);
       plain.connect(new InetSocketAddress(server.getHostString(), server.getPort()), LIMIT_MS);
-      if (isProxied && isSecure) {
-        String host = request.host() + ":" + request.port();
-        send(plain, "CONNECT " + host, "Host: " + host + "\r\n" + login)
-            .findWithinHorizon("\r\n\r\n", LONGEST_ANSWER);
-      }
       Scanner answer =
-          isProxied && !isSecure
-              ? send(plain, "PUT " + url, head + login)
+          isForwarded
+              ? send(plain, "PUT " + url, head + route.loginHeader())
               : send(
-                  isSecure ? secured(plain, request, tls) : plain,
+                  isSecure ? secured(plain, request, network.tls()) : plain,
                   "PUT " + url.replaceFirst(".*?//[^/]*", ""),
                   head.toString());
       String error =

@@ -11,6 +11,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.net.URLDecoder;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -39,6 +40,16 @@ record ProxyRules(
    */
   record Route(Proxy proxy, String login, String advice) {
     static final Route DIRECT = new Route(Proxy.NO_PROXY, "", "");
+    static final String LOGIN_HEADER = "Proxy-Authorization";
+
+    String authorization() {
+      return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8));
+    }
+
+    /** Returns the whole line; empty without a login. */
+    String loginHeader() {
+      return login.isEmpty() ? "" : LOGIN_HEADER + ": " + authorization() + "\r\n";
+    }
   }
 
   /** Throws if the setting that applies is malformed. */
@@ -80,7 +91,7 @@ record ProxyRules(
     Matcher parts = ADDRESS.matcher(valueOf(name));
     String bypass = host + " to " + spelling("no_proxy");
     // The JDK has no TLS to a proxy, so the password would travel in plain text.
-    if (!parts.matches() || (name + "=" + valueOf(name)).matches("(?i)https_proxy=https://.*@.*")) {
+    if (!parts.matches() || valueOf(name).matches("(?i)https://.*@.*")) {
       throw new IOException(
           name + " must have the form http://HOST:PORT. Correct it, or add " + bypass);
     }

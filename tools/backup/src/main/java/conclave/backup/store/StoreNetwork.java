@@ -1,15 +1,13 @@
 package conclave.backup.store;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.backup.store.ProxyRules.Route;
 import conclave.protocol.security.MemoryKeyStore;
 import conclave.protocol.security.PemCertificates;
 import java.io.IOException;
-import java.net.Authenticator;
 import java.net.HttpURLConnection;
-import java.net.PasswordAuthentication;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +15,6 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +31,6 @@ import software.amazon.awssdk.http.SystemPropertyTlsKeyManagersProvider;
 
 /** The proxy and the trusted CAs for a store and for the service that issues its tokens. */
 public final class StoreNetwork {
-  static final String PROXY_AUTHORIZATION = "Proxy-Authorization";
   static final String HOST_RULE =
       "needs a host name of letters, digits, hyphens and dots, and a numeric port. For a host with an underscore, use an alias or its address";
 
@@ -44,9 +40,9 @@ public final class StoreNetwork {
   private final ProxyRules rules;
   private final SSLContext tls;
 
-  // The JDK reuses a connection only for the same factory and the same authenticator.
+  // The JDK reuses a connection only for the same factory.
   private final SSLSocketFactory sockets;
-  private final Map<String, Authenticator> logins = new ConcurrentHashMap<>();
+  private final Map<Route, ProxyTunnels> tunnels = new ConcurrentHashMap<>();
 
   private StoreNetwork(ProxyRules rules, SSLContext tls) {
     this.rules = rules;
@@ -120,34 +116,23 @@ public final class StoreNetwork {
 
   /** Prepares a request, without connecting. */
   HttpURLConnection open(URI target, Route route) throws IOException {
-    var connection = (HttpURLConnection) target.toURL().openConnection(route.proxy());
+    // Only for a login, because the JDK then also looks up the target's name, which may be slow.
+    boolean hasOwnTunnel = target.getScheme().equalsIgnoreCase("https") && !route.login().isEmpty();
+    var connection =
+        (HttpURLConnection)
+            target.toURL().openConnection(hasOwnTunnel ? Proxy.NO_PROXY : route.proxy());
     connection.setConnectTimeout((int) Timeouts.CONNECT.toMillis());
     connection.setReadTimeout((int) Timeouts.READ.toMillis());
     if (connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(sockets);
-      if (!route.login().isEmpty()) {
-        secure.setAuthenticator(logins.computeIfAbsent(route.login(), StoreNetwork::proxyLogin));
-      }
+      secure.setSSLSocketFactory(hasOwnTunnel ? tunnels(route) : sockets);
     } else if (!route.login().isEmpty()) {
-      connection.setRequestProperty(PROXY_AUTHORIZATION, authorization(route));
+      connection.setRequestProperty(Route.LOGIN_HEADER, route.authorization());
     }
     return connection;
   }
 
-  static String authorization(Route route) {
-    return "Basic " + Base64.getEncoder().encodeToString(route.login().getBytes(UTF_8));
-  }
-
-  private static Authenticator proxyLogin(String login) {
-    String[] parts = login.split(":", 2);
-    var answer =
-        new PasswordAuthentication(parts[0], (parts.length == 1 ? "" : parts[1]).toCharArray());
-    return new Authenticator() {
-      @Override
-      protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-        return getRequestorType() == RequestorType.PROXY ? answer : null;
-      }
-    };
+  ProxyTunnels tunnels(Route route) {
+    return tunnels.computeIfAbsent(route, key -> new ProxyTunnels(key, sockets));
   }
 
   /** Returns the end of the message for a request without an answer; may be empty. */

@@ -110,4 +110,10 @@ class ProxyRulesTest {
         .hasMessageContaining("HTTPS_PROXY")
         .hasMessageNotContaining("secret");
   }
+
+  @Test
+  void aPasswordForAProxyWithTlsIsNeverSentInPlainText() {
+    settings.put("HTTP_PROXY", "https://ann:secret@proxy");
+    assertThatThrownBy(() -> route(STORE, true)).hasMessageContaining("HTTP_PROXY");
+  }
 }

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Empty stores with a private CA, whose names only a proxy with a password resolves. */
 @Tag("full")
 class CompanyNetworkTest {
-  private static final String LOGIN = "ann:pass@word";
+  private static final String LOGIN = "ann:päss@word";
   private static final String ROLE =
       """
       <AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>role</AccessKeyId>\
@@ -51,6 +52,8 @@ class CompanyNetworkTest {
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Set<String> tunnels = ConcurrentHashMap.newKeySet();
   private final Set<String> headers = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger refusedLogins = new AtomicInteger();
+  private volatile boolean storeAsksForProxyLogin;
 
   @TempDir Path dir;
   private Path ca;
@@ -97,6 +100,12 @@ class CompanyNetworkTest {
     exchange.getRequestBody().readAllBytes();
     headers.addAll(exchange.getRequestHeaders().keySet());
     boolean isSts = exchange.getRequestMethod().equals("POST");
+    if (storeAsksForProxyLogin && !isSts) {
+      exchange.getResponseHeaders().set("Proxy-Authenticate", "Basic realm=\"corp\"");
+      exchange.sendResponseHeaders(407, -1);
+      exchange.close();
+      return;
+    }
     boolean isList = exchange.getRequestURI().getQuery() != null;
     String body =
         isSts ? ROLE : isList ? "<EnumerationResults/>" : "<Error><Code>NoSuchKey</Code></Error>";
@@ -112,6 +121,7 @@ class CompanyNetworkTest {
       List<String> head = in.lines().takeWhile(line -> !line.isEmpty()).toList();
       String login = Base64.getEncoder().encodeToString(LOGIN.getBytes(UTF_8));
       if (head.stream().noneMatch(line -> line.endsWith("Basic " + login))) {
+        refusedLogins.addAndGet(head.toString().contains("Basic ") ? 1 : 0);
         String refusal =
             "HTTP/1.1 407 No\r\nProxy-Authenticate: Basic realm=\"corp\"\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
         client.getOutputStream().write(refusal.getBytes(UTF_8));
@@ -133,7 +143,7 @@ class CompanyNetworkTest {
 
   /** The command resolves no name, and has no other source of credentials. */
   private Command list(String kind) throws IOException {
-    Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost\n");
+    Path hosts = Files.writeString(dir.resolve("hosts"), "127.0.0.1 localhost my_proxy\n");
     Path config =
         Files.writeString(
             dir.resolve("config"),
@@ -153,7 +163,7 @@ class CompanyNetworkTest {
             .variables(
                 Map.of(
                     "HTTPS_PROXY",
-                    "http://ann:pass%40word@127.0.0.1:" + proxy.getLocalPort(),
+                    "http://ann:p%C3%A4ss%40word@my_proxy:" + proxy.getLocalPort(),
                     "AZURE_AUTHORITY_HOST",
                     "https://login.corp.test",
                     "AWS_ENDPOINT_URL_STS",
@@ -184,11 +194,28 @@ class CompanyNetworkTest {
     assertThat(headers).doesNotContain("Proxy-authorization");
   }
 
+  @Test
+  void theStoreNeverGetsTheProxysPassword() throws IOException {
+    storeAsksForProxyLogin = true;
+    assertThat(list("s3").with("--store-ca-file", ca).run().err()).contains("407");
+    assertThat(tunnels).contains("store");
+    assertThat(headers).doesNotContain("Proxy-authorization");
+  }
+
+  /** A company's directory locks an account after a few failed logins. */
+  @Test
+  void aWrongPasswordIsTriedOnce() throws IOException {
+    String wrong = "http://ann:wrong@my_proxy:" + proxy.getLocalPort();
+    assertThat(list("s3").variable("HTTPS_PROXY", wrong).runMerged().expect(3))
+        .contains("refuses the user or password");
+    assertThat(refusedLogins).hasValue(1);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"s3", "azure"})
   void anUnknownCaIsReportedWithTheOptionAndTheProxy(String kind) throws IOException {
     assertThat(list(kind).runMerged().expect(3))
-        .contains("--store-ca-file", "127.0.0.1:" + proxy.getLocalPort(), "NO_PROXY")
+        .contains("--store-ca-file", "my_proxy:" + proxy.getLocalPort(), "NO_PROXY")
         .doesNotContain("word");
   }
 }
