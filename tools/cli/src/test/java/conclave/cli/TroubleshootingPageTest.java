@@ -23,9 +23,6 @@ class TroubleshootingPageTest {
   private static final Pattern VARIABLE =
       Pattern.compile("…|\\d+|\\[[^]]*]|\\b[A-Z]{4,}\\b|\\bN\\b");
 
-  /** This text comes from Netty, not from this project. */
-  private static final String TLS_RECORD = "not an SSL/TLS record";
-
   @Test
   void quotedLogLinesExistInTheSources() throws IOException {
     String sources = literals().toLowerCase(Locale.ROOT);
@@ -35,7 +32,7 @@ class TroubleshootingPageTest {
       String cell = line.startsWith("| ") ? line.split("\\|")[1] : "";
       for (MatchResult code : CODE.matcher(cell).results().toList()) {
         String text = code.group(1);
-        if (text.contains(" ") && !text.equals(TLS_RECORD)) {
+        if (text.contains(" ")) {
           count++;
           Stream.of(VARIABLE.split(text))
               .map(part -> part.replaceAll("^\\W+|\\W+$", ""))

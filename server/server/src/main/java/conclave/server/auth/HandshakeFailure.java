@@ -1,6 +1,7 @@
 package conclave.server.auth;
 
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.util.regex.Pattern;
 
 /** Describes why a TLS handshake has failed. */
@@ -20,6 +21,10 @@ public final class HandshakeFailure {
     Throwable root = outer;
     while (root.getCause() != null) {
       root = root.getCause();
+    }
+    if (root instanceof NotSslRecordException) {
+      // Netty's message has the plain text in hexadecimal, including passwords.
+      return "not an SSL/TLS record";
     }
     String message = String.valueOf(outer.getMessage());
     String detail = root.getMessage();
