@@ -21,7 +21,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,7 +77,7 @@ public final class ServerProcess implements FatalErrorHandler {
     Signals.handle("INT", process::signalled);
     // As in ZooKeeper, unknown settings become system properties, which other code may read.
     config.extraProperties().forEach(System::setProperty);
-    ServerNames.ignoreUnlessNeeded(Stream.of(TlsPort.values()).map(port -> port.settings(config)));
+    ServerNames.ignoreUnlessNeeded(config, TlsPort.values());
     MemoryReport.log(config);
     openEnsemblePorts(config).ifPresent(LOG::warn);
     missingLog(config.directories()).ifPresent(LOG::warn);

@@ -36,7 +36,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -153,7 +152,7 @@ final class ConsoleCommand implements Callable<Integer> {
       List<URI> ports = etcd == null ? target.etcd() : List.of(ConsoleSettings.url(etcd));
       Target keys = ports.isEmpty() ? null : target.withoutCredentials().withEtcd(ports);
       Archive archive = source.isGiven() ? source.open() : null;
-      ServerNames.ignoreUnlessNeeded(Stream.of(TlsPort.CONSOLE.settings(config)));
+      ServerNames.ignoreUnlessNeeded(config, TlsPort.CONSOLE);
       return Consoles.open(
           config,
           tls -> {},

@@ -16,7 +16,8 @@ final class UndecodedText {
   private static final char REPLACEMENT = '\uFFFD';
 
   /** Other variables are only passed on to programs, which get the original bytes. */
-  private static final String OWN_VARIABLES = "(CONCLAVE_|ZOO|ZK_|ETCD|AWS_|AZURE_).*";
+  private static final String OWN_VARIABLES =
+      "(CONCLAVE|ZOO|ZOOKEEPER|ZK|ETCD|ETCDCTL|AWS|AZURE)_.*";
 
   /** These would create a working directory of the wrong name, and write into it. */
   private static final Set<String> CREATE_DIRECTORIES =

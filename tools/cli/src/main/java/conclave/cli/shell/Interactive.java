@@ -66,7 +66,9 @@ final class Interactive {
     while (!shell.isOver()) {
       try {
         String line = reader.readLine(prompt(shell, console.style()));
-        exitCode = shell.execute(line);
+        // JLine doesn't report undecodable bytes. Other commands may name a damaged znode.
+        boolean storesDamage = line.matches("(?s)\\s*(create|set)\\s.*\uFFFD.*");
+        exitCode = storesDamage ? shell.refuseUndecoded(line) : shell.execute(line);
       } catch (UserInterruptException e) {
         // Ctrl-C while typing discards the line.
         exitCode = Shell.INTERRUPTED;

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -187,11 +188,18 @@ public final class ShellEntry implements Callable<Integer> {
       }
       return failed;
     }
+    // Each line is decoded by itself, so that the others still run.
     BufferedReader in =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = in.readLine(); line != null && !shell.isOver(); line = in.readLine()) {
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
+    for (String raw = in.readLine(); raw != null && !shell.isOver(); raw = in.readLine()) {
+      byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
+      String text = new String(bytes, StandardCharsets.UTF_8);
       // In any line, because scripts may be concatenated files.
-      int code = shell.execute(FileText.withoutMark(line));
+      String line = FileText.withoutMark(text);
+      int code =
+          Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))
+              ? shell.execute(line)
+              : shell.refuseUndecoded(line);
       failed = code == ExitCode.DONE ? failed : code;
     }
     return failed;

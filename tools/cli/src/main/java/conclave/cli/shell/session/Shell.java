@@ -90,6 +90,19 @@ public final class Shell implements AutoCloseable {
     return run(text);
   }
 
+  /** Fails for a line whose bytes aren't UTF-8, unless it is a comment. */
+  public int refuseUndecoded(String line) {
+    if (line.strip().startsWith("#")) {
+      return ExitCode.DONE;
+    }
+    fail(
+        new CommandFailure(
+            ExitCode.USAGE,
+            "This line is not UTF-8. Convert the script, or set the terminal's encoding to UTF-8."));
+    console.flush();
+    return exitCode;
+  }
+
   /** Runs a line without adding it to the history. */
   public int run(String line) {
     console.begin();
