@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -187,7 +186,7 @@ public record Reconfiguration(ErrorCode error, @Nullable Membership next) {
       all.add(member.client());
     }
     return all.stream()
-        .map(address -> new HostPort(address.host().toLowerCase(Locale.ROOT), address.port()))
+        .map(HostPort::canonical)
         .filter(
             address -> !address.host().startsWith("127.") && !LOCAL_HOSTS.contains(address.host()))
         .toList();

@@ -1,5 +1,6 @@
 package conclave.protocol;
 
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** A host name or address, and a port. An IPv6 address has no brackets here. */
@@ -9,6 +10,11 @@ public record HostPort(String host, int port) {
   @Override
   public String toString() {
     return bracketed(host) + ":" + port;
+  }
+
+  /** Returns the form that is equal for all spellings of a name or an IPv6 address. */
+  public HostPort canonical() {
+    return new HostPort(unbracketed(AddressText.printed(host)).toLowerCase(Locale.ROOT), port);
   }
 
   /** Returns the host as a URL has it: an IPv6 address is in brackets. */

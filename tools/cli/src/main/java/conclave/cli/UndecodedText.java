@@ -21,7 +21,7 @@ final class UndecodedText {
 
   /** These would create a working directory of the wrong name, and write into it. */
   private static final Set<String> CREATE_DIRECTORIES =
-      Set.of("init", "cert", "ensemble", "backup", "restore", "recover");
+      Set.of("server", "etcd", "init", "cert", "ensemble", "backup", "restore", "recover");
 
   private UndecodedText() {}
 

@@ -108,7 +108,7 @@ class HostNamesTest {
   }
 
   @Test
-  void memberListHasTheShortFormOfIpv6() throws Exception {
+  void membersApiHasTheShortFormOfIpv6() throws Exception {
     String peer = "http://[::1]:" + ports.quorum();
     String url = "http://127.0.0.1:" + ports.client();
     try (ChildProcess member = etcd(peer, url).start(dir.resolve("log"))) {
@@ -116,6 +116,9 @@ class HostNamesTest {
 
       assertThat(Http.at(url).send("POST", "/v3/cluster/member/list", "{}").body())
           .contains("\"" + peer + "\"");
+      String again = "{\"peerURLs\":[\"" + peer + "\"],\"isLearner\":true}";
+      assertThat(Http.at(url).send("POST", "/v3/cluster/member/add", again).body())
+          .contains("Peer URLs already exists");
       String learner = "http://shop_zk2:" + ports.election();
       String add = "{\"peerURLs\":[\"" + learner + "\"],\"isLearner\":true}";
       assertThat(Http.at(url).send("POST", "/v3/cluster/member/add", add).body())

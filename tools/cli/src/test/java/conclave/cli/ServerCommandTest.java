@@ -93,6 +93,16 @@ class ServerCommandTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"etcdClientPort=2181", "admin.serverPort=2181"})
+  void aCheckFindsAPortThatIsUsedTwice(String setting) throws Exception {
+    Path file = write("dataDir=%s%nclientPort=2181%n%s".formatted(directory, setting));
+
+    assertThatThrownBy(() -> check(file))
+        .isInstanceOfSatisfying(
+            CommandFailure.class, e -> assertThat(e.text()).contains("port 2181 is set twice"));
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "tickTime=soon",
     "secureClientPort=0",

@@ -3,9 +3,11 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.Command;
+import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,5 +34,12 @@ class StraySasTest {
     assertThat(result.exitCode()).isNotZero();
     assertThat(result.out()).contains("sig=***").doesNotContain("secret");
     assertThat(dir).isEmptyDirectory();
+  }
+
+  @Test
+  void passwordInAUrlIsNotEchoed() {
+    String url = "http://root:secret@127.0.0.1:" + FreePorts.next();
+    Command get = Command.of(Jvm.conclave(), "key", "get", "k", "--timeout=200ms", "--server", url);
+    assertThat(get.runMerged().out()).contains("root:***@").doesNotContain("secret");
   }
 }

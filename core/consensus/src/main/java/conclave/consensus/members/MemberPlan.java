@@ -11,7 +11,6 @@ import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -170,7 +169,7 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
         .flatMap(
             at ->
                 Stream.of(at.quorumPort(), at.electionPort())
-                    .map(port -> new HostPort(at.host().toLowerCase(Locale.ROOT), port)))
+                    .map(port -> new HostPort(at.host(), port).canonical()))
         .toList();
   }
 

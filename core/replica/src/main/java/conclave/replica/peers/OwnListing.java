@@ -66,9 +66,7 @@ final class OwnListing {
   }
 
   private boolean isOwn(EnsembleMember.Address listed) {
-    return ownAddresses.get().stream()
-        .anyMatch(
-            own ->
-                own.port() == listed.electionPort() && own.host().equalsIgnoreCase(listed.host()));
+    HostPort address = new HostPort(listed.host(), listed.electionPort()).canonical();
+    return ownAddresses.get().stream().map(HostPort::canonical).anyMatch(address::equals);
   }
 }

@@ -31,7 +31,8 @@ record ProxyRules(
     Function<String, @Nullable String> properties,
     boolean usesHttpProxyForTls) {
   private static final Pattern ADDRESS =
-      Pattern.compile("(?i)(?:https?://)?(?:(?!.*://)(.*)@)?([\\w.-]+|\\[.+])(?::(\\d{1,5}))?/?");
+      Pattern.compile(
+          "(?i)(?:https?://)?(?:(?!.*://)(.*)@)?([\\w.-]+|\\[.+])(?::(\\d{1,5}))?(?:/[^@]*)?");
   private static final int LAST_PORT = 65_535;
 
   /**
@@ -68,7 +69,7 @@ record ProxyRules(
     for (String scheme : schemes) {
       String name = spelling(scheme + "_proxy");
       if (!valueOf(name).isEmpty()) {
-        return isListed(host, valueOf(spelling("no_proxy")))
+        return isListed(host, withoutPort(valueOf(spelling("no_proxy")), target))
             ? Route.DIRECT
             : ofVariable(name, host);
       }
@@ -142,6 +143,12 @@ record ProxyRules(
         : address.isLoopbackAddress()
             || address.isLinkLocalAddress()
             || address.isAnyLocalAddress();
+  }
+
+  /** As in Go, an entry with a port applies to that port. */
+  private static String withoutPort(String list, URI target) throws IOException {
+    int port = target.getPort() < 0 ? target.toURL().getDefaultPort() : target.getPort();
+    return list.replaceAll("(^|[,\\s])([^:,\\s]+|\\[[^]]*]):" + port + "\\b", "$1$2");
   }
 
   private static boolean isListed(String host, @Nullable String list) {

@@ -48,6 +48,9 @@ class ProxyRulesTest {
           192.0.2.0/29; 192.0.2.7; true
           2001:db8::/32; [2001:db8:1::1]; true
           2001:db8:0::1; [2001:db8::1]; true
+          store.corp.test:9000; store.corp.test:9000; true
+          store.corp.test:443; store.corp.test; true
+          store.corp.test:9000; store.corp.test:9001; false
           .corp.test; notcorp.test; false
           corp.test; corp.test.example; false
           store*; my.store.test; false
@@ -68,6 +71,12 @@ class ProxyRulesTest {
   void localEndpointsBypassEveryProxy(String host) throws IOException {
     settings.putAll(Map.of("HTTPS_PROXY", "socks5://proxy", "https.proxyHost", "proxy"));
     assertThat(proxy("https://" + host, true)).isEqualTo("direct");
+  }
+
+  @Test
+  void thePathOfAProxyIsIgnored() throws IOException {
+    settings.put("HTTP_PROXY", "http://proxy:3129/path");
+    assertThat(proxy(STORE, true)).isEqualTo("proxy:3129");
   }
 
   @Test

@@ -8,6 +8,7 @@ import conclave.server.auth.SaslLogin;
 import conclave.server.config.ConfigException;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
+import conclave.server.config.ServerConfig.Listener;
 import conclave.server.config.TlsPort;
 import conclave.server.config.ZooCfg;
 import conclave.server.host.ServerFiles;
@@ -18,9 +19,14 @@ import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;
 import conclave.storage.recovery.Storage;
 import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -33,10 +39,11 @@ public final class SettingsCheck {
   private SettingsCheck() {}
 
   /**
-   * Throws what a start of this server would throw, except for its ports and the content of its
+   * Throws what a start of this server would throw, except for ports in use and the content of its
    * data files.
    */
   public static void run(ServerConfig config) throws IOException {
+    checkPortsDiffer(config);
     checkTls(config, tls -> true);
     checkSasl(config);
     Storage.checkForStart(ServerFiles.options(config), new RealDisk());
@@ -88,6 +95,34 @@ public final class SettingsCheck {
         new ClientTls(tls).close();
       }
     }
+  }
+
+  private static void checkPortsDiffer(ServerConfig config) throws BindException {
+    ServerConfig.Ports ports = config.ports();
+    ServerConfig.AdminServer admin = config.adminServer();
+    List<InetSocketAddress> earlier = new ArrayList<>();
+    for (Listener listener :
+        Arrays.asList(
+            ports.client() == null ? ports.secureClient() : ports.client(),
+            ports.etcd().port(),
+            admin.enabled() && admin.portGiven()
+                ? new Listener(admin.address(), admin.port())
+                : null)) {
+      if (listener != null && listener.port() > 0) {
+        InetSocketAddress address = listener.toSocketAddress();
+        if (earlier.stream().anyMatch(other -> overlap(address, other))) {
+          throw new BindException("The port " + listener.port() + " is set twice");
+        }
+        earlier.add(address);
+      }
+    }
+  }
+
+  private static boolean overlap(InetSocketAddress one, InetSocketAddress other) {
+    return one.getPort() == other.getPort()
+        && (one.equals(other)
+            || Stream.of(one, other)
+                .anyMatch(each -> !each.isUnresolved() && each.getAddress().isAnyLocalAddress()));
   }
 
   private static void checkWritable(Path directory) {
