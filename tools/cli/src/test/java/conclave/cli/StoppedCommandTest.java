@@ -10,6 +10,7 @@ import conclave.harness.ChildProcess;
 import conclave.harness.Command;
 import conclave.harness.Jvm;
 import conclave.harness.Signals;
+import conclave.harness.ThreadLimit;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.Relay;
 import java.io.IOException;
@@ -337,18 +338,19 @@ class StoppedCommandTest {
     awaitEnd(worker);
   }
 
-  /** With many processes on the host, each generation has ended before a search reaches it. */
-  @Test
-  void jobThatRestartsItselfEndsWithAKilledHolder() throws Exception {
+  /** With many processes on the host, a job that restarts itself can outrun a search. */
+  @ParameterizedTest
+  @CsvSource({"restarting, sh job.sh", "workers, sh -c 'for i in $(seq 300); do sleep 30 & done'"})
+  void commandEndsSoonAfterAKilledHolderOnABusyHost(String name, String job) throws Exception {
     Files.writeString(dir.resolve("job.sh"), "sleep 0.01; [ ! -e running ] || sh job.sh &");
     String crowd = "for i in $(seq 500); do cat <&3 >/dev/null & done 3<&0; echo started; wait";
     ChildProcess others = Command.of("sh", "-c", crowd).start(dir.resolve("crowd"));
     try {
       Await.until("the other processes", () -> others.log().contains("started"));
-      // All generations inherit the file lock.
+      // All processes of the job inherit the file lock.
       start(
-          conclave("lock", "/restarting"),
-          "touch running; flock job.sh sh job.sh; touch started; exec sleep 100");
+          conclave("lock", "/busy-" + name),
+          "touch running; flock job.sh " + job + "; touch started; exec sleep 100");
       awaitFile("started");
 
       holder.kill();
@@ -374,6 +376,21 @@ class StoppedCommandTest {
     Signals.send("KILL", -holder.pid());
 
     awaitEnd(worker);
+  }
+
+  @Test
+  void commandEndsWithAKilledHolderAtTheLimitOfProcesses() throws Exception {
+    start(ThreadLimit.limitable(conclave("lock", "/limited")).words(), "exec sh worker.sh");
+    ProcessHandle worker = worker();
+    // Until the holder has reported its command.
+    assertThat(holder.endsWithin(Duration.ofSeconds(2))).isFalse();
+    ThreadLimit.limitable(List.of("prlimit", "--nproc=1:", "--pid=" + crashGuards().get(0).pid()))
+        .run()
+        .orFail();
+
+    holder.kill();
+
+    Await.until("the worker's end", 60_000, () -> worker.info().command().isEmpty());
   }
 
   @Test

@@ -25,18 +25,21 @@ final class CrashGuard {
    *
    * <p>A login by {@code su} removes the mark, but keeps the {@link #timerSlackNanos}. A search of
    * all processes misses a job that keeps restarting itself, so short ones of the newest ids
-   * follow.
+   * follow. A marked process that has ended meanwhile may have left a child, and causes another
+   * round.
+   *
+   * <p>The shell exits if it can't fork, so {@code finish} uses only built-in commands. Children
+   * get their signals first, because {@code su} stops itself beside a stopped child. The shell does
+   * nothing if {@code /proc} belongs to another namespace.
    */
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM USR1 USR2 ALRM TSTP
-      signal=$1 mark=$2 slack=$3 since=$4 found=' ' before= known=
+      signal=$1 mark=$2 slack=$3 since=$4 found=' ' before= known= complete=
       echo
       while read -r line; do known=$line; done
-      search() {
-        marked=$(grep -lF "$mark" /proc/$1/limits /proc/$1/environ)
-        slacked=$(grep -lx "$slack" /proc/$1/timerslack_ns)
-        guards=$(grep -lF CONCLAVE_GUARD=crash-guard /proc/$1/environ)
+      read -r own _ < /proc/self/stat && [ "$own" = $$ ] || exit
+      stop() {
         for dir in /proc/$1; do
           case $guards in *"$dir/"*) continue ;; esac
           read -r stat < "$dir/stat" || continue
@@ -45,11 +48,25 @@ final class CrashGuard {
           case $found$marked$known in
             *" $pid "*) continue ;;
             *" $parent "* | *"$dir/"* | *"($pid@$started)"*) ;;
-            *) [ "${slacked#*"$dir/"}" != "$slacked" ] && [ "$started" -ge "$since" ] || continue ;;
+            *) case $slacked in *"$dir/"*) [ "$started" -ge "$since" ] ;; *) false ;; esac || continue ;;
           esac
-          kill -s STOP "$pid" && found="$found$pid "
+          kill -s STOP "$pid" && found=" $pid$found"
         done
       }
+      search() {
+        guards=$(grep -lF CONCLAVE_GUARD=crash-guard /proc/$1/environ)
+        slacked=$(grep -lx "$slack" /proc/$1/timerslack_ns)
+        marked=$(grep -lF "$mark" /proc/$1/limits /proc/$1/environ)
+        stop "$1"
+        for file in $marked; do [ -e "$file" ] || before=; done
+      }
+      finish() {
+        [ "$complete" ] || before=
+        while [ "$found" != "$before" ]; do before=$found; stop '[0-9]*'; done
+        kill -s "$signal" $found
+        [ "$signal" = KILL ] || kill -s CONT $found
+      }
+      trap finish EXIT
       while [ "$found" != "$before" ]; do
         before=$found
         search '[0-9]*'
@@ -57,8 +74,7 @@ final class CrashGuard {
           read -r _ _ _ _ newest < /proc/loadavg && search "${newest%??}[0-9]*"
         done
       done
-      kill -s "$signal" $found
-      [ "$signal" = KILL ] || kill -s CONT $found
+      complete=yes
       """;
 
   private static final long UPDATE_EVERY_NANOS = 1_000_000_000;
