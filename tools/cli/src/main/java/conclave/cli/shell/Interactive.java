@@ -66,9 +66,8 @@ final class Interactive {
     while (!shell.isOver()) {
       try {
         String line = reader.readLine(prompt(shell, console.style()));
-        // JLine doesn't report undecodable bytes. Other commands may name a damaged znode.
-        boolean storesDamage = line.matches("(?s)\\s*(create|set)\\s.*\uFFFD.*");
-        exitCode = storesDamage ? shell.refuseUndecoded(line) : shell.execute(line);
+        // JLine replaces undecodable bytes, and doesn't report them.
+        exitCode = line.contains("\uFFFD") ? shell.refuseUndecoded(line) : shell.execute(line);
       } catch (UserInterruptException e) {
         // Ctrl-C while typing discards the line.
         exitCode = Shell.INTERRUPTED;

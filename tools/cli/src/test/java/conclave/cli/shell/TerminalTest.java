@@ -27,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the shell in a real terminal: completion, history, Ctrl-C, colours and paging. */
 @Timeout(300)
@@ -94,6 +96,17 @@ class TerminalTest {
     tmux.keys("get", "Tab", "Tab");
     tmux.await("getAllChildrenNumber");
     tmux.await("Print the ACL of a znode");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SET /alpha Zürich", "setAcl /alpha digest:jürgen:hash:r"})
+  void aLineThatIsNotUtf8IsRefused(String line) throws IOException {
+    Tmux tmux = open("LC_ALL=C.UTF-8 ", SERVER.connectString());
+    tmux.await("(CONNECTED) 0]");
+    tmux.enter(line.getBytes(StandardCharsets.ISO_8859_1));
+    tmux.await("This line is not UTF-8");
+    tmux.keys("get /alpha", "Enter");
+    tmux.await("hello");
   }
 
   @Test

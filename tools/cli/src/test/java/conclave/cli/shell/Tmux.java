@@ -52,6 +52,14 @@ public final class Tmux implements AutoCloseable {
     }
   }
 
+  /** Types these bytes, and presses Enter. */
+  public void enter(byte[] line) throws IOException {
+    Path file = Files.write(socket.resolveSibling("line"), line);
+    tmux("load-buffer", file.toString());
+    tmux("paste-buffer");
+    keys("Enter");
+  }
+
   /** Returns the screen content, without trailing blanks. */
   public String screen() throws IOException {
     return tmux("capture-pane", "-p");
