@@ -263,13 +263,15 @@ final class Arguments {
     return Long.parseLong(flag(name).byDefault());
   }
 
-  /** A number without a unit means nanoseconds, which is the only form in etcd's file. */
+  /**
+   * Returns 0, which means the default, unless the duration is positive. A number without a unit
+   * means nanoseconds, which is the only form in etcd's file.
+   */
   long durationMs(String name) {
+    String text = digits(name);
     try {
-      // Rounded up, because 0 means the default.
-      return DurationText.parseAsEtcd(digits(name), Duration.ofNanos(1))
-          .plusNanos(999_999)
-          .toMillis();
+      Duration size = DurationText.parseAsEtcd(text.replaceFirst("^[-+]", ""), Duration.ofNanos(1));
+      return text.startsWith("-") ? 0 : size.plusNanos(999_999).toMillis();
     } catch (IllegalArgumentException e) {
       refuse(name, "use a duration such as 5s or 1m30s");
       return 0;

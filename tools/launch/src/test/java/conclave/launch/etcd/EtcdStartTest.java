@@ -114,6 +114,7 @@ class EtcdStartTest {
           --listen-console-url=http://localhost:2180        | clientPortAddress=127.0.0.1
           --grpc-keepalive-min-time=500ms                   | etcdKeepAliveMinTime=500
           --grpc-keepalive-min-time=1ns                     | etcdKeepAliveMinTime=1
+          --grpc-keepalive-min-time=-1s                     | etcdName=default
           --proxy=off --auto-tls=false --discovery=         | etcdName=default
           """)
   void flagsFollowGosRules(String words, String line) throws Exception {
