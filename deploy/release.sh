@@ -18,6 +18,8 @@ commit=$(git rev-parse HEAD)
 [ -z "$(git status --porcelain)" ] || echo "The checkout has uncommitted changes, which the release doesn't contain." >&2
 .ci/release --status >/dev/null ||
   echo 'Warning: not all slow tests are known to pass. ".ci/release --status" says what is missing.' >&2
+.ci/soak --status >/dev/null ||
+  echo 'Warning: this code has not passed an hour of simulations. ".ci/soak --status" has the totals.' >&2
 
 # Nothing of this machine or this moment may reach the files.
 umask 022

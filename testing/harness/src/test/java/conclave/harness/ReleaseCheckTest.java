@@ -84,7 +84,7 @@ class ReleaseCheckTest {
 
   @Test
   void theScriptsPassTheLinter() {
-    Command.of("sh", "-c", "shellcheck run release install-*").in(CI).runMerged().orFail();
+    Command.of("sh", "-c", "shellcheck run release soak install-*").in(CI).runMerged().orFail();
   }
 
   @Test

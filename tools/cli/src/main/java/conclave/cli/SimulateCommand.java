@@ -248,7 +248,11 @@ final class SimulateCommand implements Callable<Integer> {
 
   private Verdict run(long s) {
     long most = steps == null ? Long.MAX_VALUE : steps;
-    return Simulation.run(s, options(s), most, trace ? out::println : null);
+    try {
+      return Simulation.run(s, options(s), most, trace ? out::println : null);
+    } catch (RuntimeException | Error e) {
+      throw new IllegalStateException("internal error in the simulation of seed " + s, e);
+    }
   }
 
   /**
@@ -282,7 +286,7 @@ final class SimulateCommand implements Callable<Integer> {
         report(count);
       }
     } catch (ExecutionException e) {
-      throw new IllegalStateException("internal error in a simulation", e.getCause());
+      throw new IllegalStateException(e.getMessage(), e.getCause());
     } finally {
       pool.shutdownNow();
     }
