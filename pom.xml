@@ -153,6 +153,9 @@
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <surefire.version>3.5.4</surefire.version>
+    <jacoco.version>0.8.13</jacoco.version>
+    <pitest.version>1.20.0</pitest.version>
+    <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <spotless.version>2.46.1</spotless.version>
     <enforcer.version>3.6.2</enforcer.version>
     <git-commit-id-plugin.version>9.2.0</git-commit-id-plugin.version>

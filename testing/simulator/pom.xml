@@ -24,4 +24,30 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-harness</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
   </dependencies>
+  <profiles>
+    <profile>
+      <!-- Reports what this module's tests reach of consensus and replica. See docs/internals/simulation.md. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <includes><include>conclave/consensus/**</include><include>conclave/replica/**</include></includes>
+            </configuration>
+            <executions>
+              <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
+              <execution><id>report</id><phase>test</phase><goals><goal>report-aggregate</goal></goals></execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><argLine>${test.jvm.args} @{argLine}</argLine></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
