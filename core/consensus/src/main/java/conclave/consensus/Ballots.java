@@ -37,7 +37,10 @@ final class Ballots {
      * (ZOOKEEPER-1805). Servers before 3.4.6 don't update the epoch, so between them and newer ones
      * only the leader counts (ZOOKEEPER-1732).
      */
-    boolean agreesWith(Ballot other) {
+    boolean agreesWith(@Nullable Ballot other) {
+      if (other == null) {
+        return false;
+      }
       if (state == ServerState.LOOKING || other.state == ServerState.LOOKING) {
         return vote.equals(other.vote) && round == other.round;
       }
@@ -68,10 +71,5 @@ final class Ballots {
 
   void clear() {
     byVoter.clear();
-  }
-
-  boolean agrees(long voter, Ballot ballot) {
-    Ballot said = byVoter.get(voter);
-    return said != null && ballot.agreesWith(said);
   }
 }

@@ -4,9 +4,11 @@ import static conclave.consensus.Invariant.check;
 import static conclave.consensus.VoteSender.NEVER;
 
 import conclave.consensus.Ballots.Ballot;
+import conclave.consensus.Exclusions.Reason;
 import conclave.protocol.HistoryEnd;
 import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
+import java.util.function.LongPredicate;
 
 /**
  * One server's part in the election of a leader, by the rules of ZooKeeper's FastLeaderElection,
@@ -22,8 +24,9 @@ import conclave.protocol.ServerState;
  * <p>An election is a guess. If servers elect different leaders, those that find no quorum look
  * again. So the differences from ZooKeeper in docs/internals/protocol.md are safe.
  *
- * <p>This class counts the votes. {@link Eligibility} decides which servers may be elected, {@link
- * VoterTracker} which votes are awaited, and {@link ExistingLeader} when to join a leader.
+ * <p>This class counts the votes. {@link Eligibility} and {@link Exclusions} decide which servers
+ * may be elected, {@link VoterTracker} which votes are awaited, and {@link ExistingLeader} when to
+ * join a leader.
  *
  * <p>Times are those of a monotonic clock. Any method may change {@link #nextWakeMs}. Not
  * thread-safe.
@@ -35,6 +38,7 @@ public final class Election {
   private final ReportedConfigurations configurations;
   private final Eligibility eligibility;
   private final VoterTracker voters;
+  private final Exclusions exclusions;
   private final VoteSender sender;
   private final ExistingLeader existing;
 
@@ -49,6 +53,9 @@ public final class Election {
   /** The proposal while looking, and the result afterwards. */
   private Vote vote = Vote.EMPTY;
 
+  /** A vote for this server, with the history that it has had since it began to look. */
+  private Vote history = Vote.EMPTY;
+
   /** The end of the final wait for a better vote, while a quorum agrees with the proposal. */
   private long finalizeAtMs = NEVER;
 
@@ -60,16 +67,13 @@ public final class Election {
     this.port = port;
     this.configurations = new ReportedConfigurations(members);
     this.eligibility = new Eligibility(self, configurations, oracle);
-    this.voters = new VoterTracker(self, settings.finalizeWaitMs(), configurations, eligibility);
+    this.voters = new VoterTracker(self, settings.finalizeWaitMs(), configurations);
+    this.exclusions = new Exclusions(self, voters);
     this.sender = new VoteSender(self, settings, configurations, this::notification, port);
-    this.existing = new ExistingLeader(self, configurations, eligibility, oracle, sender);
+    this.existing = new ExistingLeader(self, configurations, eligibility, oracle, voters, sender);
   }
 
   // --- parts and views
-
-  public Eligibility eligibility() {
-    return eligibility;
-  }
 
   public VoterTracker voters() {
     return voters;
@@ -92,9 +96,19 @@ public final class Election {
     return vote;
   }
 
-  /** Whether this server is looking, and isn't in the final wait after a quorum has agreed. */
-  public boolean lacksQuorum() {
-    return state == ServerState.LOOKING && finalizeAtMs == NEVER;
+  /** Whether an oracle permits this voter to lead without the other one. */
+  public boolean mayLeadAlone() {
+    return eligibility.mayLeadAlone();
+  }
+
+  /** Whether the last two elections have chosen that server, and neither has begun a term. */
+  public boolean isElectedAgain(long candidate) {
+    return voters.isElectedAgain(candidate) && !isExcluded(candidate);
+  }
+
+  /** Whether this server ignores the votes for that candidate. */
+  public boolean isExcluded(long candidate) {
+    return exclusions.contains(candidate);
   }
 
   /** Whether this server withholds its vote. It still follows a leader that others have elected. */
@@ -115,7 +129,41 @@ public final class Election {
 
   /** The time of the next {@link #tick}, or {@link Long#MAX_VALUE}. */
   public long nextWakeMs() {
-    return Math.min(Math.min(finalizeAtMs, eligibility.standsBackUntilMs()), sender.resendAtMs());
+    long nextMs = Math.min(Math.min(finalizeAtMs, retryAtMs()), sender.resendAtMs());
+    return Math.min(nextMs, eligibility.standsBackUntilMs());
+  }
+
+  /** When the excluded candidates get another chance. */
+  private long retryAtMs() {
+    return isLooking() && finalizeAtMs == NEVER ? exclusions.retryAtMs() : NEVER;
+  }
+
+  // --- what the roles learn about a candidate
+
+  /** Excludes a candidate whose handshake has shown that this server can't follow it. */
+  public void refuse(long candidate) {
+    exclusions.add(candidate, Reason.REFUSED);
+  }
+
+  /** Excludes a candidate that was elected and has shown no progress. */
+  public void markFailed(long candidate) {
+    exclusions.add(candidate, Reason.FAILED);
+    markSilent(candidate);
+  }
+
+  /** This server leaves that leader, and doesn't wait for its vote. */
+  public void markSilent(long leader) {
+    voters.markSilent(leader);
+  }
+
+  /** This server was elected and couldn't lead, so it is a last resort until there is a leader. */
+  public void markOwnFailure() {
+    eligibility.markOwnFailure();
+  }
+
+  /** From now on, this server proposes itself only if no other one has its history. */
+  public void beLastResort() {
+    eligibility.beLastResort();
   }
 
   // --- begin and end
@@ -127,6 +175,7 @@ public final class Election {
   public void pause() {
     state = ServerState.LOOKING;
     sender.isPaused = true;
+    exclusions.searchBegins();
   }
 
   /**
@@ -135,12 +184,18 @@ public final class Election {
    * @param lastLoggedZxid {@link Vote#NO_DATABASE} for a server with incomplete data
    */
   public void lookForLeader(long lastLoggedZxid, long currentEpoch, long nowMs) {
+    history = new Vote(self, lastLoggedZxid, currentEpoch);
     sender.isPaused = false;
     state = ServerState.LOOKING;
+    beginRound(nowMs);
+  }
+
+  private void beginRound(long nowMs) {
     round++;
     votes.clear();
-    existing.electionBegins();
-    eligibility.electionBegins(lastLoggedZxid, currentEpoch);
+    voters.electionBegins();
+    exclusions.electionBegins();
+    eligibility.electionBegins(history);
     sender.start(nowMs);
     propose(eligibility.ownVote());
     finishIfQuorum(nowMs);
@@ -151,8 +206,7 @@ public final class Election {
   public void designated(long leader, long lastLoggedZxid, long currentEpoch) {
     state = ServerState.LOOKING;
     sender.isPaused = false;
-    finish(new Vote(leader, lastLoggedZxid, currentEpoch));
-    voters.electedBy(voter -> true);
+    finish(new Vote(leader, lastLoggedZxid, currentEpoch), voter -> true);
     // A voter that reconnects gets the last notification again. It must not name a former leader.
     if (state != ServerState.LOOKING) {
       sender.sendToVoters();
@@ -169,6 +223,7 @@ public final class Election {
     vote = new Vote(vote.leader(), vote.zxid(), epoch);
     configurations.established(vote.leader());
     eligibility.leaderEstablished();
+    exclusions.leaderEstablished();
     voters.leaderEstablished();
   }
 
@@ -178,10 +233,14 @@ public final class Election {
   }
 
   private void finish(Vote result) {
+    finish(result, this::agrees);
+  }
+
+  private void finish(Vote result, LongPredicate isElector) {
     check(state == ServerState.LOOKING, "an election has one result", result.leader(), this);
     vote = result;
-    voters.electedBy(this::agrees);
-    eligibility.elected(result.leader());
+    voters.elected(result.leader(), isElector);
+    eligibility.stopStandingBack();
     finalizeAtMs = NEVER;
     sender.stop();
     votes.clear();
@@ -209,7 +268,7 @@ public final class Election {
   /** The election connection to a server is usable. */
   public void linkUp(long server, long nowMs) {
     voters.linkUp(server);
-    eligibility.connected(server);
+    exclusions.connected(server);
     if (isLooking() && membership().isVoter(server) && server != self) {
       sender.announce(server);
       sender.resendSoon(nowMs);
@@ -218,8 +277,10 @@ public final class Election {
 
   /** The connection has ended or was refused, and no other one replaces it. */
   public void linkDown(long server, long nowMs) {
-    voters.linkDown(server);
-    existing.forgetLeaderless(server);
+    if (voters.linkDown(server)) {
+      // Such elections can follow each other too quickly for the timer of the next chance.
+      exclusions.retryFailed();
+    }
     sender.disconnected(server);
     if (configurations.lost(server)) {
       reconsider(nowMs);
@@ -242,6 +303,9 @@ public final class Election {
   public void tick(long nowMs) {
     if (nowMs >= finalizeAtMs) {
       finish(vote);
+    } else if (nowMs >= retryAtMs()) {
+      exclusions.retryAll();
+      beginRound(nowMs);
     } else if (nowMs >= eligibility.standsBackUntilMs()) {
       eligibility.stopStandingBack();
       reconsider(nowMs);
@@ -269,16 +333,27 @@ public final class Election {
       }
       return;
     }
-    if (!existing.admit(from, notification, nowMs)) {
+    exchangeWarnings(from, notification, nowMs);
+    voters.heard(from, notification, nowMs);
+    exclusions.voterHeard(nowMs);
+    if (isLooking() && vote.leader() == from && exclusions.passesOver(from, round)) {
+      votes.remove(from);
+      proposeBest(nowMs);
+    }
+    if (!isLooking() || !senderIsLooking && notification.missesLeader()) {
+      // That voter may be about to leave its leader.
       return;
     }
     if (senderIsLooking) {
-      eligibility.heardLooking(from, notification, nowMs);
+      eligibility.limitStandingBack(nowMs);
       if (notification.electionEpoch() < round) {
         sender.answer(from, notification, nowMs);
       }
     }
-    boolean isRefused = eligibility.refuses(notification, round);
+    boolean isRefused =
+        senderIsLooking && notification.electionEpoch() == round
+            ? exclusions.passesOver(notification.leader(), round)
+            : isExcluded(notification.leader());
     if (isRefused || !membership().canFollow(notification.leader())) {
       if (senderIsLooking
           && (isRefused || membership().isChanging() || notification.leader() == Vote.NONE)) {
@@ -292,6 +367,17 @@ public final class Election {
       case OBSERVING -> {
         // This server's configuration gives the sender a vote, the sender's doesn't.
       }
+    }
+  }
+
+  private void exchangeWarnings(long from, Notification notification, long nowMs) {
+    long candidate = notification.leader();
+    if (exclusions.acceptWarning(from, notification, vote.leader())) {
+      exclusions.add(candidate, Reason.WARNED);
+      markSilent(candidate);
+      beginRound(nowMs);
+    } else if (exclusions.claimWarning(from, notification)) {
+      sender.warn(from, candidate, vote.zxid());
     }
   }
 
@@ -312,18 +398,11 @@ public final class Election {
       votes.remove(from);
       finishIfQuorum(nowMs);
     }
-    if (isLooking()
-        && notification.electionEpoch() == round
-        && eligibility.withdraw(from, notification.leader())
-        && vote.leader() == from) {
-      proposeBest(nowMs);
-    }
   }
 
   private void enterRound(long later, Vote proposal) {
     round = later;
     votes.clear();
-    eligibility.roundBegins();
     propose(proposal);
   }
 
@@ -372,8 +451,8 @@ public final class Election {
       // ZooKeeper ignores the format's version here.
       votes.put(from, ballot.withoutVersion());
     }
-    if (ballot.round() == round && existing.isElected(votes, ballot, round)
-        || existing.count(from, notification, round, nowMs)) {
+    if (ballot.round() == round && existing.isElected(votes::of, ballot, round)
+        || existing.count(from, ballot, round, nowMs)) {
       round = ballot.round();
       finish(ballot.vote());
       return;
@@ -409,7 +488,13 @@ public final class Election {
   }
 
   private void proposeBest(long nowMs) {
-    propose(eligibility.best(votes.proposals()));
+    Vote best = eligibility.ownVote();
+    for (Vote heard : votes.proposals()) {
+      if (!exclusions.passesOver(heard.leader(), round) && eligibility.beats(heard, best)) {
+        best = heard;
+      }
+    }
+    propose(best);
     finishIfQuorum(nowMs);
   }
 
@@ -440,7 +525,7 @@ public final class Election {
   }
 
   private boolean agrees(long voter) {
-    return votes.agrees(voter, proposal());
+    return proposal().agreesWith(votes.of(voter));
   }
 
   private Ballot proposal() {

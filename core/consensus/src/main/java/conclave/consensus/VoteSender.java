@@ -68,7 +68,7 @@ public final class VoteSender {
   }
 
   /** Asks a voter about a failed candidate, as a follower that misses it would, and votes again. */
-  public void warn(long voter, long candidate, long zxid) {
+  void warn(long voter, long candidate, long zxid) {
     Notification own = vote.get();
     Notification missed =
         new Notification(

@@ -99,7 +99,7 @@ class ElectionTest {
   @Test
   void candidateThatVotesForARefusedOneIsGivenUp() {
     Election election = election(2, FIVE);
-    election.eligibility().refuse(4);
+    election.refuse(4);
     election.lookForLeader(5, 1, 0);
     election.received(3, said(LOOKING, 3, 9, 1, 2), 10);
     election.received(1, said(LOOKING, 3, 9, 1, 2), 10);
@@ -856,9 +856,9 @@ class ElectionTest {
   @Test
   void failedCandidateGetsAnotherChanceWhenANeededVoterDropsOutAgain() {
     Election election = looking(3, THREE);
-    election.eligibility().markFailed(2);
+    election.markFailed(2);
     for (int round = 1; round <= 2; round++) {
-      assertThat(election.eligibility().refusedForNow()).containsExactly(2L);
+      assertThat(election.isExcluded(2)).isTrue();
       long nowMs = round * 2_000L;
       election.linkUp(1, nowMs);
       election.received(1, said(LOOKING, 3, 5, round, 1), nowMs);
@@ -870,7 +870,7 @@ class ElectionTest {
       election.lookForLeader(5, 1, nowMs + 1_503);
     }
 
-    assertThat(election.eligibility().refusedForNow()).isEmpty();
+    assertThat(election.isExcluded(2)).isFalse();
   }
 
   /** Server 1 has a full disk. It stops whenever it is to store an epoch, and is restarted. */

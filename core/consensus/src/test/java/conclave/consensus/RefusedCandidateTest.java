@@ -13,7 +13,7 @@ class RefusedCandidateTest {
   void aCandidateThatConnectsAnewCanBeElectedInTheSameRound() {
     Election election = electionOf(TWO);
     Notification vote = voteFor(2, 9, TWO);
-    election.eligibility().markFailed(2);
+    election.markFailed(2);
     election.lookForLeader(8, 0, 0);
     election.received(2, vote, 0);
     assertThat(election.state()).isEqualTo(ServerState.LOOKING);
@@ -30,7 +30,7 @@ class RefusedCandidateTest {
         Membership.parse("server.1=a:1:2\nserver.2=a:1:2\nserver.3=a:1:2\nversion=0");
     Election election = electionOf(three);
     // Server 3 isn't skipped, so the election waits for a better vote.
-    election.eligibility().refuse(3);
+    election.refuse(3);
     election.lookForLeader(8, 0, 0);
     election.received(2, voteFor(1, 8, three), 0);
     election.received(2, voteFor(3, 9, three), 1);

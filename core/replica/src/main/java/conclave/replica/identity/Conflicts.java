@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The current {@link Conflict}s of a member. Logs each once, and paces the retries. */
+/** The current {@link Conflict}s of a member. Logs each once. */
 public final class Conflicts {
   /** Servers in a conflict repeat their votes and their connections more often than this. */
   private static final long LIFETIME_MS = 150_000;
@@ -13,14 +13,11 @@ public final class Conflicts {
   /** Observers outside of the configuration choose their ids. */
   private static final int MAX_SERVERS = 64;
 
-  private static final int MAX_RETRY_TICKS = 8;
-
   private record Seen(Conflict conflict, long atMs) {}
 
   private final ReplicaState replica;
   private final Map<Long, Seen> byServer = new TreeMap<>();
   private volatile List<Conflict> view = List.of();
-  private int retryTicks = 1;
   private Introduction.Mismatch mismatch = Introduction.Mismatch.NONE;
   private long doubtsSinceMs = Long.MAX_VALUE;
 
@@ -50,7 +47,6 @@ public final class Conflicts {
   /** This member belongs to a quorum. Its leader reports the servers that don't fit. */
   public void endAll() {
     mismatch = Introduction.Mismatch.NONE;
-    retrySoon();
     doubtsSinceMs = Long.MAX_VALUE;
     byServer.values().removeIf(seen -> seen.conflict.kind() != Conflict.Kind.ENSEMBLE);
     publish();
@@ -81,23 +77,10 @@ public final class Conflicts {
     return view;
   }
 
-  /** How long this member ignores the candidates that it has refused, if it finds no leader. */
-  public long retryDelayMs() {
-    return (long) retryTicks * replica.config.tickTimeMs();
-  }
-
   /** Whether to wait for other candidates: for initLimit after the first call without a leader. */
   boolean doubts() {
     doubtsSinceMs = Math.min(doubtsSinceMs, replica.nowMs());
     return replica.nowMs() - doubtsSinceMs < replica.initLimitMs();
-  }
-
-  public void retried() {
-    retryTicks = Math.min(MAX_RETRY_TICKS, 2 * retryTicks);
-  }
-
-  public void retrySoon() {
-    retryTicks = 1;
   }
 
   /** Where this member's data has last differed from a leader's, until it follows again. */

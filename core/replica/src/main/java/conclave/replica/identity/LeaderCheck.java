@@ -380,14 +380,14 @@ public final class LeaderCheck {
 
   private String refuse(Conflict conflict) {
     conflicts.report(conflict);
-    election.eligibility().refuse(leader);
+    election.refuse(leader);
     return "this server doesn't follow server " + leader;
   }
 
   /** A follower that hosts observers may be behind, which says nothing about the leader. */
   private String ignore(String why) {
     if (!isHosted) {
-      election.eligibility().refuse(leader);
+      election.refuse(leader);
     }
     return why;
   }

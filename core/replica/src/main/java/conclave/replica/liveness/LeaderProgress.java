@@ -5,12 +5,9 @@ import static conclave.replica.liveness.ProgressTimer.NEVER;
 import conclave.consensus.Election;
 import conclave.consensus.Following;
 import conclave.consensus.LearnerPort;
-import conclave.protocol.Notification;
-import conclave.protocol.ServerState;
+import conclave.consensus.VoterState;
 import conclave.replica.ReplicaState;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The rule by which a leader is replaced, from its election on: a learner misses a leader that
@@ -27,9 +24,6 @@ public final class LeaderProgress {
   private final long leader;
   private final ProgressTimer timer = new ProgressTimer(this::progressMs, this::limitMs);
 
-  /** The voters that have said, since this member misses the leader, that they have none. */
-  private final Set<Long> withoutLeader = new HashSet<>();
-
   /** For how long the leader may show no progress until this member serves; 0 for initLimit. */
   private long candidateMs;
 
@@ -37,6 +31,9 @@ public final class LeaderProgress {
   private long readyMs;
 
   private boolean wasBusy;
+
+  /** Answers from before this time are outdated. */
+  private long firstQuestionMs = NEVER;
 
   private long nextQuestionMs = NEVER;
   private boolean hasServed;
@@ -62,8 +59,9 @@ public final class LeaderProgress {
   /** The election has ended. */
   public void begin() {
     readyMs = replica.nowMs();
+    // Other versions may load their data before they answer.
     candidateMs =
-        timeout.isPrompt(leader)
+        replica.hasHeartbeats() && !election.voters().lacksHeartbeats(leader)
             ? timeout.candidateMs() + ApplyingTime.ofTailMs(replica.history, replica.state())
             : 0;
   }
@@ -99,15 +97,16 @@ public final class LeaderProgress {
     timer.tick(nowMs);
     if (!missesLeader()) {
       nextQuestionMs = NEVER;
-      withoutLeader.clear();
+      firstQuestionMs = NEVER;
     } else if (watch.isHosted()) {
       port.leave(
           "the follower that hosts this observer was silent, or without its leader, for "
               + limitMs()
               + " ms");
-    } else if (!following.isServing() && election.eligibility().mayLeadAlone()) {
+    } else if (!following.isServing() && election.mayLeadAlone()) {
       leave();
     } else if (nextQuestionMs == NEVER || nowMs >= nextQuestionMs) {
+      firstQuestionMs = Math.min(firstQuestionMs, nowMs);
       nextQuestionMs = nowMs + timeout.beatMs();
       election.sender().askVoters();
       if (awaitsFirstAnswer()) {
@@ -125,40 +124,23 @@ public final class LeaderProgress {
     return Math.min(timer.nextTickMs(), nextQuestionMs == NEVER ? missedFromMs() : nextQuestionMs);
   }
 
-  /** Counts another server's vote, question or answer. */
-  public void notified(long sid, Notification notification) {
-    if (!missesLeader()) {
-      return;
-    }
-    if (isWithoutLeader(sid, notification)) {
-      withoutLeader.add(sid);
-    } else {
-      withoutLeader.remove(sid);
-    }
-    if (replica
-        .memberships
-        .electorate()
-        .quorum()
-        .isQuorum(voter -> voter == replica.ensemble().sid() || withoutLeader.contains(voter))) {
+  /** Counts the voters, after a vote, question or answer. */
+  public void notified() {
+    if (missesLeader() && election.voters().isQuorumWith(this::isWithoutLeader)) {
       leave();
     }
   }
 
-  /** Whether the sender can help to elect another leader. */
-  static boolean mayElect(Notification notification) {
-    Notification.Sender sender = notification.sender();
-    return sender == null || !sender.isIncomplete();
-  }
-
-  private boolean isWithoutLeader(long sid, Notification notification) {
-    if (sid != leader && !mayElect(notification)) {
+  private boolean isWithoutLeader(VoterState voter) {
+    boolean isLeader = voter.voter() == leader;
+    if (voter.heardMs() < Math.min(firstQuestionMs, replica.nowMs())
+        || !isLeader && !voter.isComplete()) {
       return false;
     }
-    return notification.state() == ServerState.LOOKING && !notification.isQuestion()
-        || notification.missesLeader()
-        || notification.leader() != leader
-        || following.isServing() && notification.peerEpoch() > following.epoch()
-        || sid == leader && awaitsFirstAnswer();
+    return voter.isLeaderless()
+        || !voter.follows(leader)
+        || following.isServing() && voter.said().peerEpoch() > following.epoch()
+        || isLeader && awaitsFirstAnswer();
   }
 
   private void leave() {
@@ -168,7 +150,7 @@ public final class LeaderProgress {
       return;
     }
     timeout.deposed(leader, watch.timeoutMs());
-    election.eligibility().markSilent(leader);
+    election.markSilent(leader);
     port.leave(
         (watch.awaitsCommit()
                 ? "the leader, server %s, has not committed for %s ms (leaderTimeoutMs) what a quorum could"
@@ -187,9 +169,9 @@ public final class LeaderProgress {
     if (hasWaited && hasElected) {
       giveUp();
     } else if (hasWaited
-        || hasElected && following.epoch() < 0 && election.eligibility().isElectedAgain(leader)) {
+        || hasElected && following.epoch() < 0 && election.isElectedAgain(leader)) {
       // Other voters may need this vote for another candidate.
-      election.eligibility().markFailed(leader);
+      election.markFailed(leader);
     }
   }
 
@@ -202,6 +184,6 @@ public final class LeaderProgress {
         "Server %s was elected, but hasn't answered within %s ms. Check its quorum port and its disk."
             .formatted(leader, replica.nowMs() - progressMs()));
     timeout.failed(leader);
-    election.eligibility().markFailed(leader);
+    election.markFailed(leader);
   }
 }

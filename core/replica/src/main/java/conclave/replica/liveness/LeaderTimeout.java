@@ -1,13 +1,10 @@
 package conclave.replica.liveness;
 
 import conclave.protocol.Notification;
-import conclave.protocol.QuorumFeatures;
 import conclave.protocol.ServerState;
 import conclave.replica.ReplicaState;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** How long this member waits for a silent leader or candidate. It learns from each election. */
 public final class LeaderTimeout {
@@ -29,9 +26,6 @@ public final class LeaderTimeout {
   private static final long NO_SERVER = -1;
 
   private final ReplicaState replica;
-
-  /** The voters whose last notification has lacked {@link QuorumFeatures#HEARTBEATS}. */
-  private final Set<Long> olderVoters = new HashSet<>();
 
   /** How often each server has failed to lead since it last led. */
   private final Map<Long, Integer> failures = new HashMap<>();
@@ -98,13 +92,6 @@ public final class LeaderTimeout {
 
   /** Doubles the timeout if a deposed leader returns so soon that it was only slow. */
   public void notified(long sid, Notification notification) {
-    Notification.Sender sender = notification.sender();
-    if ((sender == null || (sender.features() & QuorumFeatures.HEARTBEATS) == 0)
-        && replica.memberships.electorate().isVoter(sid)) {
-      olderVoters.add(sid);
-    } else {
-      olderVoters.remove(sid);
-    }
     if (sid != deposed || notification.state() != ServerState.LOOKING) {
       return;
     }
@@ -141,13 +128,6 @@ public final class LeaderTimeout {
   /** For how long an elected server may show no progress. */
   public long candidateMs() {
     return Math.max(CANDIDATE_MS, configuredMs()) << Math.min(MAX_DOUBLINGS, failuresInARow);
-  }
-
-  /**
-   * Whether {@link #candidateMs} applies to that server. Other versions may load their data first.
-   */
-  boolean isPrompt(long candidate) {
-    return replica.hasHeartbeats() && !olderVoters.contains(candidate);
   }
 
   /** An elected server has shown no progress. */

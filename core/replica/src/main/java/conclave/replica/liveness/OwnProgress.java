@@ -4,13 +4,9 @@ import static conclave.replica.liveness.ProgressTimer.NEVER;
 
 import conclave.consensus.Election;
 import conclave.consensus.Leading;
-import conclave.protocol.Notification;
-import conclave.protocol.ServerState;
+import conclave.consensus.VoterState;
+import conclave.consensus.VoterTracker;
 import conclave.replica.ReplicaState;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.LongPredicate;
 
 /**
@@ -25,12 +21,6 @@ public final class OwnProgress {
   private final LeaderTimeout timeout;
   private final LongPredicate isUncounted;
   private final ProgressTimer timer = new ProgressTimer(this::progressMs, this::limitMs);
-
-  /** The voters that have answered since progress is overdue. */
-  private final Set<Long> reached = new HashSet<>();
-
-  /** When each of them has last answered that it follows. It may have frozen since. */
-  private final Map<Long, Long> followedAtMs = new HashMap<>();
 
   private long advancedMs;
   private long nextQuestionMs = NEVER;
@@ -83,8 +73,6 @@ public final class OwnProgress {
     timer.tick(nowMs);
     if (!isOverdue()) {
       nextQuestionMs = NEVER;
-      reached.clear();
-      followedAtMs.clear();
     } else if (nextQuestionMs == NEVER || nowMs >= nextQuestionMs) {
       nextQuestionMs = nowMs + timeout.beatMs();
       // An older follower would take the question for a vote, and leave.
@@ -92,7 +80,7 @@ public final class OwnProgress {
           .sender()
           .ask(
               replica.memberships.electorate().voters().stream()
-                  .filter(timeout::isPrompt)
+                  .filter(voter -> !election.voters().lacksHeartbeats(voter))
                   .toList());
     }
   }
@@ -105,32 +93,23 @@ public final class OwnProgress {
             timer.nextTickMs(), nextQuestionMs == NEVER ? timer.overdueFromMs() : nextQuestionMs);
   }
 
-  /** Counts another server's vote, question or answer. */
-  public void notified(long sid, Notification notification) {
-    if (!isOverdue() || !LeaderProgress.mayElect(notification)) {
+  /** Counts the voters, after a vote, question or answer. */
+  public void notified() {
+    if (!isOverdue()) {
       return;
     }
-    long self = replica.ensemble().sid();
-    boolean isLooking = notification.state() == ServerState.LOOKING && !notification.isQuestion();
-    reached.add(sid);
-    if (isLooking || notification.leader() != self || isUncounted.test(sid)) {
-      followedAtMs.remove(sid);
-    } else {
-      followedAtMs.put(sid, replica.nowMs());
-    }
-    forgetSilentFollowers();
-    if (notification.missesLeader() && !isConnected(sid)) {
-      // Other voters without a connection may have far longer deadlines.
-      followedAtMs.keySet().removeIf(voter -> !isConnected(voter));
-    }
-    var voters = replica.memberships.electorate().quorum();
-    if (voters.isQuorum(voter -> voter == self || reached.contains(voter))
-        && !voters.isQuorum(voter -> voter == self || followedAtMs.containsKey(voter))) {
+    VoterTracker voters = election.voters();
+    // If a voter without a connection misses this server, others may have far longer deadlines.
+    boolean needsConnection =
+        voters.isAny(v -> isReached(v) && v.said().missesLeader() && !isConnected(v));
+    if (voters.isQuorumWith(this::isReached)
+        && !voters.isQuorumWith(
+            v -> isReached(v) && follows(v) && (!needsConnection || isConnected(v)))) {
       // The voters may not reach this server's quorum port.
-      election.eligibility().markOwnFailure();
+      election.markOwnFailure();
       if (!isEstablished() && limitMs() < replica.syncLimitMs()) {
         // Or they are only slow to connect, and need more time in the next attempt.
-        timeout.failed(self);
+        timeout.failed(replica.ensemble().sid());
       }
       leading.stepDown(
           "no quorum has followed this server for %s ms, and other voters can elect a leader with it"
@@ -138,14 +117,18 @@ public final class OwnProgress {
     }
   }
 
-  /** They can't help this leader, or elect another one. */
-  private void forgetSilentFollowers() {
-    long nowMs = replica.nowMs();
-    reached.removeIf(voter -> nowMs - followedAtMs.getOrDefault(voter, nowMs) > limitMs());
-    followedAtMs.keySet().retainAll(reached);
+  /** A follower that has stopped answering can't help this leader, or elect another one. */
+  private boolean isReached(VoterState voter) {
+    return voter.heardMs() >= timer.overdueFromMs()
+        && voter.isComplete()
+        && (!follows(voter) || replica.nowMs() - voter.heardMs() <= limitMs());
   }
 
-  private boolean isConnected(long voter) {
-    return leading.learners().stream().anyMatch(learner -> learner.sid() == voter);
+  private boolean follows(VoterState voter) {
+    return voter.follows(replica.ensemble().sid()) && !isUncounted.test(voter.voter());
+  }
+
+  private boolean isConnected(VoterState voter) {
+    return leading.learners().stream().anyMatch(learner -> learner.sid() == voter.voter());
   }
 }

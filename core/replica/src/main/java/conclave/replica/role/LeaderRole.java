@@ -126,8 +126,8 @@ final class LeaderRole extends ServingRole {
   }
 
   @Override
-  void notified(long sid, Notification notification) {
-    links.progress.notified(sid, notification);
+  void notified() {
+    links.progress.notified();
   }
 
   @Override
@@ -170,9 +170,9 @@ final class LeaderRole extends ServingRole {
     // ZooKeeper's voters give up on a refused connection sooner, and elect the same server again.
     boolean mayBeUnreachable =
         context.nowMs() - links.figures.sinceMs() >= UNREACHED_MS
-            || election.eligibility().isElectedAgain(context.ensemble().sid());
+            || election.isElectedAgain(context.ensemble().sid());
     if (links.epoch() < 0 && mayBeUnreachable) {
-      election.eligibility().markOwnFailure();
+      election.markOwnFailure();
     }
     handOver.endProbe();
     links.end();

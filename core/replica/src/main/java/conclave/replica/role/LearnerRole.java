@@ -182,8 +182,8 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   }
 
   @Override
-  void notified(long sid, Notification notification) {
-    progress.notified(sid, notification);
+  void notified() {
+    progress.notified();
     link.leaveHostIfPendingVoter();
   }
 

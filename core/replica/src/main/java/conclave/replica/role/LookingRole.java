@@ -1,7 +1,5 @@
 package conclave.replica.role;
 
-import static conclave.consensus.Invariant.check;
-
 import conclave.consensus.Election;
 import conclave.consensus.Vote;
 import conclave.protocol.ErrorCode;
@@ -10,7 +8,6 @@ import conclave.protocol.Notification;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
-import conclave.protocol.ServerState;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
@@ -57,9 +54,7 @@ final class LookingRole extends Role {
   private final Map<Long, EarlyLearner> earlyLearners = new LinkedHashMap<>();
   private final long pauseMs;
   private final MissingQuorum missing = new MissingQuorum(context.memberships);
-  private final FailedCandidates failed;
   private long sinceMs;
-  private long votedMs;
   private long nextWarningMs;
   private Wait.@Nullable Kind loggedWait;
   private boolean isPausing;
@@ -75,7 +70,6 @@ final class LookingRole extends Role {
     super(context);
     this.election = election;
     this.gate = gate;
-    this.failed = new FailedCandidates(context, election);
     this.successor = successor;
     this.pauseMs = pauseMs;
     this.isPausing = pauseMs > 0;
@@ -106,49 +100,21 @@ final class LookingRole extends Role {
     if (!isVoting && !isPausing && !waitsForDisk()) {
       isVoting = true;
       gate.review(this);
+      long lastZxid = context.history.lastZxid();
       if (successor != NO_SUCCESSOR) {
-        election.designated(successor, context.history.lastZxid(), context.epochs.current());
-        return;
+        election.designated(successor, lastZxid, context.epochs.current());
+      } else {
+        election.lookForLeader(
+            isIncomplete() ? Vote.NO_DATABASE : lastZxid,
+            context.epochs.current(),
+            context.nowMs());
       }
-      vote();
     }
-  }
-
-  private void vote() {
-    check(!waitsForDisk(), "a vote names a history that is on disk", context.history);
-    votedMs = context.nowMs();
-    failed.restart();
-    election.lookForLeader(
-        isIncomplete() ? Vote.NO_DATABASE : context.history.lastZxid(),
-        context.epochs.current(),
-        votedMs);
   }
 
   private boolean isIncomplete() {
     return context.condition.get() == MemberReport.Condition.INCOMPLETE
         || context.haveKeysDiverged();
-  }
-
-  /** When the candidates that this member has refused get another chance. */
-  private long retryMs() {
-    if (!isVoting || !election.eligibility().hasRefused() || !election.lacksQuorum()) {
-      return Long.MAX_VALUE;
-    }
-    return election.eligibility().hasRefusedOnlyForNow()
-        ? failed.retryMs()
-        : votedMs + context.conflicts.retryDelayMs();
-  }
-
-  @Override
-  void notified(long sid, Notification notification) {
-    if (isVoting && election.state() == ServerState.LOOKING && failed.notified(sid, notification)) {
-      vote();
-    }
-  }
-
-  @Override
-  void peerConnected(long sid) {
-    context.conflicts.retrySoon();
   }
 
   @Override
@@ -258,11 +224,6 @@ final class LookingRole extends Role {
       isPausing = false;
       voteIfReady();
     }
-    if (nowMs >= retryMs()) {
-      context.conflicts.retried();
-      election.eligibility().forgetRefusals();
-      vote();
-    }
     earlyLearners
         .entrySet()
         .removeIf(
@@ -339,7 +300,7 @@ final class LookingRole extends Role {
 
   @Override
   long nextWakeMs() {
-    long next = isPausing ? sinceMs + pauseMs : retryMs();
+    long next = isPausing ? sinceMs + pauseMs : Long.MAX_VALUE;
     // A running election wakes this member often enough for the warning.
     next = waitsForDisk() ? Math.min(next, nextWarningMs) : next;
     for (EarlyLearner learner : earlyLearners.values()) {

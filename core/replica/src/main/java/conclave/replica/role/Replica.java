@@ -294,7 +294,9 @@ public final class Replica implements PeerListener {
       return;
     }
     context.leaderTimeout.notified(sid, notification);
-    roles.current().notified(sid, notification);
+    // The role decides first, because it may begin the election that counts this vote.
+    ofEnsemble(roles.election).voters().heard(sid, notification, context.nowMs());
+    roles.current().notified();
     roles.inputProcessed();
     if (notification.state() == ServerState.LOOKING && !notification.isQuestion()) {
       roles.current().voted(sid, notification);

@@ -147,8 +147,8 @@ abstract class Role {
 
   // --- election connections
 
-  /** That server has sent a vote, a question or an answer. */
-  void notified(long sid, Notification notification) {}
+  /** A server has sent a vote, a question or an answer. */
+  void notified() {}
 
   /** Whether this member follows a leader that has become silent. */
   boolean missesLeader() {

@@ -70,7 +70,7 @@ final class Roles {
           new Election(
               ensemble.sid(), electorate, ensemble.election(), silent, new ElectionResults());
       if (ensemble.leadership().priority() == 0) {
-        election.eligibility().beLastResort();
+        election.beLastResort();
       }
       this.gate = new ElectionGate(context, election);
       this.role = new LookingRole(context, election, gate, Role.NO_SUCCESSOR, 0);

@@ -279,7 +279,7 @@ class LeaderCheckTest extends OneMember {
     meetZooKeeper(2);
 
     assertThat(receive(type, z(27, 31), null)).isNotNull();
-    assertThat(election.eligibility().hasRefused()).isTrue();
+    assertThat(election.isExcluded(3)).isTrue();
   }
 
   @ParameterizedTest
