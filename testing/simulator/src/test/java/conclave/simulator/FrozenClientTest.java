@@ -2,13 +2,8 @@ package conclave.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.protocol.ConnectRequest;
-import conclave.protocol.ConnectResponse;
 import conclave.protocol.Id;
-import conclave.protocol.JuteReader;
-import conclave.protocol.JuteWriter;
 import conclave.protocol.Request;
-import conclave.protocol.SessionPassword;
 import conclave.protocol.Xid;
 import conclave.replica.session.ClientLink;
 import conclave.replica.session.ClientSession;
@@ -16,7 +11,6 @@ import conclave.replica.session.SessionLoop;
 import conclave.state.ClientQuota;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,45 +41,8 @@ class FrozenClientTest {
         }
       };
 
-  private final Client client = new Client();
+  private final ScriptedClient client = new ScriptedClient();
   private Simulation simulation;
-
-  private static final class Client implements Network.Handler {
-    Network.End end;
-    long session;
-    int replies;
-
-    void send(Consumer<JuteWriter> body) {
-      JuteWriter frame = new JuteWriter();
-      frame.writeInt(0);
-      body.accept(frame);
-      frame.putInt(0, frame.length() - Integer.BYTES);
-      end.send(frame.toByteArray(), frame.length());
-    }
-
-    void send(int xid, Request request) {
-      send(
-          out -> {
-            out.writeInt(xid);
-            out.writeInt(request.op().code());
-            request.write(out);
-          });
-    }
-
-    @Override
-    public void received(Object message) {
-      byte[] frame = (byte[]) message;
-      if (session == 0) {
-        JuteReader in = new JuteReader(frame, Integer.BYTES, frame.length - Integer.BYTES);
-        session = ConnectResponse.read(in).sessionId();
-      } else {
-        replies++;
-      }
-    }
-
-    @Override
-    public void closed() {}
-  }
 
   private void connectAndSend(boolean atLeader, boolean writes, int count) {
     Options options =
@@ -93,19 +50,7 @@ class FrozenClientTest {
     simulation = new Simulation(1, options, QUOTA, null);
     simulation.begin();
     simulation.awaitAvailable();
-    Member member = member(atLeader);
-    Network network = member.host().ensemble.network();
-    network.connect(
-        network.add(new Network.Listener() {}),
-        member.index(),
-        SimulatedHost.CLIENT_PORT,
-        end -> {
-          client.end = end;
-          client.send(
-              new ConnectRequest(0, 0, TIMEOUT_MS, 0, new byte[SessionPassword.LENGTH], false)
-                  ::write);
-          return client;
-        });
+    client.connect(member(atLeader), TIMEOUT_MS);
     pass(2_000);
     for (int xid = 1; xid <= count; xid++) {
       client.send(
