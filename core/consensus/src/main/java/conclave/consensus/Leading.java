@@ -192,13 +192,16 @@ public final class Leading implements LearnerMaster {
     }
   }
 
-  /** Until the broadcast, all learners may have to wait for one voter's search. */
+  /**
+   * Until the broadcast, all learners may have to wait for one voter's search. Promises are never
+   * collected for longer than initLimit: a voter that has lost its promise votes again after that.
+   */
   private void reportSearches(long nowMs) {
     boolean doAllWait =
         phase != Phase.BROADCAST
             && learners.all().stream()
                 .anyMatch(each -> each.awaitsSearch() && learners.electorate().isVoter(each.sid));
-    if (doAllWait) {
+    if (doAllWait && phase != Phase.EPOCH_PROPOSED) {
       discovery.extendInitLimit(nowMs);
     }
     learners.reportWork(learner -> doAllWait || learner.awaitsSearch(), nowMs);

@@ -307,6 +307,31 @@ class DiscoveryTest extends LeaderFixture {
     assertThat(steppedDown()).contains("phase=DISCOVERY");
   }
 
+  /** A voter that has lost its disk, and with it a promise, votes again after initLimit. */
+  @Test
+  void searchInTheLogExtendsInitLimitOnlyUntilAnEpochIsProposed() {
+    leading = leader(majorityOf5());
+    leading.start(now);
+    port.searchedSid = 5;
+    connect(5, followerInfo(5, 1, Packets.ALL));
+    searchFor(3 * INIT);
+    assertThat(steppedDown()).isNull();
+
+    connect(1, followerInfo(1, 1, Packets.ALL));
+    connect(2, followerInfo(2, 1, Packets.ALL));
+    receive(1, ackEpoch(z(1, 5), 1));
+    searchFor(INIT + TICK);
+
+    assertThat(steppedDown()).contains("initLimit, phase=EPOCH_PROPOSED");
+  }
+
+  private void searchFor(int ms) {
+    for (int passedMs = 0; passedMs < ms; passedMs += TICK) {
+      leading.unansweredIntroductions().forEach(this::receive);
+      pass(TICK);
+    }
+  }
+
   @Test
   void singleVoterLeadsAlone() {
     leading = leader("server.3=a:1:2");

@@ -12,6 +12,10 @@ final class RecordingLeaderPort implements LeaderPort {
   private final History history;
   boolean snapshotsLater;
   boolean limitsStaleReads;
+
+  /** The server whose introduction needs an endless search in the log. */
+  long searchedSid = -1;
+
   private long limitedLink = -1;
   private int roomPackets = Integer.MAX_VALUE;
 
@@ -36,6 +40,11 @@ final class RecordingLeaderPort implements LeaderPort {
   @Override
   public boolean limitsStaleReads() {
     return limitsStaleReads;
+  }
+
+  @Override
+  public Answer admit(long sid, byte[] introduction) {
+    return sid == searchedSid ? null : LeaderPort.super.admit(sid, introduction);
   }
 
   /** Lets {@link #room} apply to that link. */
