@@ -28,6 +28,7 @@ public final class SessionExpiry {
   public static final int MAX_AT_ONCE = 500;
 
   private final long tickMs;
+  private final Predicate<Handle> isEndedHere;
   private final TreeMap<Long, Set<Handle>> buckets = new TreeMap<>();
   private boolean checked;
   private long lastCheckMs;
@@ -86,10 +87,19 @@ public final class SessionExpiry {
   }
 
   public SessionExpiry(long tickMs) {
+    this(tickMs, handle -> true);
+  }
+
+  /**
+   * @param isEndedHere false if another server expires that session. A pause of this process
+   *     doesn't extend such a session, because that server's time has continued.
+   */
+  public SessionExpiry(long tickMs, Predicate<Handle> isEndedHere) {
     if (tickMs <= 0) {
       throw new IllegalArgumentException("tickMs=" + tickMs);
     }
     this.tickMs = tickMs;
+    this.isEndedHere = isEndedHere;
   }
 
   /** Starts monitoring a session. */
@@ -165,7 +175,9 @@ public final class SessionExpiry {
     if (checked && gapMs > tickMs) {
       for (Set<Handle> bucket : buckets.values()) {
         for (Handle handle : bucket) {
-          handle.extendBy(gapMs - tickMs / 2, nowMs);
+          if (isEndedHere.test(handle)) {
+            handle.extendBy(gapMs - tickMs / 2, nowMs);
+          }
         }
       }
     }

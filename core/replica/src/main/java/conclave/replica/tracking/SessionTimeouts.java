@@ -35,11 +35,15 @@ public final class SessionTimeouts {
     this.tickMs = tickMs;
     this.clockMs = clockMs;
     this.endLocal = endLocal;
-    this.expiry = new SessionExpiry(tickMs);
+    this.expiry = new SessionExpiry(tickMs, this::isEndedHere);
+  }
+
+  private boolean isEndedHere(SessionExpiry.Handle handle) {
+    return entries.monitorsAll || entries.of(handle.sessionId()).isLocal;
   }
 
   void beginTerm() {
-    expiry = new SessionExpiry(tickMs);
+    expiry = new SessionExpiry(tickMs, this::isEndedHere);
     activity = new JuteWriter();
     reportedMs = clockMs.getAsLong();
   }
