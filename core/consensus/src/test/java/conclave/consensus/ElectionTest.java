@@ -942,6 +942,83 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(FOLLOWING);
   }
 
+  @ParameterizedTest
+  @CsvSource({"votes", "disconnects", "leads another round"})
+  void leaderMustReportItselfTwiceInOneTerm(String between) {
+    Election election = looking(1, FIVE);
+    election.received(2, ofConclave(said(FOLLOWING, 5, 5, 7, 1), false), 10);
+    election.received(5, ofConclave(said(LEADING, 5, 5, 7, 1), false), 10);
+    if (between.equals("votes")) {
+      election.received(5, ofConclave(said(LOOKING, 5, 5, 7, 1), false), 20);
+    } else if (between.equals("disconnects")) {
+      election.linkDown(5, 20);
+    }
+    long round = between.equals("leads another round") ? 8 : 7;
+    Notification leads = ofConclave(said(LEADING, 5, 5, round, 1), false);
+    election.received(5, leads, 5_000);
+    assertThat(election.state()).isEqualTo(LOOKING);
+
+    election.received(5, leads, 5_100);
+    assertThat(election.state()).isEqualTo(FOLLOWING);
+  }
+
+  @Test
+  void leaderThatThisServerHasLeftMustReportItselfForASecond() {
+    Election election = looking(1, THREE);
+    election.markSilent(3);
+    Notification leads = ofConclave(said(LEADING, 3, 5, 7, 1), false);
+    election.received(3, leads, 10);
+    election.received(3, leads, 1_009);
+    assertThat(election.state()).isEqualTo(LOOKING);
+
+    election.received(3, leads, 1_010);
+    assertThat(election.state()).isEqualTo(FOLLOWING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, FOLLOWING", "true, LOOKING"})
+  void noFinalWaitForASilentLeaderUntilItVotes(boolean hasVoted, ServerState result) {
+    Election election = looking(1, THREE);
+    election.markSilent(3);
+    Notification vote = said(LOOKING, 3, 4, 1, 1);
+    election.received(3, hasVoted ? vote : vote.asQuestion(1), 5);
+    election.received(2, said(LOOKING, 2, 5, 1, 1), 10);
+
+    assertThat(election.state()).isEqualTo(result);
+  }
+
+  @Test
+  void voterThatHasFallenSilentCompletesNoQuorum() {
+    Election election = looking(1, FIVE);
+    election.received(2, ofConclave(said(LOOKING, 2, 5, 1, 1), false), 10);
+    election.received(5, ofConclave(said(LEADING, 5, 5, 7, 1), false), 1_500);
+    election.received(5, ofConclave(said(LEADING, 5, 5, 7, 1), false), 2_500);
+
+    assertThat(election.state()).isEqualTo(LOOKING);
+  }
+
+  /** The leader asks because its progress is overdue. */
+  @Test
+  void leadersQuestionDoesNotMakeItAVoterWithoutALeader() {
+    Election election = looking(1, FIVE);
+    election.received(2, ofConclave(said(LEADING, 2, 5, 6, 1), false).asQuestion(1), 10);
+    election.received(5, ofConclave(said(LEADING, 5, 5, 7, 1), false), 10);
+    election.received(5, ofConclave(said(LEADING, 5, 5, 7, 1), false), 1_010);
+
+    assertThat(election.state()).isEqualTo(LOOKING);
+  }
+
+  @Test
+  void followerThatMissesItsLeaderDoesNotConfirmIt() {
+    Election election = looking(1, THREE);
+    election.received(3, said(LEADING, 3, 5, 7, 1), 10);
+    election.received(2, ofConclave(said(FOLLOWING, 3, 5, 7, 1), true), 10);
+    assertThat(election.state()).isEqualTo(LOOKING);
+
+    election.received(2, ofConclave(said(FOLLOWING, 3, 5, 7, 1), false), 20);
+    assertThat(election.state()).isEqualTo(FOLLOWING);
+  }
+
   @Test
   void observerCompletesNoQuorum() {
     Election election = looking(9, THREE);
