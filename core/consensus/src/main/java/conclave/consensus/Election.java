@@ -243,7 +243,6 @@ public final class Election {
     eligibility.stopStandingBack();
     finalizeAtMs = NEVER;
     sender.stop();
-    votes.clear();
     state =
         result.leader() == self
             ? ServerState.LEADING

@@ -1008,14 +1008,15 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(LOOKING);
   }
 
-  @Test
-  void followerThatMissesItsLeaderDoesNotConfirmIt() {
+  @ParameterizedTest
+  @CsvSource({"1", "7"})
+  void followerThatMissesItsLeaderDoesNotConfirmIt(long round) {
     Election election = looking(1, THREE);
-    election.received(3, said(LEADING, 3, 5, 7, 1), 10);
-    election.received(2, ofConclave(said(FOLLOWING, 3, 5, 7, 1), true), 10);
+    election.received(2, ofConclave(said(FOLLOWING, 3, 5, round, 1), true), 10);
+    election.received(3, said(LEADING, 3, 5, round, 1), 10);
     assertThat(election.state()).isEqualTo(LOOKING);
 
-    election.received(2, ofConclave(said(FOLLOWING, 3, 5, 7, 1), false), 20);
+    election.received(2, ofConclave(said(FOLLOWING, 3, 5, round, 1), false), 20);
     assertThat(election.state()).isEqualTo(FOLLOWING);
   }
 
@@ -1027,6 +1028,80 @@ class ElectionTest {
     election.received(3, ofConclave(said(LEADING, 3, 5, 7, 1), false), 1_010);
 
     assertThat(election.state()).isEqualTo(LOOKING);
+  }
+
+  @Test
+  void abstainingVoterCountsOnlyWhenItsDemandIsLowered() {
+    Election election = looking(1, THREE);
+    election.linkDown(3, 0);
+    election.requireAtLeast(new HistoryEnd(1, 9), 0);
+    election.received(2, said(LOOKING, 2, 5, 1, 1), 10);
+    election.tick(100);
+    assertThat(did()).isNotEmpty().allMatch(line -> line.contains("@-1 round 1"));
+
+    election.requireAtLeast(new HistoryEnd(1, 5), 110);
+
+    assertThat(did()).contains("to 2: LOOKING 2@5 round 1 epoch 1", "decided FOLLOWING 2");
+  }
+
+  @Test
+  void voteIsTakenBackWhenTheVoterBeginsToAbstain() {
+    Election election = looking(1, THREE);
+    election.received(2, said(LOOKING, 2, 5, 1, 1), 10);
+    election.requireAtLeast(new HistoryEnd(1, 9), 20);
+    election.received(2, said(LEADING, 2, 5, 1, 1), 30);
+    election.tick(1_000);
+
+    assertThat(election.state()).isEqualTo(LOOKING);
+  }
+
+  /** The candidate counts no abstention, so it would never enter this server's later round. */
+  @ParameterizedTest
+  @CsvSource({"9, 2@9", "8, 1@-1"})
+  void abstainingVoterAdoptsASufficientVoteOfAnEarlierRound(long zxid, String vote) {
+    Election election = looking(1, THREE);
+    election.requireAtLeast(new HistoryEnd(1, 9), 0);
+    election.lookForLeader(5, 1, 0);
+    election.received(2, said(LOOKING, 2, zxid, 1, 1), 10);
+
+    assertThat(did()).last().asString().contains("LOOKING " + vote + " round 2");
+  }
+
+  @Test
+  void resultsFromBeforeAnElectionDoNotCount() {
+    Election election = looking(1, FIVE);
+    election.received(2, said(FOLLOWING, 5, 5, 7, 1), 10);
+    election.received(5, said(LEADING, 5, 5, 7, 1), 10);
+    election.lookForLeader(5, 1, 20);
+    election.received(3, said(FOLLOWING, 5, 5, 7, 1), 30);
+
+    assertThat(election.state()).isEqualTo(LOOKING);
+  }
+
+  @Test
+  void serverProposesItselfOnlyWhileNoReportedConfigurationLacksIt() {
+    Election election = looking(1, THREE);
+    String without = "server.2=a:1:2\nserver.3=a:1:2\nserver.4=a:1:2\nversion=0";
+    election.received(2, new Notification(LOOKING, 2, 4, 1, 1, 2, without), 10);
+    assertThat(election.vote().leader()).isNotEqualTo(1);
+
+    election.linkDown(2, 20);
+    assertThat(election.vote().leader()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 10", "-1, 510"})
+  void lastResortProposesItselfIfNoCandidateHasItsHistory(long otherZxid, long atMs) {
+    Election election = election(1, THREE);
+    election.beLastResort();
+    election.lookForLeader(5, 1, 0);
+    election.received(2, said(LOOKING, 2, otherZxid, 1, 1), 10);
+    while (election.nextWakeMs() <= atMs) {
+      assertThat(election.vote().leader()).isEqualTo(Vote.NONE);
+      election.tick(election.nextWakeMs());
+    }
+
+    assertThat(election.vote().leader()).isEqualTo(1);
   }
 
   private static Notification ofConclave(Notification said, boolean missesLeader) {

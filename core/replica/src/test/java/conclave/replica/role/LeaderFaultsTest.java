@@ -107,6 +107,33 @@ class LeaderFaultsTest extends OneMember {
     assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
   }
 
+  @Test
+  void doesNotStepDownForAVoterThatHasLostData() {
+    Replica leader = overdue();
+    leader.notified(2, vote(2, 2).from(new Notification.Sender(0, true, features, false)));
+
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
+  }
+
+  /** Server 1 runs ZooKeeper, which would take a question for a vote. */
+  @Test
+  void asksOnlyVotersWithHeartbeats() {
+    Replica leader = overdue();
+    votes.clear();
+    pass(leader, 125);
+
+    assertThat(votes).singleElement().matches(Notification::isQuestion);
+  }
+
+  @Test
+  void standsBackAfterASecondWithoutLearners() {
+    Replica candidate = elected();
+    pass(candidate, 1_000);
+    candidate.notified(1, vote(1, 2));
+
+    assertThat(votes.get(votes.size() - 1).leader()).isEqualTo(1);
+  }
+
   /** The voters may be slow, as with TLS on a machine that lacks CPU. */
   @Test
   void secondAttemptGivesVotersTwiceTheTimeToConnect() {

@@ -75,6 +75,7 @@ public abstract class OneMember {
   boolean hasHandshakes;
   MemberRecord record = MemberRecord.NONE;
 
+  Membership members = MEMBERS;
   boolean leaderServes = true;
   public int electionPauseMs;
   public ReplicaConfig.Leadership leadership = new ReplicaConfig.Leadership(0, 1);
@@ -168,8 +169,8 @@ public abstract class OneMember {
     ReplicaConfig.Ensemble ensemble =
         new ReplicaConfig.Ensemble(
             sid,
-            MEMBERS,
-            MEMBERS.isObserver(sid),
+            members,
+            members.isObserver(sid),
             10,
             5,
             electionPauseMs,
