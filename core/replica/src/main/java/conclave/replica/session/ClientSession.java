@@ -236,13 +236,11 @@ public class ClientSession implements Client, Waiter, MovableClient {
     if (session == null || !isOpen()) {
       return;
     }
-    long nowMs = loop.nowNanos() / 1_000_000;
-    if (nowMs - session.heardMs() < session.timeoutMs()
-        || loop.answersUntilMs() == Long.MAX_VALUE) {
-      session.touch(nowMs);
-    } else {
+    if (loop.mayHaveExpired(session.heardMs(), session.timeoutMs())) {
       requests.clear();
       link.close();
+    } else {
+      session.touch(loop.nowNanos() / 1_000_000);
     }
   }
 

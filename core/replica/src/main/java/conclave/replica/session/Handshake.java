@@ -25,6 +25,7 @@ final class Handshake {
   private @Nullable ConnectRequest postponed;
   private SessionBinding binding = SessionBinding.NONE;
   private int timeoutMs;
+  private long submittedMs;
   private boolean isNew;
   private boolean readOnly;
   private boolean reportsReadOnly;
@@ -105,6 +106,7 @@ final class Handshake {
     readOnly = serving == Serving.READ_ONLY;
     reportsReadOnly = request.readOnly() != null;
 
+    submittedMs = loop.nowNanos() / 1_000_000;
     binding = link.sessionBinding();
     isNew = request.sessionId() == 0;
     if (isNew) {
@@ -147,7 +149,7 @@ final class Handshake {
     if (session.isClosed()) {
       // The first detach came before the replica knew that the session is this connection's.
       loop.detach(session);
-    } else if (isLost) {
+    } else if (isLost || handle != null && loop.mayHaveExpired(submittedMs, timeoutMs)) {
       link.close();
     } else if (session.isHandshaking()) {
       if (handle != null) {

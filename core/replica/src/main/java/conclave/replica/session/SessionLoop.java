@@ -312,6 +312,13 @@ public abstract class SessionLoop {
     return Long.MAX_VALUE;
   }
 
+  /**
+   * Whether the leader may be ending a session that it has last known to be active at that time.
+   */
+  final boolean mayHaveExpired(long activeMs, int timeoutMs) {
+    return nowNanos() / 1_000_000 - activeMs >= timeoutMs && answersUntilMs() != Long.MAX_VALUE;
+  }
+
   /** For how long sessions wait after {@link #answersUntilMs}. */
   protected long electionPauseMs() {
     return 0;
