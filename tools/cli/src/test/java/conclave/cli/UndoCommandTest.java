@@ -4,15 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
+import conclave.cli.common.ExitCode;
 import conclave.client.ConclaveClient;
 import conclave.client.Transaction;
+import conclave.harness.Command;
+import conclave.harness.Jvm;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.TestServer;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -96,6 +101,52 @@ class UndoCommandTest {
   private String moment() {
     var mark = client.create("/mark", null, CreateMode.PERSISTENT_SEQUENTIAL).join().orThrow();
     return "0x" + Long.toHexString(mark.stat().czxid());
+  }
+
+  @Test
+  void beforeLastRevertsOnlyTheLastChangeOfTheSubtree() {
+    create("/last", "/last/url", "/last2");
+    set("/last/url", "good");
+    set("/last/url", "bad");
+    client.create("/last/owner", null, CreateMode.EPHEMERAL).join().orThrow();
+    set("/last/owner", "me");
+    client.delete("/last/owner").join().orThrow();
+    set("/last2", "elsewhere");
+
+    undo(ExitCode.DONE, "/last", "before last", "--yes");
+
+    assertThat(captured.err()).containsPattern("Last change: 0x.* set  /last/url .*\"bad\"");
+    assertThat(get("/last/url")).isEqualTo("good");
+    assertThat(get("/last2")).isEqualTo("elsewhere");
+  }
+
+  @Test
+  void beforeLastCountsARecursiveDeletionAsOneChange() {
+    List<String> paths = List.of("/tree", "/tree/a", "/tree/a/x", "/tree/b");
+    create(paths.toArray(String[]::new));
+    Stream.of("/tree/a/x", "/tree/a", "/tree/b", "/tree")
+        .forEach(path -> client.delete(path).join().orThrow());
+
+    undo(ExitCode.DONE, "/tree", "before last", "--yes");
+
+    assertThat(captured.err()).contains("delete  /tree ", "ends a recursive deletion");
+    assertThat(paths.stream().map(this::get)).isEqualTo(paths);
+  }
+
+  @Test
+  void beforeLastIsRefusedWithoutAChange() {
+    undo(ExitCode.REFUSED, "/never", "before last", "--yes");
+    assertThat(captured.err()).isEqualTo("The log has no change of /never to undo.\n");
+  }
+
+  @Test
+  @Tag("full")
+  void aFolderNamedDataIsSuggestedAsTheSource(@TempDir Path dir) throws IOException {
+    Command history = Command.of(Jvm.conclave()).with("history", "/a").in(dir);
+    assertThat(history.runMerged().expect(ExitCode.USAGE)).doesNotContain("--from data");
+
+    Files.createDirectory(dir.resolve("data"));
+    assertThat(history.runMerged().expect(ExitCode.USAGE)).contains("--from data");
   }
 
   @Test

@@ -39,6 +39,22 @@ class UndoKeysTest {
 
   @Test
   @Tag("full")
+  void beforeLastRevertsTheLastChangeOfAPrefix() throws Exception {
+    try (TestServer server = TestServer.start("etcdClientPort=0")) {
+      RawEtcd etcd = RawEtcd.at(server.etcdEndpoint());
+      etcd.put("app/url", "a", 0);
+      etcd.delete("app/url");
+      etcd.put("other", "b", 0);
+
+      undo(server, "--prefix", "app/", "before last", server.etcdEndpoint());
+
+      assertThat(captured.err()).containsPattern("Last change: .*delete.*app/url");
+      assertThat(etcd.get("app/url")).isNotEmpty();
+    }
+  }
+
+  @Test
+  @Tag("full")
   void deletedKeysWithALeaseAreRestoredOrNamed() throws Exception {
     try (TestServer server = TestServer.start("etcdClientPort=0")) {
       RawEtcd etcd = RawEtcd.at(server.etcdEndpoint());

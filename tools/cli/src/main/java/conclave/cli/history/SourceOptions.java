@@ -12,6 +12,7 @@ import conclave.history.DataDirectory;
 import conclave.history.HistoryException;
 import conclave.protocol.Zxid;
 import conclave.state.StateMachine;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +44,11 @@ public final class SourceOptions {
   public Archive open() throws CommandFailure {
     if (from == null) {
       throw new CommandFailure(
-          ExitCode.USAGE, "Name a repository or a server's data directory with --from.");
+          ExitCode.USAGE,
+          "Name a repository or a server's data directory with --from."
+              + (Files.isDirectory(Path.of("data"))
+                  ? " For the server in ./data, add --from data."
+                  : ""));
     }
     if (RepositoryOptions.isRepository(from)) {
       return repository.open(from);

@@ -22,17 +22,21 @@ import conclave.cli.coordination.SessionOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.history.HistoryException;
+import conclave.history.LastChange;
 import conclave.history.PastSubtree;
 import conclave.history.RecursiveDeletions;
 import conclave.history.UndoPlan;
 import conclave.keyspace.KeyRange;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.state.StateMachine;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,6 +53,7 @@ import picocli.CommandLine.Parameters;
             + "meanwhile are named and not overwritten; the exit code is then 1. An interrupted "
             + "undo can be repeated.",
     footer = {
+      "  conclave undo /app --to \"before last\" --from data",
       "  conclave undo /app --to \"10m ago\" --from /var/lib/conclave zk1:2181",
       "  conclave undo /app --to \"before 0x1f\" --from data --dry-run zk1:2181"
     })
@@ -72,7 +77,10 @@ public final class UndoCommand implements Callable<Integer> {
       names = "--to",
       required = true,
       paramLabel = "POINT",
-      description = "The point in time to restore: " + Moment.FORMS + ".")
+      description =
+          "The point in time to restore: "
+              + Moment.FORMS
+              + ". \"before last\" reverts the last change of PATH.")
   String to = "";
 
   @Option(
@@ -123,7 +131,10 @@ public final class UndoCommand implements Callable<Integer> {
           ExitCode.USAGE,
           "Remove the chroot from " + target.servers() + ", and put it in front of PATH.");
     }
-    StateMachine state = source.stateAt(to);
+    ChangeText text = new ChangeText(false);
+    StateMachine state =
+        source.stateAt(
+            isBeforeLast() ? before(LastChange.ofSubtree(source.open(), top), text::of) : to);
     Progress progress = Progress.onTerminal();
     try (PastSubtree past = PastSubtree.of(state, top, Memory.UNLIMITED);
         ConclaveClient client = TargetOptions.connect(target)) {
@@ -180,6 +191,37 @@ public final class UndoCommand implements Callable<Integer> {
 
   private boolean undoKeys(KeyRange range, UndoDialog dialog)
       throws CommandFailure, HistoryException {
-    return new UndoOfKeys(source, to, force, dialog).run(target(), typed, range);
+    ChangeText text = new ChangeText(false);
+    String moment =
+        isBeforeLast()
+            ? before(LastChange.ofKeys(source.open(), range), (session, event) -> text.of(event))
+            : to;
+    return new UndoOfKeys(source, moment, force, dialog).run(target(), typed, range);
+  }
+
+  private boolean isBeforeLast() {
+    return to.strip().matches("(?i)before +last");
+  }
+
+  /** Prints the last change on standard error, and returns the moment before it. */
+  private <T> String before(Optional<LastChange<T>> found, BiFunction<Long, T, String> text)
+      throws CommandFailure {
+    if (found.isEmpty()) {
+      throw new CommandFailure(ExitCode.REFUSED, "The log has no change of " + typed + " to undo.");
+    }
+    LastChange<T> last = found.get();
+    TxnHeader header = last.header();
+    System.err.println(
+        VisibleText.of(
+            "Last change: %s  %s  %s"
+                .formatted(
+                    Zxid.hex(header.zxid()),
+                    Moment.text(header.timeMs()),
+                    text.apply(header.clientId(), last.change()))));
+    if (last.firstZxid() != header.zxid()) {
+      System.err.println(
+          "It ends a recursive deletion that began with " + Zxid.hex(last.firstZxid()) + ".");
+    }
+    return "before " + Zxid.hex(last.firstZxid());
   }
 }

@@ -1,0 +1,75 @@
+package conclave.history;
+
+import conclave.admin.subtree.Memory;
+import conclave.admin.subtree.TreePaths;
+import conclave.keyspace.Event;
+import conclave.keyspace.KeyRange;
+import conclave.protocol.Paths;
+import conclave.protocol.TxnHeader;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * The last change that an undo can revert.
+ *
+ * @param firstZxid that of the change, or where the recursive deletion began that ends with it
+ */
+public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
+
+  /** Leaves out ephemerals, which an undo doesn't touch, and the servers' own znodes. */
+  public static Optional<LastChange<Changes.OfZnode>> ofSubtree(Archive archive, String top)
+      throws HistoryException {
+    RecursiveDeletions deletions = new RecursiveDeletions(Memory.UNLIMITED);
+    Set<String> ephemerals = new HashSet<>();
+    AtomicReference<LastChange<Changes.OfZnode>> last = new AtomicReference<>();
+    Changes.ofZnodes(
+        archive,
+        path ->
+            TreePaths.contains(top, path)
+                && !(top.equals(Paths.ROOT) && TreePaths.contains(Paths.ZOOKEEPER, path)),
+        (header, change) -> {
+          deletions.add(header, change);
+          if (!isOfEphemeral(change, ephemerals)) {
+            last.set(new LastChange<>(header, change, header.zxid()));
+          }
+        });
+    return Optional.ofNullable(last.get())
+        .map(
+            found ->
+                deletions
+                    .including(found.header, found.change.path())
+                    .filter(deletion -> found.change.operation() == Changes.Operation.DELETE)
+                    .map(all -> new LastChange<>(found.header, found.change, all.firstZxid()))
+                    .orElse(found));
+  }
+
+  /** Also updates the set of ephemerals that exist. */
+  private static boolean isOfEphemeral(Changes.OfZnode change, Set<String> ephemerals) {
+    String path = change.path();
+    return switch (change.operation()) {
+      case CREATE -> false;
+      case SET_DATA, SET_ACL -> ephemerals.contains(path);
+      case DELETE -> ephemerals.remove(path);
+      case CREATE_EPHEMERAL -> {
+        ephemerals.add(path);
+        yield true;
+      }
+      case END_SESSION -> {
+        ephemerals.remove(path);
+        yield true;
+      }
+    };
+  }
+
+  public static Optional<LastChange<Event>> ofKeys(Archive archive, KeyRange range)
+      throws HistoryException {
+    AtomicReference<LastChange<Event>> last = new AtomicReference<>();
+    Changes.ofKeys(
+        archive,
+        range,
+        (header, event) -> last.set(new LastChange<>(header, event, header.zxid())));
+    return Optional.ofNullable(last.get());
+  }
+}
