@@ -71,9 +71,10 @@ public record Verdict(@Nullable Long mayFail, List<Finding> findings) {
             ? ""
             : "; %s %s may fail"
                 .formatted(mayFail == 0 ? "no" : mayFail, mayFail > 1 ? "voters" : "voter");
+    boolean hasNoSpare = mayFail != null && mayFail == 0 && level() == Level.OK;
     return "Verdict: "
         + name(level())
-        + spare
+        + (hasNoSpare ? "; there is no spare server, so one failure stops writes" : spare)
         + ".\n"
         + findings.stream().map(Finding::line).collect(Collectors.joining());
   }

@@ -47,6 +47,12 @@ class DiagnosisTest {
   }
 
   @Test
+  void aSingleHealthyServerHasNoSpare() {
+    assertThat(of(server("standalone", 1)).text())
+        .isEqualTo("Verdict: ok; there is no spare server, so one failure stops writes.\n");
+  }
+
+  @Test
   void valuesAtTheThresholdsAreFine() {
     assertThat(of(server("leader", 10_001), server("follower", 1), server("follower", 1)).text())
         .isEqualTo("Verdict: ok; 1 voter may fail.\n");

@@ -33,6 +33,10 @@ public final class Main {
   /** Alternative names that users know from other shells. */
   static final Map<String, String> ALIASES = Map.of("rm", "delete", "cat", "get");
 
+  /** Words of other tools, for which the nearest spelling would be the wrong suggestion. */
+  private static final Map<String, String> MEANT =
+      Map.of("start", "server", "run", "server", "put", "key put", "del", "key delete");
+
   private Main() {}
 
   public static void main(String[] args) {
@@ -225,7 +229,7 @@ public final class Main {
   }
 
   private static int unknownCommand(String[] args) {
-    String near = Guess.nearest(args[0], CommandList.ALL.keySet());
+    String near = MEANT.getOrDefault(args[0], Guess.nearest(args[0], CommandList.ALL.keySet()));
     String advice =
         OneCommand.isInShell(args[0])
             ? "It is a command of the shell: conclave shell " + String.join(" ", args)

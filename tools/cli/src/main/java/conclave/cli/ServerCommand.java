@@ -4,6 +4,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.VisibleText;
 import conclave.cli.log.BackgroundLog;
 import conclave.launch.container.SettingsCheck;
+import conclave.protocol.HostPort;
 import conclave.server.ConclaveServer;
 import conclave.server.ExitCode;
 import conclave.server.ServerProcess;
@@ -275,6 +276,13 @@ final class ServerCommand implements Callable<Integer> {
     settings.put(Settings.DATA_DIR.name(), String.valueOf(data == null ? DEFAULT_DATA : data));
     settings.put(Settings.CLIENT_PORT.name(), String.valueOf(port == null ? DEFAULT_PORT : port));
     if (listen != null) {
+      HostPort withPort = HostPort.parse(listen, -1);
+      if (withPort != null && withPort.port() >= 0) {
+        throw new CommandFailure(
+            ExitCode.BAD_INVOCATION,
+            "--listen takes no port. Use --listen %s --port %s."
+                .formatted(withPort.host(), withPort.port()));
+      }
       settings.put(Settings.CLIENT_PORT_ADDRESS.name(), listen);
       // The AdminServer can replace all data, so it must not be more accessible than the client
       // port.

@@ -136,6 +136,10 @@ class MainTest {
           """
           lss /               | There is no command "lss". Did you mean "conclave ls"?
           tree /app           | There is no command "tree". It is a command of the shell: conclave shell tree /app
+          start               | There is no command "start". Did you mean "conclave server"?
+          put a b             | There is no command "put". Did you mean "conclave key put"?
+          server --listen 127.0.0.1:2181 | --listen takes no port. Use --listen 127.0.0.1 --port 2181.
+          server --listen [::1]:2182     | --listen takes no port. Use --listen ::1 --port 2182.
           xyzzy               | There is no command "xyzzy". See "conclave --help".
           get --sever a:1 /   | Unknown option: --sever; did you mean --server?
           get /a /b           | Too many arguments: /b.
@@ -160,6 +164,13 @@ class MainTest {
     assertThat(captured.err())
         .contains(nobody, "refused", "conclave server")
         .doesNotContain("Exception");
+  }
+
+  @Test
+  void aCommandForKeysWithoutAServerSaysHowToStartOne() throws IOException {
+    assertThat(Main.execute("key", "get", "a", "--server", "127.0.0.1:" + FreePorts.next()))
+        .isEqualTo(ExitCode.NO_CONNECTION);
+    assertThat(captured.err()).contains("refused", "conclave server");
   }
 
   @Test

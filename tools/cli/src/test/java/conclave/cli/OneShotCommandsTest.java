@@ -90,7 +90,8 @@ class OneShotCommandsTest {
     assertThat(run("ls", "/list")).isEqualTo("a\nb\n");
     assertThat(run("ls", "-R", "/list")).isEqualTo("/list\n/list/a\n/list/a/x\n/list/b\n");
     assertThat(run("ls", "-s", "/list")).startsWith("a\nb\ncZxid").contains("numChildren = 2\n");
-    assertThat(failing(ExitCode.REFUSED, "delete", "/list")).contains("has children");
+    assertThat(failing(ExitCode.REFUSED, "delete", "/list")).contains("has children", "delete -r");
+    assertThat(failing(ExitCode.REFUSED, "create", "/list/missing/y")).contains("create -p");
   }
 
   @Test
@@ -143,7 +144,7 @@ class OneShotCommandsTest {
   @Test
   void aRelativePathIsAUsageError() {
     assertThat(failing(ExitCode.USAGE, "get", "tour"))
-        .isEqualTo("\"tour\": path must start with /.\n");
+        .isEqualTo("\"tour\": path must start with /. For a key of etcd, use \"conclave key\".\n");
   }
 
   @Test

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns client exceptions into messages that say what to do. */
 public final class Explain {
+  /** Ends the message of a creation whose parent is missing. */
+  public static final String WITH_PARENTS = "; \"create -p\" creates missing parents.";
+
   private Explain() {}
 
   public static CommandFailure failure(ConclaveException e) {
@@ -88,10 +91,10 @@ public final class Explain {
     return switch (error) {
       case NO_NODE ->
           op.createsZnode()
-              ? Paths.parent(path) + " does not exist; create it first, then " + path + "."
+              ? Paths.parent(path) + " does not exist" + WITH_PARENTS
               : path + " does not exist.";
       case NODE_EXISTS -> path + " already exists; use \"conclave set\" to change its data.";
-      case NOT_EMPTY -> path + " has children; delete them first.";
+      case NOT_EMPTY -> path + " has children; \"delete -r\" deletes them, too.";
       case BAD_VERSION ->
           path + " does not have the version given with -v; see \"conclave stat " + path + "\".";
       case NO_AUTH ->

@@ -40,7 +40,11 @@ abstract class KeySubcommand implements Callable<Integer> {
     try {
       run(KeyClient.of(limited(target.target())), out);
     } catch (KeyException e) {
-      throw KeyFailure.of(e);
+      throw e.kind() == KeyException.Kind.UNAVAILABLE && e.text().contains("Connection refused")
+          ? KeyFailure.of(
+              e,
+              "Start a server with \"conclave server\", or choose another with --server host:port.")
+          : KeyFailure.of(e);
     } catch (SubtreeException ofTemporaryFile) {
       throw SubtreeFailure.of(ofTemporaryFile);
     } finally {

@@ -168,7 +168,7 @@ public final class Refusals {
     String near = near(shell, absent);
     String hint = near == null ? "" : "; did you mean " + near + "?";
     if (shell.isPlain()) {
-      String advice = creates ? "; create it first, then " + path + "." : ".";
+      String advice = creates ? Explain.WITH_PARENTS : ".";
       return absent + " does not exist" + (near == null ? advice : hint);
     }
     String parent = creates ? "; its parent " + absent + " does not exist" : "";

@@ -186,7 +186,12 @@ public final class Shell implements AutoCloseable {
       command.run(this);
     } catch (IllegalArgumentException e) {
       // The client refuses invalid paths.
-      throw new CommandFailure(ExitCode.USAGE, sentence(String.valueOf(e.getMessage())), e);
+      String problem = sentence(String.valueOf(e.getMessage()));
+      boolean mayBeKey = isPlain() && problem.endsWith("must start with /.");
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          problem + (mayBeKey ? " For a key of etcd, use \"conclave key\"." : ""),
+          e);
     } finally {
       bar.clear();
     }
