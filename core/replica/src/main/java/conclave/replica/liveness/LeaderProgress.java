@@ -126,9 +126,24 @@ public final class LeaderProgress {
 
   /** Counts the voters, after a vote, question or answer. */
   public void notified() {
-    if (missesLeader() && election.voters().isQuorumWith(this::isWithoutLeader)) {
+    if (election.voters().isAny(this::hasLeftOffice)) {
+      port.leave("server " + leader + " follows another leader");
+    } else if (missesLeader() && election.voters().isQuorumWith(this::isWithoutLeader)) {
       leave();
     }
+  }
+
+  /**
+   * Whether the leader that this member has joined has handed over. An elector may know its
+   * candidate only from other votes, so the candidate's own answer can be older.
+   */
+  private boolean hasLeftOffice(VoterState voter) {
+    return voter.voter() == leader
+        && voter.heardMs() >= readyMs
+        && !voter.isVoting()
+        && !voter.follows(leader)
+        && !following.isServing()
+        && !election.voters().hasElected(replica.ensemble().sid());
   }
 
   private boolean isWithoutLeader(VoterState voter) {

@@ -100,6 +100,27 @@ class LeaderProgressTest extends OneMember {
     assertThat(isFollowing()).isFalse();
   }
 
+  @Test
+  void joinedLeaderThatHasHandedOverIsLeftAtOnceAndIsNotBlamed() {
+    join();
+    pass(100);
+    voter.notified(3, said(FOLLOWING, 2, 7));
+    assertThat(isFollowing()).isFalse();
+
+    assertThat(warned).isEmpty();
+    elect(9);
+  }
+
+  /** The candidate's vote has come through server 2, and has overtaken this answer. */
+  @Test
+  void electorIgnoresItsCandidatesLateAnswer() {
+    voter.notified(2, said(LOOKING, 3, 1));
+    pass(300);
+    voter.notified(3, said(FOLLOWING, 2, 0));
+
+    assertThat(isFollowing()).isTrue();
+  }
+
   /** ZooKeeper loads its data before it answers. */
   @Test
   void candidateWithoutHeartbeatsHasNoDeadline() {
