@@ -10,7 +10,9 @@ import static conclave.consensus.Packets.proposal;
 import static conclave.consensus.Packets.z;
 import static conclave.protocol.QuorumFeatures.ALL;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A learner whose link is slower than a burst of writes. Server 1 commits without it. */
@@ -27,7 +30,9 @@ class CatchingUpTest extends LeaderFixture {
   private final Map<Long, Long> kept = new HashMap<>();
   private long maxKeptBytes = Long.MAX_VALUE;
   private int searchTurns;
+  private DiskLog.Search searchResult = DiskLog.Search.FOUND;
   private int openLogs;
+  private boolean isLogPurged;
 
   /** Has all transactions of epoch 2, and those of epoch 1 up to 1.5. */
   private final class Log implements DiskLog {
@@ -37,14 +42,17 @@ class CatchingUpTest extends LeaderFixture {
     }
 
     @Override
-    public Transactions resume(long afterZxid) {
+    public @Nullable Transactions resume(long afterZxid) {
+      if (isLogPurged) {
+        return null;
+      }
       openLogs++;
       return new Transactions() {
         private long last = afterZxid;
 
         @Override
         public Search search() {
-          return searchTurns-- > 0 ? Search.CONTINUES : Search.FOUND;
+          return searchTurns-- > 0 ? Search.CONTINUES : searchResult;
         }
 
         @Override
@@ -293,5 +301,126 @@ class CatchingUpTest extends LeaderFixture {
     leading.outboxes().releaseLog();
     assertThat(openLogs).isZero();
     assertThat(kept).isEmpty();
+  }
+
+  @Test
+  void learnerIsClosedIfItsPartOfTheLogIsMissing() {
+    joinAndFill(ALL);
+    commit(4);
+    isLogPurged = true;
+    assertThat(drain(9)).singleElement().asString().startsWith("closed: the log on disk ends");
+  }
+
+  @Test
+  void learnerIsClosedWhenItsWaitingAnswersExceedTheBound() {
+    joinAndFill(ALL);
+    QuorumPacket answer = new QuorumPacket(QuorumPacketType.SYNC, 0, new byte[1 << 20]);
+    for (int i = 0; i < 32; i++) {
+      leading.outboxes().send(2, answer);
+    }
+    assertThat(drain(0)).singleElement().asString().contains("doesn't read the answers");
+  }
+
+  @Test
+  void logIsKeptOnlyWhileASearchCanSucceed() {
+    commit(3);
+    searchTurns = 5;
+    connect(2, followerInfo(2, 1, ALL));
+    receive(2, ackEpoch(z(1, 4), 1));
+    assertThat(kept).containsEntry(2L, z(1, 4));
+    connect(20, followerInfo(2, 1, ALL));
+    receive(20, ackEpoch(z(1, 1), 1));
+    assertThat(port.take()).contains("20 SNAP 2.3");
+    assertThat(kept).isEmpty();
+  }
+
+  @Test
+  void learnerGetsASnapshotIfTheSearchFails() {
+    commit(3);
+    searchResult = DiskLog.Search.FAILED;
+    connect(2, followerInfo(2, 1, ALL));
+    receive(2, ackEpoch(z(1, 4), 1));
+    assertThat(sent()).contains("SNAP 2.3");
+  }
+
+  @Test
+  void logIsNotReadBeforeItIsDurable() {
+    join(5, followerInfo(2, 1, ALL), z(1, 5));
+    join(2, observerInfo(4, 1, ALL), z(1, 5));
+    port.room(0);
+    propose(z(2, 1), z(2, 2));
+    acked(1, z(2, 2));
+    acked(5, z(2, 2));
+    assertThat(drain(9)).isEmpty();
+    assertThat(leading.linksAwaitingLog()).containsExactly(2L);
+    assertThat(leading.linksLacking(z(2, 1))).containsExactly(2L);
+
+    durable(z(2, 2));
+    assertThat(drain(9)).containsExactly("INFORM 2.1", "INFORM 2.2");
+  }
+
+  @Test
+  void transactionInAPacketOfItsOwnIsSkippedInTheLog() {
+    commit(4);
+    HistoryReader reader = new HistoryReader(2, history, disk);
+    assertThat(reader.next(z(1, 5)).zxid()).isEqualTo(z(2, 1));
+    assertThat(reader.next(z(2, 2)).zxid()).isEqualTo(z(2, 3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PROPOSAL, 2, each proposal once",
+    "COMMIT, 3, follows its proposal",
+    "COMMIT, 2, follows the commit",
+    "INFORM, 2, only commits"
+  })
+  void packetOutOfOrderStopsTheLeader(QuorumPacketType type, int counter, String invariant) {
+    commit(1);
+    propose(z(2, 2));
+    assertThatThrownBy(() -> leading.outboxes().send(1, packet(type, z(2, counter))))
+        .hasMessageContaining(invariant);
+  }
+
+  @Test
+  void proposalsMayArriveBetweenTwoPiecesFromMemory() {
+    joinAndFill(ALL);
+    propose(z(2, 1), z(2, 2));
+    assertThat(drain(1)).containsExactly("PROPOSAL 2.1");
+    assertThat(leading.linksLacking(z(2, 1))).isEmpty();
+    propose(z(2, 3));
+    assertThat(drain(9)).containsExactly("PROPOSAL 2.2", "PROPOSAL 2.3");
+  }
+
+  @Test
+  void sentPacketsDoNotCountForTheBounds() {
+    maxKeptBytes = 1_000;
+    joinAndFill(ALL);
+    commit(4);
+    QuorumPacket answer = new QuorumPacket(QuorumPacketType.SYNC, 0, new byte[8 << 20]);
+    for (int round = 0; round < 20; round++) {
+      leading.outboxes().send(2, answer);
+      commit(1);
+      assertThat(drain(2)).noneMatch(line -> line.startsWith("closed"));
+    }
+  }
+
+  @Test
+  void zooKeeperFollowerIsUpToDateBeforeItHasCaughtUp() {
+    connect(2, followerInfo(2, 1, APACHE));
+    receive(2, ackEpoch(z(1, 5), 1));
+    port.room(0);
+    commit(1);
+    acked(2, z(2, 0));
+    assertThat(port.take()).contains("ready 2");
+  }
+
+  @Test
+  void learnerWithASnapshotLacksNoneOfItsTransactions() {
+    commit(2);
+    connect(2, followerInfo(2, 1, ALL));
+    port.room(0);
+    receive(2, ackEpoch(0, 0));
+    assertThat(sent()).contains("SNAP 2.2");
+    assertThat(leading.linksLacking(z(2, 2))).isEmpty();
   }
 }

@@ -12,12 +12,16 @@ import static conclave.consensus.Packets.proposal;
 import static conclave.consensus.Packets.show;
 import static conclave.consensus.Packets.z;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.QuorumPacketType;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationChangeTest extends LeaderFixture {
   private final List<String> configFiles = new ArrayList<>();
@@ -26,17 +30,24 @@ class ConfigurationChangeTest extends LeaderFixture {
 
   /** Servers 3 and 1 are in broadcast in epoch 2, with reconfigEnabled=true. */
   private void leadWithReconfiguration() {
-    Membership current = Membership.parse(THREE + "server.4=a:1:2:observer\nversion=7");
-    leading =
-        new Leading(
-            new LeaderSettings(3, TICK, 10, 5, CONCLAVE, lastCounter, options),
-            new Memberships(current, current, new ConfigFiles()),
-            history,
-            disk,
-            epochs,
-            oracle,
-            port);
+    leading = leaderWith(THREE + "server.4=a:1:2:observer\n");
     lead(CONCLAVE);
+  }
+
+  private Leading leaderWith(String servers) {
+    Membership current = Membership.parse(servers + "version=7");
+    return leaderWith(current, current);
+  }
+
+  private Leading leaderWith(Membership current, Membership newest) {
+    return new Leading(
+        new LeaderSettings(3, TICK, 10, 5, CONCLAVE, lastCounter, options),
+        new Memberships(current, newest, new ConfigFiles()),
+        history,
+        disk,
+        epochs,
+        oracle,
+        port);
   }
 
   private final class ConfigFiles implements Memberships.Store {
@@ -214,15 +225,7 @@ class ConfigurationChangeTest extends LeaderFixture {
     Membership current = Membership.parse(THREE + "version=7");
     Membership next =
         Membership.parse("server.3=a:1:2\nserver.5=a:1:2\nserver.6=a:1:2\nversion=100000005");
-    leading =
-        new Leading(
-            new LeaderSettings(3, TICK, 10, 5, CONCLAVE, lastCounter, options),
-            new Memberships(current, next, new ConfigFiles()),
-            history,
-            disk,
-            epochs,
-            oracle,
-            port);
+    leading = leaderWith(current, next);
     leading.start(now);
     connect(1, followerInfo(1, 1, CONCLAVE));
     assertThat(leading.epoch()).isEqualTo(-1);
@@ -255,5 +258,97 @@ class ConfigurationChangeTest extends LeaderFixture {
     receive(5, pong());
     flush();
     assertThat(port.take()).contains("confirmed 1");
+  }
+
+  @Test
+  void candidateStepsDownOnlyForAVoterWithALaterConfiguration() {
+    leading = leaderWith(THREE + "server.4=a:1:2:observer\n");
+    leading.start(now);
+    connect(4, info(QuorumPacketType.OBSERVERINFO, 4, 1, 8, CONCLAVE));
+    assertThat(port.take()).singleElement().asString().startsWith("4 closed: it has a later");
+    connect(2, info(QuorumPacketType.FOLLOWERINFO, 2, 1, 7, CONCLAVE));
+    assertThat(steppedDown()).isNull();
+    connect(1, info(QuorumPacketType.FOLLOWERINFO, 1, 1, 8, CONCLAVE));
+    assertThat(steppedDown()).contains("server 1 has a later configuration");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a:1:2, a:1:2:observer, false",
+    "a:1:2, b:1:2, false",
+    "a:1:1, a:1:1|b:1:1, true",
+    "a:1:1, b:1:1, false"
+  })
+  void leaderStaysIfItStaysAVoterAtItsAddress(String before, String after, boolean stays) {
+    String others = "server.1=%1$s\nserver.2=%1$s\nserver.3=".formatted(before);
+    leading = leaderWith(others + before + "\n");
+    lead(CONCLAVE);
+    join(2, followerInfo(2, 1, CONCLAVE), z(1, 5));
+    reconfigure(z(2, 1), others + after + "\n");
+    acked(1, z(2, 1));
+    acked(2, z(2, 1));
+    assertThat(configFiles).endsWith("current 2.1");
+    assertThat(steppedDown() == null).isEqualTo(stays);
+  }
+
+  @Test
+  void candidateWithoutReconfigurationsOnlyRefusesALaterConfiguration() {
+    leading.start(now);
+    connect(1, info(QuorumPacketType.FOLLOWERINFO, 1, 1, 8, CONCLAVE));
+    assertThat(port.take()).singleElement().asString().startsWith("1 closed: it has a later");
+  }
+
+  @Test
+  void firstEpochGivesTheConfigurationItsVersion() {
+    leading = leaderWith(MembershipsTest.of(0, 1, 2, 3), MembershipsTest.of(0, 1, 2, 3));
+    lead(CONCLAVE);
+    assertThat(configFiles).containsExactly("next 2.0", "current 2.0");
+  }
+
+  @Test
+  void leaderThatThePendingConfigurationRemovesPutsItInForceAndStepsDown() {
+    leading = leaderWith(MembershipsTest.of(7, 1, 2, 3), MembershipsTest.of(z(1, 5), 1));
+    agree(CONCLAVE);
+    receive(1, ack(z(2, 0)));
+    assertThat(port.take())
+        .contains("1 UPTODATE -1")
+        .endsWith("stepDown: the new configuration does not list this server as a voter");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removedVoterLosesItsVoteWhenTheConfigurationComesIntoForce(boolean wasPending) {
+    Membership three = MembershipsTest.of(7, 1, 2, 3);
+    leading = leaderWith(three, wasPending ? MembershipsTest.of(z(1, 5), 3) : three);
+    lead(CONCLAVE);
+    if (!wasPending) {
+      reconfigure(z(2, 1), "server.3=a:1:2\n");
+      acked(1, z(2, 1));
+      durable(z(2, 1));
+    }
+    assertThat(leading.learners()).extracting(LearnerView::voter).containsExactly(false);
+  }
+
+  @Test
+  void changeThatIsCommittedWithoutTheLeadersDiskReachesNewVotersAndObservers() {
+    leadWithReconfiguration();
+    join(2, followerInfo(2, 1, CONCLAVE), z(1, 5));
+    join(4, observerInfo(4, 1, CONCLAVE), z(1, 5));
+    join(5, followerInfo(5, 1, CONCLAVE), z(1, 5));
+    reconfigure(z(2, 1), "server.1=a:1:2\nserver.2=a:1:2\nserver.5=a:1:2\n");
+    acked(1, z(2, 1));
+    acked(2, z(2, 1));
+    assertThat(port.take())
+        .containsSubsequence("5 PROPOSAL 2.1", "5 COMMITANDACTIVATE 2.1 data=8")
+        .contains("4 INFORMANDACTIVATE 2.1 data=12");
+  }
+
+  @Test
+  void changesComeOneAtATimeWithTheirZxidAsVersion() {
+    leadWithReconfiguration();
+    assertThatThrownBy(() -> leading.propose(proposal(z(2, 1)), MembershipsTest.of(z(2, 2), 3)))
+        .hasMessageContaining("version is its zxid");
+    reconfigure(z(2, 1), THREE);
+    assertThatThrownBy(() -> reconfigure(z(2, 2), THREE)).hasMessageContaining("at a time");
   }
 }

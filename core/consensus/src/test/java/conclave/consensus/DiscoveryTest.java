@@ -1,5 +1,6 @@
 package conclave.consensus;
 
+import static conclave.consensus.Packets.ALL;
 import static conclave.consensus.Packets.APACHE;
 import static conclave.consensus.Packets.CONCLAVE;
 import static conclave.consensus.Packets.ack;
@@ -13,10 +14,13 @@ import static conclave.consensus.Packets.z;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DiscoveryTest extends LeaderFixture {
   @Test
@@ -355,5 +359,125 @@ class DiscoveryTest extends LeaderFixture {
     assertThatThrownBy(() -> leading.start(now)).isInstanceOf(IllegalStateException.class);
     history.durable(z(1, 6));
     leading.start(now);
+  }
+
+  @Test
+  void learnerCountsOnlyWhileItIsSynchronisedByALeaderThatLeads() {
+    leading.tick(now);
+    leading.start(now);
+    connect(1, followerInfo(1, 1, APACHE));
+    leading.count(1, now);
+    leading.count(9, now);
+    receive(1, ackEpoch(z(1, 5), 1));
+    assertThat(leading.phase()).isEqualTo(Leading.Phase.SYNCHRONISATION);
+
+    leading.stepDown("stops");
+    port.take();
+    leading.count(1, now);
+    leading.progressed(1, now);
+    leading.oracleSaid(now);
+    assertThat(port.take()).isEmpty();
+    assertThat(leading.learners()).noneMatch(LearnerView::synced);
+  }
+
+  @Test
+  void featureIsUsableIfAllVotersAreConnectedAndNoIntroducedLearnerLacksIt() {
+    lead(ALL);
+    assertThat(leading.allHave(QuorumFeatures.KEYS)).isFalse();
+    join(2, followerInfo(2, 1, ALL), z(1, 5));
+    leading.connected(4, now);
+    assertThat(leading.allHave(QuorumFeatures.KEYS)).isTrue();
+    receive(4, observerInfo(4, 1, APACHE));
+    assertThat(leading.allHave(QuorumFeatures.KEYS)).isFalse();
+  }
+
+  @Test
+  void voterWithAnotherHistoryDoesNotCountForAnEpoch() {
+    leading.start(now);
+    port.refusedSid = 1;
+    connect(1, followerInfo(1, 1, ALL));
+    assertThat(port.take()).containsExactly("1 LEADERINFO 0.0 conclave");
+    assertThat(leading.learners()).isEmpty();
+
+    connect(10, followerInfo(1, 1, CONCLAVE));
+    assertThat(leading.epoch()).as("an older version isn't compared").isEqualTo(2);
+  }
+
+  @Test
+  void candidateStepsDownWhenItsElectorsHaveLeft() {
+    agree(ALL);
+    leading.stepDownWithoutQuorumInSight(sid -> false);
+    leading.electorVotesAgain(1);
+    leading.stepDownWithoutQuorumInSight(sid -> sid == 2);
+    assertThat(port.take())
+        .containsExactly("1 closed: server 1 looks for a leader again", "gone 1");
+    leading.stepDownWithoutQuorumInSight(sid -> false);
+    assertThat(steppedDown()).contains("too few of the voters");
+  }
+
+  @Test
+  void establishedLeaderKeepsAnElectorThatVotesAgain() {
+    lead(ALL);
+    leading.electorVotesAgain(1);
+    assertThat(port.take()).isEmpty();
+  }
+
+  @Test
+  void onlyAnEstablishedLeaderRefusesAVoterWithALaterHistory() {
+    agree(ALL);
+    assertThat(leading.refuseLaterHistory(2, 3, now)).isFalse();
+    acked(1, z(2, 0));
+    assertThat(leading.refuseLaterHistory(2, 2, now)).isFalse();
+    assertThat(leading.refuseLaterHistory(2, 3, now)).isTrue();
+    port.take();
+    connect(2, followerInfo(2, 3, ALL));
+    assertThat(port.take())
+        .containsExactly("2 closed: its data is of a later epoch than this ensemble's");
+
+    now += 2 * SYNC;
+    assertThat(leading.refuseLaterHistory(2, 3, now)).as("after a pause").isFalse();
+  }
+
+  @Test
+  void progressOfALearnerDoesNotReviveACandidateAfterInitLimit() {
+    agree(ALL);
+    leading.progressed(1, now + INIT);
+    assertThat(steppedDown()).contains("initLimit");
+  }
+
+  @Test
+  void repeatedPromiseLeavesTheOtherVotersOneTick() {
+    leading.start(now);
+    connect(1, followerInfo(1, 1, ALL));
+    receive(1, ackEpoch(z(1, 5), -1));
+    pass(TICK - 1);
+    assertThat(steppedDown()).isNull();
+    pass(TICK);
+    assertThat(steppedDown()).contains("phase=EPOCH_PROPOSED");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leaderThatHasPromisedALaterEpochStops(boolean isEstablished) {
+    leading.start(now);
+    connect(1, followerInfo(1, 1, ALL));
+    Runnable promise = () -> receive(1, ackEpoch(z(1, 5), 1));
+    if (isEstablished) {
+      promise.run();
+      acked(1, z(2, 0));
+    }
+    epochs.accept(3);
+    assertThatThrownBy(isEstablished ? this::flush : promise::run)
+        .hasMessageContaining("has promised no later epoch");
+  }
+
+  @Test
+  void onlyAnEstablishedVoterWithACommittedLogActsAsLeader() {
+    assertThatThrownBy(leading::confirm).hasMessageContaining("only an established leader");
+    assertThatThrownBy(() -> leader("server.1=a:1:2\nserver.3=a:1:2:observer").start(now))
+        .hasMessageContaining("only a voter leads");
+    history.append(proposal(z(1, 6)));
+    history.durable(z(1, 6));
+    assertThatThrownBy(() -> leading.start(now)).hasMessageContaining("commits its whole log");
   }
 }

@@ -13,6 +13,7 @@ import static conclave.consensus.Packets.propose;
 import static conclave.consensus.Packets.show;
 import static conclave.consensus.Packets.z;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -896,5 +898,175 @@ class FollowingTest {
 
     assertThat(port.take()).containsExactly("leave: it lacks a committed transaction");
     assertThat(history.lastZxid()).isEqualTo(z(1, 5));
+  }
+
+  // Promises, promotions and truncations
+
+  /** The server has promised epoch 4, and has the history of epoch 2. */
+  @ParameterizedTest
+  @CsvSource({"1, 0, false", "2, 0, true", "4, 1, false"})
+  void voterMayObserveALeaderFromItsCurrentEpochUpToItsPromise(
+      int epoch, int counter, boolean mayObserve) {
+    epochs = new Epochs(4, 2, port);
+    following = learner(false);
+    following.connected(now);
+    byte[] info = leaderInfo(epoch, ALL).data();
+    receive(new QuorumPacket(QuorumPacketType.LEADERINFO, z(epoch, counter), info));
+    assertLeft("acceptedEpoch=4");
+    assertThat(following.mayOnlyObserve()).isEqualTo(mayObserve);
+  }
+
+  @Test
+  void observerIsPromotedBeforeLeaderInfo() {
+    begin(true);
+    following.connected(now);
+    receive(QuorumPacketType.PROMOTE, 0);
+    assertThat(following.isPromoted()).isTrue();
+  }
+
+  @Test
+  void promotedObserverAcknowledgesProposals() {
+    begin(true);
+    serve(ALL);
+    assertThat(following.isPromoted()).isFalse();
+    receive(packet(QuorumPacketType.PROMOTE, 0), propose(z(2, 1)));
+    durable(z(2, 1));
+    assertThat(port.take()).containsExactly("from leader PROMOTE 0.0", "append 2.1", "ACK 2.1");
+    assertThat(following.isPromoted()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {6, 7})
+  void truncationCommitsTheProposalsThatRemain(int counter) {
+    begin(withTail(true, z(1, 6), z(1, 7)), false);
+    diskIsSlow = true;
+    agree(ALL);
+    receive(QuorumPacketType.TRUNC, z(1, counter));
+    if (following.awaitsOwnDisk()) {
+      history.dropAfter(z(1, counter));
+      following.stateReplaced(true, now);
+    }
+    assertThat(history.committedZxid()).isEqualTo(z(1, counter));
+  }
+
+  @Test
+  void truncationThatLeavesLaterTransactionsStopsTheServer() {
+    agree(ALL);
+    port.truncatesTo = z(1, 4);
+    assertThatThrownBy(() -> receive(QuorumPacketType.TRUNC, z(1, 3)))
+        .hasMessageContaining("ends where the leader has said");
+  }
+
+  @Test
+  void truncationMayRemoveEverythingOrNothing() {
+    agree(APACHE);
+    receive(QuorumPacketType.TRUNC, 0);
+    assertThat(port.take()).containsExactly("truncate 0.0");
+    comeToFollower();
+    receive(QuorumPacketType.TRUNC, z(2, 2));
+    assertThat(following.phase()).isEqualTo(LearnerPhase.SYNCHRONISATION);
+  }
+
+  @Test
+  void oneCommitCoversAllProposals() {
+    serve(CONCLAVE);
+    receive(propose(z(2, 1)), propose(z(2, 2)), commit(z(2, 2)));
+    assertThat(port.take()).endsWith("committed 2.1", "committed 2.2");
+  }
+
+  @Test
+  void repeatedProposalIsNoGap() {
+    serve(ALL);
+    receive(propose(z(2, 1)), propose(z(2, 1)));
+    assertLeft("gap");
+    assertThat(following.needsSnapshot()).isFalse();
+  }
+
+  @Test
+  void followerInAnotherEpochAcknowledgesNothing() {
+    serve(ALL);
+    epochs.accept(3);
+    epochs.enter(3);
+    assertThatThrownBy(this::flush).hasMessageContaining("before its first ACK");
+  }
+
+  // Packets that no correct leader sends
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAnObserverWithTheFeatureIsPromoted(boolean observer) {
+    begin(observer);
+    serve(observer ? CONCLAVE : ALL);
+    receive(QuorumPacketType.PROMOTE, 0);
+    assertLeft("is unexpected");
+    assertThat(following.isPromoted()).isFalse();
+  }
+
+  @Test
+  void learnerThatNeedsASnapshotIsNotTruncated() {
+    following.needSnapshot();
+    agree(ALL);
+    receive(QuorumPacketType.TRUNC, z(1, 3));
+    assertLeft("needsSnapshot=true");
+    assertThat(history.lastZxid()).isEqualTo(z(1, 5));
+  }
+
+  @Test
+  void emptyLearnerThatNeedsASnapshotAcceptsADiff() {
+    begin(new History(0, 100, 1 << 20), false);
+    following.needSnapshot();
+    agree(ALL);
+    receive(QuorumPacketType.DIFF, 0);
+    assertThat(following.phase()).isEqualTo(LearnerPhase.SYNCHRONISATION);
+  }
+
+  @Test
+  void secondSnapshotIsNotInstalled() {
+    agree(ALL);
+    receive(QuorumPacketType.SNAP, z(1, 9));
+    assertThat(following.snapshot("tree", now)).isTrue();
+    assertThat(following.snapshot("tree", now)).isFalse();
+    assertLeft("a snapshot is unexpected");
+  }
+
+  @Test
+  void learnerLeavesIfTheSnapshotCannotBeLoaded() {
+    agree(ALL);
+    port.canTruncate = false;
+    receive(QuorumPacketType.SNAP, z(1, 9));
+    snapshot();
+    assertLeft("can't load the leader's snapshot");
+    assertThat(following.needsSnapshot()).isTrue();
+  }
+
+  @Test
+  void informThatSkipsAProposalCommitsNeither() {
+    begin(true);
+    serve(APACHE);
+    receive(propose(z(2, 1)), inform(z(2, 2)));
+    assertLeft("unexpected COMMIT");
+    assertThat(history.committedZxid()).isEqualTo(z(1, 5));
+  }
+
+  /** Neither an earlier epoch's transactions nor the epoch's beginning prove a later commit. */
+  @ParameterizedTest
+  @CsvSource({"1, 7", "2, 0"})
+  void hostedObserverWithoutTransactionsOfTheEpochIsTruncated(int epoch, int counter) {
+    begin(new History(z(epoch, counter), 100, 1 << 20), true);
+    following.hosted(true);
+    agree(APACHE);
+    receive(QuorumPacketType.TRUNC, z(1, 5));
+    assertThat(port.take()).containsExactly("truncate 1.5");
+  }
+
+  @Test
+  void learnerWithAHungDiskStopsItsHeartbeats() {
+    diskIsSlow = true;
+    agree(ALL);
+    receive(QuorumPacketType.TRUNC, z(1, 3));
+    for (long endMs = now + 40 * INIT; now < endMs; now += TICK) {
+      following.tick(now);
+    }
+    assertThat(port.take()).filteredOn("ACK 0.0"::equals).hasSize(30 * INIT / TICK);
   }
 }

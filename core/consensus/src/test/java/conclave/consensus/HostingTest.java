@@ -1,5 +1,6 @@
 package conclave.consensus;
 
+import static conclave.consensus.Packets.ALL;
 import static conclave.consensus.Packets.APACHE;
 import static conclave.consensus.Packets.CONCLAVE;
 import static conclave.consensus.Packets.ack;
@@ -27,13 +28,7 @@ class HostingTest {
   private final Hosting hosting =
       new Hosting(
           new LeaderSettings(
-              1,
-              TICK,
-              10,
-              5,
-              CONCLAVE,
-              Zxid.LAST_COUNTER,
-              new LeaderSettings.Options(-1, 100, false)),
+              1, TICK, 10, 5, ALL, Zxid.LAST_COUNTER, new LeaderSettings.Options(-1, 100, false)),
           Memberships.fixed(
               Membership.parse(
                   "server.1=a:1:2\nserver.2=a:1:2\nserver.3=a:1:2\nserver.4=a:1:2:observer\nversion=7")),
@@ -151,5 +146,61 @@ class HostingTest {
     assertThat(port.take())
         .anySatisfy(done -> assertThat(done).startsWith("4 closed: silent for"))
         .endsWith("gone 4");
+  }
+
+  @Test
+  void eventsOfARefusedObserversLinkAreIgnored() {
+    connect(4, observerInfo(1, 1, CONCLAVE));
+    hosting.progressed(4, now);
+    hosting.closed(4);
+    assertThat(port.take()).containsExactly("4 closed: it has the same myid as this server");
+  }
+
+  @Test
+  void newConfigurationIsPassedOnWithItsTransaction() {
+    connect(4, observerInfo(4, 1, CONCLAVE));
+    receive(4, ackEpoch(z(1, 5), 1));
+    port.take();
+    history.append(proposal(z(2, 1)));
+    hosting.activated(history.commit(), 3);
+    assertThat(port.take()).containsExactly("4 INFORMANDACTIVATE 2.1 data=12");
+  }
+
+  @Test
+  void roundOfPingsEndsWhenTheObserverHasAnswered() {
+    connect(4, observerInfo(4, 1, CONCLAVE));
+    receive(4, ackEpoch(z(1, 5), 1));
+    receive(4, ack(z(2, 0)));
+    hosting.endPingRound();
+    pass(TICK / 2);
+    assertThat(hosting.endPingRound()).isFalse();
+    receive(4, pong());
+    assertThat(hosting.endPingRound()).isTrue();
+  }
+
+  @Test
+  void observerIsUpToDateWhenItsLinkHasTakenAllCommits() {
+    port.limitRoom(4);
+    connect(4, observerInfo(4, 1, CONCLAVE));
+    port.room(2);
+    receive(4, ackEpoch(z(1, 5), 1));
+    commit(z(2, 1));
+    commit(z(2, 2));
+    receive(4, ack(z(2, 0)));
+    assertThat(port.take()).doesNotContain("ready 4");
+    port.room(9);
+    hosting.progressed(4, now);
+    assertThat(port.take()).endsWith("4 INFORM 2.2", "4 UPTODATE -1", "ready 4");
+  }
+
+  @Test
+  void observerIsAdmittedWhenTheSearchForItsHistoryHasEnded() {
+    port.searchedSid = 4;
+    connect(4, observerInfo(4, 1, ALL));
+    pass(TICK);
+    assertThat(port.take()).containsExactly("4 WAIT 0.0");
+    port.searchedSid = -1;
+    pass(1);
+    assertThat(port.take()).containsExactly("4 LEADERINFO 2.0 conclave");
   }
 }

@@ -10,6 +10,7 @@ import static conclave.consensus.Packets.observerInfo;
 import static conclave.consensus.Packets.pong;
 import static conclave.consensus.Packets.z;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 
@@ -316,5 +317,30 @@ class LearnerSyncTest extends LeaderFixture {
     }
     pass(TICK);
     assertThat(leading.links()).containsExactly(1L);
+  }
+
+  @Test
+  void learnerThatYieldsItsTurnForASnapshotIsNotSentNewLeader() {
+    lead(ALL);
+    port.snapshotsLater = true;
+    connect(4, observerInfo(4, 0, ALL));
+    receive(4, ackEpoch(0, 0));
+    connect(9, observerInfo(9, 0, ALL));
+    receive(9, ackEpoch(0, 0));
+    port.take();
+    port.snapshotsLater = false;
+    pass(TICK / 2);
+    assertThat(port.take())
+        .containsSubsequence("4 SNAP 1.5", "9 SNAP 1.5", "9 NEWLEADER 2.0 config");
+  }
+
+  @Test
+  void snapshotWithOtherTransactionsThanTheCommittedOnesStopsTheLeader() {
+    port = new RecordingLeaderPort(new History(z(1, 4), 1, 1));
+    leading = leader();
+    lead(ALL);
+    connect(2, followerInfo(2, 0, ALL));
+    assertThatThrownBy(() -> receive(2, ackEpoch(0, 0)))
+        .hasMessageContaining("exactly the committed transactions");
   }
 }

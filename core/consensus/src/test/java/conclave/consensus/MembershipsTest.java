@@ -50,6 +50,8 @@ class MembershipsTest {
     assertThat(both.quorum().isQuorum(Set.of(1L, 3L, 4L)::contains)).isTrue();
     assertThat(both.mayLead(1)).isTrue();
     assertThat(both.mayLead(4)).isFalse();
+    assertThat(both.canFollow(4)).isTrue();
+    assertThat(both.canFollow(6)).isFalse();
     // One quorum is enough to follow a leader.
     assertThat(both.isEnoughToJoin(Set.of(1L, 2L)::contains)).isTrue();
     assertThat(both.isEnoughToJoin(Set.of(4L, 5L)::contains)).isTrue();
@@ -147,7 +149,16 @@ class MembershipsTest {
     Memberships known = new Memberships(of(5, 1, 2, 3), of(9, 4, 5), store);
     assertThat(known.isPending()).isTrue();
     assertThat(new Memberships(of(9, 4, 5), of(5, 1), store).isPending()).isFalse();
+    assertThat(new Memberships(of(9, 4, 5), of(9, 4, 5), store).isPending()).isFalse();
+    assertThat(known.ids()).containsExactly(1L, 2L, 3L, 4L, 5L);
     assertThatThrownBy(() -> known.electorate().until(of(11, 1)).config().members().clear())
         .isInstanceOf(UnsupportedOperationException.class);
+  }
+
+  @Test
+  void leadersCopyOfThePendingConfigurationEndsTheChange() {
+    Memberships known = new Memberships(of(5, 1, 2, 3), of(9, 4, 5), store);
+    known.activate(of(9, 4, 5));
+    assertThat(known.isPending()).isFalse();
   }
 }

@@ -4,6 +4,7 @@ import static conclave.consensus.Packets.ALL;
 import static conclave.consensus.Packets.CONCLAVE;
 import static conclave.consensus.Packets.ack;
 import static conclave.consensus.Packets.ackEpoch;
+import static conclave.consensus.Packets.followerInfo;
 import static conclave.consensus.Packets.observerInfo;
 import static conclave.consensus.Packets.proposal;
 import static conclave.consensus.Packets.z;
@@ -11,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The only voter, server 3, gives the observer 4 a vote. */
 class PromotionTest extends LeaderFixture implements Memberships.Store {
@@ -30,10 +33,14 @@ class PromotionTest extends LeaderFixture implements Memberships.Store {
   }
 
   private void start(Membership newest) {
+    start(ONE, newest);
+  }
+
+  private void start(Membership current, Membership newest) {
     leading =
         new Leading(
             new LeaderSettings(3, TICK, 10, 5, ALL, lastCounter, options),
-            new Memberships(ONE, newest, this),
+            new Memberships(current, newest, this),
             history,
             disk,
             epochs,
@@ -66,6 +73,16 @@ class PromotionTest extends LeaderFixture implements Memberships.Store {
   }
 
   @Test
+  void promotedObserverGetsTheDurableProposalsAtOnce() {
+    start(ONE);
+    join(4, observerInfo(4, 2, ALL), z(1, 5));
+    propose(z(2, 1));
+    leading.durable(z(2, 1));
+    leading.propose(proposal(z(2, 2)), TWO);
+    assertThat(port.take()).containsExactly("4 PROMOTE 0.0", "4 PROPOSAL 2.1");
+  }
+
+  @Test
   void observerThatPromisedALaterEpochDoesNotCount() {
     start(ONE);
     join(4, observerInfo(4, 3, ALL), z(1, 5));
@@ -84,6 +101,22 @@ class PromotionTest extends LeaderFixture implements Memberships.Store {
     assertThat(leading.defersPromotion(TWO, sid -> true, false, now + TICK + 1))
         .as("silent")
         .isTrue();
+  }
+
+  /** Servers 1 and 3 alone are no quorum of the next configuration. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void observerThatTheNextQuorumNeedsCountsOnlyIfEveryVoterCouldPromoteIt(boolean isUpgraded) {
+    String servers = "server.1=a:1:2%s\nserver.3=a:1:2\nserver.4=a:1:2%s\nversion=%s";
+    Membership current = Membership.parse(servers.formatted("", ":observer", 7));
+    Membership next = Membership.parse(servers.formatted(":observer", "", 8));
+    start(current, current);
+    assertThat(leading.defersPromotion(next, sid -> true, false, now)).as("no quorum").isTrue();
+    join(1, followerInfo(1, 1, isUpgraded ? ALL : CONCLAVE), z(1, 5));
+    join(4, observerInfo(4, 1, ALL), z(1, 5));
+
+    assertThat(leading.hasSyncedQuorum(next, sid -> true, now)).isEqualTo(isUpgraded);
+    assertThat(leading.defersPromotion(next, sid -> true, false, now)).isFalse();
   }
 
   /** Members report them, so that an emptied member waits for these voters, too. */

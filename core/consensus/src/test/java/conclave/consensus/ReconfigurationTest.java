@@ -53,7 +53,7 @@ class ReconfigurationTest {
         standaloneEnabled,
         multiAddressEnabled,
         synced,
-        next -> false);
+        next -> true);
   }
 
   private ErrorCode error(String joining, String leaving, String members) {
@@ -97,6 +97,8 @@ class ReconfigurationTest {
     assertThat(error(joining, "", "")).isEqualTo(ErrorCode.BAD_ARGUMENTS);
     assertThat(error("", "", all)).isEqualTo(ErrorCode.BAD_ARGUMENTS);
     assertThat(error("server.4=h4:1:2;3", "", "")).isEqualTo(OK);
+    known = known(THREE.replace("h1:1:2", "h1:1:2|h6:1:2"));
+    assertThat(error("server.4=h4:1:2;3", "", "")).as("beside an unchanged member").isEqualTo(OK);
   }
 
   @Test
@@ -133,6 +135,10 @@ class ReconfigurationTest {
     assertThat(error("", "x", "")).isEqualTo(MARSHALLING_ERROR);
     assertThat(error("", "", "server.1=h1:1:2;3,tickTime=5")).isEqualTo(BAD_ARGUMENTS);
     assertThat(error("", "", "server.1=h1:1:2:observer;3")).isEqualTo(MARSHALLING_ERROR);
+    assertThat(error("", "", "server.1=h1:1:2;3")).isEqualTo(BAD_ARGUMENTS);
+    assertThat(error("", "", "server.1=h1:1:2,server.2=h2:1:2,server.3=h3:1:2:observer"))
+        .isEqualTo(OK);
+    assertThat(error("", "3, ,", "")).isEqualTo(OK);
     synced = of -> false;
     assertThat(error("", "2,3", "")).isEqualTo(BAD_ARGUMENTS);
     assertThat(error("", "3", "")).isEqualTo(NEW_CONFIG_NO_QUORUM);

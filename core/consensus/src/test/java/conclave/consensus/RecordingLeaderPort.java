@@ -16,6 +16,9 @@ final class RecordingLeaderPort implements LeaderPort {
   /** The server whose introduction needs an endless search in the log. */
   long searchedSid = -1;
 
+  /** The server whose history doesn't fit the leader's. */
+  long refusedSid = -1;
+
   private long limitedLink = -1;
   private int roomPackets = Integer.MAX_VALUE;
 
@@ -44,7 +47,7 @@ final class RecordingLeaderPort implements LeaderPort {
 
   @Override
   public Answer admit(long sid, byte[] introduction) {
-    return sid == searchedSid ? null : LeaderPort.super.admit(sid, introduction);
+    return sid == searchedSid ? null : new Answer(sid != refusedSid, new byte[0]);
   }
 
   /** Lets {@link #room} apply to that link. */

@@ -49,4 +49,27 @@ class ReportedConfigurationsTest {
     assertThat(reported.heard(2, THREE + "group.1=1:2\ngroup.2=3\n")).isTrue();
     assertThat(electBy(1L, 2L)).isFalse();
   }
+
+  @Test
+  void reportEndsWhenItsSenderAgreesOrAReconfigurationIsCommitted() {
+    reported.heard(2, FIVE);
+    assertThat(reported.electorate().isEnoughToJoin(sid -> sid == 1)).isFalse();
+    assertThat(reported.heard(2, THREE)).isTrue();
+    assertThat(reported.areNeeded()).isFalse();
+
+    reported.heard(2, FIVE);
+    reported.configure(Membership.parse(FIVE));
+    assertThat(reported.areNeeded()).isFalse();
+    reported.configure(Membership.parse(THREE + "version=100000001"));
+    assertThat(reported.areNeeded()).isFalse();
+  }
+
+  @Test
+  void nextLeaderEndsTheLastLeadersConfiguration() {
+    reported.heard(2, FIVE);
+    reported.established(2);
+    reported.lost(2);
+    reported.established(1);
+    assertThat(electBy(1L, 3L)).isTrue();
+  }
 }

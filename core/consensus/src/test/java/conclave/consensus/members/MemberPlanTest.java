@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.consensus.Membership;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.MembershipText;
+import conclave.protocol.Request;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,5 +102,27 @@ class MemberPlanTest {
                     Set.of(1L),
                     false))
         .isInstanceOf(MemberStep.Refuse.class);
+  }
+
+  @Test
+  void planIsRefusedOrWaitsIfTheMembersAreNotAsItAssumes() {
+    MembershipText two = MembershipText.parse("server.1=zk1:1:2\nserver.9=zk9:1:2");
+    MembershipText grouped = MembershipText.parse("server.1=zk1:1:2\ngroup.1=1");
+    MemberPlan adding = new MemberPlan(server(NEW, false), Set.of(1L));
+    MemberPlan moving = new MemberPlan(server(NEW, true), Set.of(), MemberPlan.Mode.MOVE);
+
+    assertThat(adding.firstStep(two, Set.of(1L))).isInstanceOf(MemberStep.Wait.class);
+    assertThat(adding.firstStep(grouped, Set.of(1L))).isInstanceOf(MemberStep.Refuse.class);
+    assertThat(moving.firstStep(two, Set.of(1L, NEW))).isInstanceOf(MemberStep.Refuse.class);
+  }
+
+  @Test
+  void serverWithoutAClientPortJoinsByAListOfAllMembersOfThatVersion() {
+    MembershipText two = MembershipText.parse("server.1=zk1:1:2\nserver.2=zk2:1:2\nversion=5");
+    Request.Reconfig request = new MemberStep.Reconfig(server(NEW, true), Set.of(2L)).request(two);
+
+    assertThat(request.newMembers())
+        .isEqualTo("server.1=zk1:1:2:participant,server.9=zk9:1:2:observer");
+    assertThat(request.configVersion()).isEqualTo(5);
   }
 }

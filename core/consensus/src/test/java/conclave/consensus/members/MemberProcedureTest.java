@@ -11,6 +11,8 @@ import conclave.consensus.members.MemberStep.Refuse;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.MembershipText;
+import conclave.protocol.PromotionRequest;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -193,5 +195,56 @@ class MemberProcedureTest {
       results.add(isDone);
     }
     assertThat(results).hasSize(2);
+  }
+
+  @Test
+  void refusalMustPersistForThreeSeconds() {
+    begin(3, 1);
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(null, Set.of(1L)), 60_000, 500);
+    assertThat(procedure.next(members.config(), up, 3_500)).isInstanceOf(MemberStep.Wait.class);
+    assertThat(procedure.next(members.config(), up, 3_501)).isInstanceOf(Refuse.class);
+  }
+
+  @Test
+  void obstaclesAreWaitedOutUntilTheLimit() {
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(null, Set.of(1L)), 1_000, 500);
+    Reconfig removal = new Reconfig(null, Set.of(1L));
+    assertThat(procedure.answered(removal, ErrorCode.NEW_CONFIG_NO_QUORUM, 1_499))
+        .isInstanceOf(MemberStep.Wait.class);
+    assertThat(procedure.unanswered(1_500)).isInstanceOf(Refuse.class);
+  }
+
+  @Test
+  void observerThatHasLeftToBePromotedReturnsIfThePromotionFails() {
+    begin(1, 0);
+    EnsembleMember voter = member("server.9=zk9:1:2;3");
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(voter, Set.of()), 0, 0);
+    List<Boolean> wasMember = new ArrayList<>();
+    MemberStep step = new MemberStep.Wait(MemberStep.Obstacle.NO_ANSWER, "");
+    for (long nowMs = 0; !(step instanceof Refuse) && nowMs < 10_000; nowMs += 100) {
+      step = procedure.next(members.config(), Set.of(1L, LEARNER), nowMs);
+      if (step instanceof Reconfig change) {
+        step = procedure.answered(change, execute(change), nowMs);
+      }
+      assertThat(step).isNotNull();
+      wasMember.add(members.isObserver(LEARNER));
+    }
+    assertThat(step).isInstanceOf(Refuse.class);
+    assertThat(wasMember).contains(false).endsWith(true);
+  }
+
+  @Test
+  void promotionWithALostReplySucceedsAlthoughTheRunHasGivenUp() {
+    begin(1, 0);
+    EnsembleMember voter = member("server.9=zk9:1:2;3");
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(voter, Set.of()), 0, 0);
+    procedure.answered(new Reconfig(null, Set.of(LEARNER)), ErrorCode.OK, 0);
+    Reconfig promotion = new Reconfig(voter, Set.of());
+    assertThat(procedure.answered(promotion, PromotionRequest.NOT_READY, 100))
+        .isEqualTo(MemberPlan.waitFor(LEARNER));
+    procedure.answered(promotion, ErrorCode.CONNECTION_LOSS, 5_000);
+
+    assertThat(procedure.next(promotion.appliedTo(members.config()), Set.of(1L, LEARNER), 5_100))
+        .isEqualTo(new Done());
   }
 }
