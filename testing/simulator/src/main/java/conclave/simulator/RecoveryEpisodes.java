@@ -117,33 +117,41 @@ record RecoveryEpisodes(Life life) {
   }
 
   private NewEnsemble recover(Member member, Membership members) {
+    return recover(member, members, life.options, life.random.nextLong() | 1);
+  }
+
+  /** Stops a server, and makes its data that of a new ensemble. */
+  static NewEnsemble recover(Member member, Membership members, Options options, long ensembleId) {
     member.switchOff();
-    SurvivingData data = read(member);
+    SurvivingData data = read(member, options);
     NewEnsemble next =
         NewEnsemble.after(
             data.highestEpoch(),
             NewEnsemble.revisionOf(data.state()),
             Margins.FIXED.aboveSuccessorsOf(data.record()),
-            life.random.nextLong() | 1,
+            ensembleId,
             member.wallMs());
-    MajorityRecovery files =
-        new MajorityRecovery(member.disk(), ServerSettings.storage(life.options));
+    MajorityRecovery files = new MajorityRecovery(member.disk(), ServerSettings.storage(options));
     try {
       files.install(data.recoverAs(next), "simulated");
       files.finish(next.epoch());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    long version = life.options.reconfigs ? Zxid.beginOf(next.epoch()) : 0;
+    long version = options.reconfigs ? Zxid.beginOf(next.epoch()) : 0;
     member.configure(new Membership(members.config().withVersion(version)), member.founding());
     return next;
   }
 
   /** Reads the files of a stopped server. */
   SurvivingData read(Member member) {
+    return read(member, life.options);
+  }
+
+  private static SurvivingData read(Member member, Options options) {
     try {
       return SurvivingData.read(
-          member.disk(), ServerSettings.storage(life.options), ServerSettings.state(life.options));
+          member.disk(), ServerSettings.storage(options), ServerSettings.state(options));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
