@@ -22,6 +22,7 @@ import conclave.protocol.Zxid;
 import conclave.replica.Delivery;
 import conclave.replica.KeyCall;
 import conclave.replica.RecordingClient;
+import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.replica.tracking.SessionMove;
@@ -226,6 +227,104 @@ class ElectionPauseTest extends OneMember {
 
     assertThat(renewal).isCompletedWithValue(5L);
     assertThat(remaining).isCompletedWithValue(4_000L);
+  }
+
+  @Test
+  void refusalBehindARepeatedWriteKeepsItsOutcomeAndItsPlace() {
+    submit(1, WRITE);
+    Submission refused = submit(2, new Request.Unreadable(OpCode.CREATE));
+    loseLeader();
+    follow(2, QuorumFeatures.ALL);
+    confirmClaim();
+    assertThat(client.answered()).isEmpty();
+
+    zxid = Zxid.beginOf(2);
+    commit(txn(1, REFUSAL));
+    assertThat(client.answered()).containsExactly(1, 2);
+    assertThat(refused.outcome().error()).isEqualTo(ErrorCode.MARSHALLING_ERROR);
+  }
+
+  @Test
+  void committedWriteAnswersTheSyncBeforeIt() {
+    submit(1, new Request.Sync("/"));
+    submit(2, WRITE);
+    loseLeader();
+    follow(2, QuorumFeatures.ALL, txn(2, REFUSAL));
+    confirmClaim();
+    assertThat(client.answered()).containsExactly(1, 2);
+    assertThat(client.isClosed()).isFalse();
+  }
+
+  @Test
+  void sessionsContinueWhenTheLastPacketOfALargeClaimIsAnswered() {
+    for (long id = 100; id < 600; id++) {
+      Caller caller = new Caller(id, 0, List.of());
+      member.submit(
+          new Submission(new RecordingClient(id), caller, new Request.CreateSession(30_000), 0));
+      commit(new LoggedTxn(new TxnHeader(id, 0, ++zxid, 0), new Txn.CreateSession(30_000), null));
+    }
+    loseLeader();
+    follow(2, QuorumFeatures.ALL);
+    confirmClaim();
+    assertThat(served).doesNotContain(Delivery.Pause.RESUME);
+    confirmClaim();
+    assertThat(served).endsWith(Delivery.Pause.RESUME);
+  }
+
+  @Test
+  void memberThatStopsReturnsItsRequestsAsLost() {
+    Submission write = submit(1, WRITE);
+    sent.clear();
+    member.stop();
+    assertLost(write);
+    called.clear();
+    member.stop();
+    assertThat(called).isEmpty();
+  }
+
+  @Test
+  void eventsOfAnEarlierLinkDoNotReachTheNextLeadersTerm() {
+    loseLeader();
+    follow(2, QuorumFeatures.ALL);
+    member.leaderConnected(-1);
+    member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.TRUNC, 0));
+    member.leaderClosed(-1, "late");
+    confirmClaim();
+    assertThat(served).endsWith(Delivery.Pause.RESUME);
+  }
+
+  @Test
+  void expiryIsNoAnswerToAWriteWithTheSameCxid() {
+    Submission write = submit(0, WRITE);
+    commit(txn(0, new Txn.CloseSession(List.of())));
+    assertThat(write.isAnswered()).isFalse();
+    assertThat(client.isClosed()).isTrue();
+  }
+
+  @Test
+  void proposalWhoseTransactionHasAnotherZxidIsNotLogged() {
+    JuteWriter out = new JuteWriter();
+    new LoggedTxn(new TxnHeader(SESSION, 1, zxid + 2, 0), REFUSAL, null).write(out);
+    receive(QuorumPacketType.PROPOSAL, zxid + 1, out.toByteArray());
+    assertThat(member.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+    assertThat(member.history().lastZxid()).isEqualTo(zxid);
+  }
+
+  @Test
+  void truncatedAnswerAboutALeaseEndsTheLink() {
+    CompletableFuture<Long> renewal = new CompletableFuture<>();
+    member.submit(new KeyCall.KeepAlive(1, renewal));
+    receive(QuorumPacketType.SYNC, 0, new byte[4]);
+    assertThat(member.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+    assertThat(renewal).isNotDone();
+  }
+
+  @Test
+  void leaderWithoutKeysKnowsNoLease() {
+    CompletableFuture<Long> renewal = new CompletableFuture<>();
+    member.submit(new KeyCall.KeepAlive(1, renewal));
+    receive(QuorumPacketType.SYNC, 0, null);
+    assertThat(renewal).isCompletedWithValue(0L);
   }
 
   private void assertLost(Submission write) {

@@ -171,6 +171,36 @@ class HandOverTest extends OneMember {
     assertThat(named().contains(wanted)).isEqualTo(handsOver);
   }
 
+  @Test
+  void renewalDuringAHandOverWaitsForTheNextLeader() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    leader.handOver(1);
+    Submission renewal =
+        Submission.renewal(new RecordingClient(7), new Caller(7, 0, List.of()), 10_000, 0);
+    leader.submit(renewal);
+    leader.finish();
+    assertThat(renewal.isAnswered()).isFalse();
+  }
+
+  @Test
+  void leaderThatStopsDuringAHandOverKeepsTheWantedSuccessor() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    leader.handOver(1);
+    leader.beginStop();
+    answerPing(leader, 2);
+    answerPing(leader, 1);
+    assertThat(named()).containsExactly(1L, 1L);
+  }
+
+  @Test
+  void noSuccessorIsNamedWhileAVoterHasOtherVoters() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    String other = MEMBERS.text().replace("observer", "participant");
+    leader.notified(
+        2, new Notification(ServerState.FOLLOWING, 3, 0, 1, 1, Notification.VERSION, other));
+    assertThat(leader.handOver(1)).isEqualTo("servers [2] have other server.N lines");
+  }
+
   private Replica leader(int featuresOfServer1, int featuresOfServer2) {
     Replica leader = start(3, OPTIONS, PAUSES);
     leader.notified(1, notification(ServerState.LOOKING, 3));

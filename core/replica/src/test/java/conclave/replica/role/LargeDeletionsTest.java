@@ -60,6 +60,31 @@ class LargeDeletionsTest extends OneMember {
     assertThat(state.keys().keyspace().keyCount()).isZero();
   }
 
+  @Test
+  void emptyContainersAreDeletedInPieces() {
+    collectionsPerRun = 3 * ENTRIES;
+    int container = CreateMode.CONTAINER.flag();
+    for (int i = 0; i < 2 * ENTRIES; i++) {
+      change(0, new Request.Create(OpCode.CREATE_CONTAINER, "/" + i, null, Acl.OPEN, container, 0));
+      change(0, new Request.Create(OpCode.CREATE, "/" + i + "/a", null, Acl.OPEN, 0, 0));
+      change(0, new Request.Delete("/" + i + "/a", -1));
+    }
+    Replica leader = leader(0);
+    for (int step = 0; step < 300 && leader.history().tailSize() == 0; step++) {
+      pass(leader, TICK_MS / 2);
+      leader.learnerPacket(LINK, new QuorumPacket(QuorumPacketType.PING, 0, new byte[0]));
+    }
+    for (int step = 0; step < 3; step++) {
+      pass(leader, TICK_MS / 2);
+    }
+    assertThat(leader.history().tailSize()).isBetween(ENTRIES, 2 * ENTRIES - 1);
+
+    commitAll(leader);
+    pass(leader, 1);
+    commitAll(leader);
+    assertThat(state.childCount("/")).isOne();
+  }
+
   private void assertEndOneByOne(Replica leader) {
     for (int step = 0; step < 20 && leader.history().tailSize() == 0; step++) {
       pass(leader, TICK_MS / 2);

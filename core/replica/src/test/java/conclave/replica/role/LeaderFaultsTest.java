@@ -372,4 +372,23 @@ class LeaderFaultsTest extends OneMember {
     }
     assertThat(leader.leading()).isNotNull();
   }
+
+  @Test
+  void fewLearnersWithFewPacketsWaitForTheEndOfAnElection() {
+    Replica member = start(3, OPTIONS, PAUSES);
+    LongStream.rangeClosed(1, 65).forEach(member::learnerConnected);
+    assertThat(called).containsOnlyOnce("close");
+
+    called.clear();
+    for (int i = 0; i < 4; i++) {
+      promise(member, 1);
+    }
+    assertThat(called).containsOnlyOnce("close");
+  }
+
+  @Test
+  void reachedServersAreALeadersLearnersOrElseTheLocatedVoters() {
+    assertThat(start(1, OPTIONS, PAUSES).reachedServers()).containsExactly(1L, 2L, 3L);
+    assertThat(leader().reachedServers()).containsExactly(1L, 3L);
+  }
 }

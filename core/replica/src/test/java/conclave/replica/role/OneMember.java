@@ -73,6 +73,7 @@ public abstract class OneMember {
   FoundingRule founding = FoundingRule.AFTER_LISTENING;
   boolean awaitsRecovery;
   boolean hasHandshakes;
+  boolean isListening = true;
   MemberRecord record = MemberRecord.NONE;
 
   Membership members = MEMBERS;
@@ -87,6 +88,7 @@ public abstract class OneMember {
   long lastCounter = Zxid.LAST_COUNTER;
 
   long maxBytesInFlight = Long.MAX_VALUE;
+  int collectionsPerRun = 1;
 
   /** Whether the link to the leader is read. */
   boolean isReading = true;
@@ -145,7 +147,10 @@ public abstract class OneMember {
                   case "diskLog" -> {
                     return diskLog;
                   }
-                  case "isListening", "isLocated" -> {
+                  case "isListening" -> {
+                    return isListening;
+                  }
+                  case "isLocated" -> {
                     return true;
                   }
                   case "randomToken" -> {
@@ -193,7 +198,8 @@ public abstract class OneMember {
             pauses,
             changes,
             lastCounter);
-    return new ReplicaConfig((int) sid, TICK_MS, 60_000, 1, 0, maxBytesInFlight, ensemble);
+    return new ReplicaConfig(
+        (int) sid, TICK_MS, 60_000, collectionsPerRun, 0, maxBytesInFlight, ensemble);
   }
 
   public Replica start(long sid, LeaderSettings.Options leading, ReplicaConfig.Pauses pauses) {

@@ -147,6 +147,23 @@ class RemovalWatchTest extends OneMember {
   }
 
   @Test
+  void removalMustOutlastThePromotionOfAHostedObserver() {
+    observerMasters = true;
+    follow(true, features);
+    commit(WITHOUT);
+    assertThat(run(MemberProcedure.SUSPENSION_MS, true)).isFalse();
+    assertThat(run(2_000, true)).isTrue();
+  }
+
+  @Test
+  void pendingAdditionPostponesTheExit() {
+    follow(true, features);
+    commit(WITHOUT);
+    propose(WITH);
+    assertThat(run(5_000, true)).isFalse();
+  }
+
+  @Test
   void memberWithAZooCfgKeepsServing() {
     follow(false, features);
     commit(WITHOUT);

@@ -238,6 +238,59 @@ class SessionsInEnsembleTest extends OneMember {
     assertThat(unknown.session()).isNull();
   }
 
+  @Test
+  void aReadOnlyClientClosesItsSessionWithoutAQuorum() {
+    applyCreateSession(SESSION + 1);
+    Replica member = start(1);
+    pass(member, 2_000);
+    createSession(member);
+    Submission close = submit(member, 1, new Request.CloseSession());
+    assertThat(close.outcome().error()).isEqualTo(ErrorCode.OK);
+    assertThat(member.sessions()).isEmpty();
+  }
+
+  @Test
+  void aFollowerRefusesRequestsOfASessionThatHasEnded() {
+    Replica follower = follower();
+    sent.clear();
+    Submission write = submit(follower, 1, new Request.SetData("/", null, -1));
+    assertThat(write.outcome().error()).isEqualTo(ErrorCode.SESSION_EXPIRED);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aLeaderAnswersAnUnreadableRequestWithoutAskingItsQuorum() {
+    Replica leader = leader();
+    createSession(leader);
+    sent.clear();
+    Submission nonsense = submit(leader, 1, new Request.Unreadable(OpCode.CREATE));
+    assertThat(nonsense.outcome().error()).isEqualTo(ErrorCode.MARSHALLING_ERROR);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aRenewalThatOvertakesTheUpgradeOfItsSessionSucceeds() {
+    Replica leader = leader();
+    leader.submit(
+        new Submission(null, new Caller(0, 0, List.of()), new Request.SetData("/", null, -1), 0));
+    Submission renewal = renewal(SESSION);
+    leader.submit(renewal);
+    forwarded(leader, 0, new Request.CreateSession(TIMEOUT_MS));
+    long moveZxid = leader.history().lastZxid();
+    leader.durable(moveZxid);
+    leader.learnerPacket(LINK, new QuorumPacket(QuorumPacketType.ACK, moveZxid));
+    leader.finish();
+    assertThat(renewal.session()).isNotNull();
+  }
+
+  private Submission submit(Replica member, int cxid, Request request) {
+    Submission submission =
+        new Submission(client, new Caller(SESSION, cxid, List.of()), request, 0);
+    member.submit(submission);
+    member.finish();
+    return submission;
+  }
+
   private Submission renewal(long id) {
     return Submission.renewal(client, new Caller(id, 0, List.of()), TIMEOUT_MS, 0);
   }

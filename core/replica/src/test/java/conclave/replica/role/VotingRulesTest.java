@@ -15,11 +15,14 @@ import conclave.protocol.Notification;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
+import conclave.protocol.Request;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.identity.LeaderCheck;
 import conclave.replica.members.Wait;
+import conclave.state.Caller;
+import conclave.state.EventSink;
 import conclave.state.StateConfig;
 import conclave.state.StateMachine;
 import java.util.List;
@@ -278,6 +281,72 @@ class VotingRulesTest extends OneMember {
     member.learnerClosed(2);
     introduceAsNew(2);
     assertThat(member.leading().learners()).extracting(LearnerView::sid).containsExactly(1L);
+  }
+
+  @Test
+  void emptiedMembersFoundNoEnsembleBeforeTheyHaveListened() {
+    start(4);
+    hear(1, 1, Condition.EMPTIED, 0, ALL_JOINED);
+    hear(2, 2, Condition.EMPTIED, 0, ALL_JOINED);
+    assertThat(hasVoted()).isFalse();
+    member.calledByUnlisted(9);
+    listen();
+    assertThat(hasVoted()).as("beside a server that may have data").isFalse();
+    hear(9, 9, Condition.NEW, 0, MemberRecord.NONE);
+    assertThat(hasVoted()).isTrue();
+  }
+
+  @Test
+  void emptiedMembersWaitBesideAnUnlistedServerWithData() {
+    start(4);
+    hear(9, 9, Condition.INTACT, DATA, ALL_JOINED);
+    hear(1, 1, Condition.EMPTIED, 0, ALL_JOINED);
+    hear(2, 2, Condition.EMPTIED, 0, ALL_JOINED);
+    listen();
+    assertThat(hasVoted()).isFalse();
+    assertThat(member.waitReason().text()).contains("beside the data of the servers [9]");
+  }
+
+  @Test
+  void aDamagedMemberWithTheLatestDataNamesItselfForTheRecovery() {
+    incomplete = true;
+    Request write = new Request.SetData("/", null, -1);
+    state.apply(state.prepare(write, new Caller(0, 0, List.of()), DATA, 0), EventSink.NONE);
+    start(4);
+    hear(1, 1, Condition.EMPTIED, 0, ALL_JOINED);
+    hear(2, 2, Condition.EMPTIED, 0, ALL_JOINED);
+    assertThat(hasVoted()).isFalse();
+    assertThat(member.waitReason().text()).contains("stop server 3");
+  }
+
+  @Test
+  void silenceCountsOnlyWhileTheElectionPortIsOpen() {
+    isListening = false;
+    start(1, 2, 4);
+    listen();
+    assertThat(hasVoted()).isFalse();
+    isListening = true;
+    listen();
+    assertThat(hasVoted()).isTrue();
+  }
+
+  @Test
+  void aSilentUnlistedServerStopsPreventingAFounding() {
+    start(1, 2, 4);
+    hear(9, 9, Condition.INTACT, DATA, MemberRecord.NONE);
+    passInSteps(2_900);
+    assertThat(hasVoted()).isFalse();
+    passInSteps(1_000);
+    assertThat(hasVoted()).isTrue();
+  }
+
+  @Test
+  void manyUnlistedServersDoNotDisplaceTheReportOfAMember() {
+    start(1, 2);
+    hear(4, 4, Condition.INTACT, DATA, MemberRecord.NONE);
+    LongStream.range(10, 600).forEach(sid -> hear(sid, sid, Condition.NEW, 0, MemberRecord.NONE));
+    listen();
+    assertThat(member.waitReason().text()).contains("beside the data of the servers [4]");
   }
 
   private void introduceAsNew(long sid) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class SessionTableTest extends OneMember {
@@ -456,5 +457,47 @@ class SessionTableTest extends OneMember {
     }
     table.timeouts.takeActivity();
     assertThat(ObjectCount.reachableFrom(table)).isLessThanOrEqualTo(empty + 1);
+  }
+
+  @Test
+  void claimTakesOnlyALiveSessionThatHasNotMovedSince() {
+    monitor(1, 2, 3);
+    table.move(1, OTHER_LINK);
+    table.moveOrdered(1, 9);
+    table.closing(2, 9);
+    table.createdLocal(4, TIMEOUT_MS, client);
+    table.moveOrdered(5, 1);
+    LongStream.rangeClosed(1, 6).forEach(id -> table.claim(id, 8, LINK));
+
+    assertThat(write(1, LINK)).isEqualTo(Admission.MOVED);
+    assertThat(write(2, LINK)).isEqualTo(Admission.EXPIRED);
+    assertThat(write(3, OTHER_LINK)).isEqualTo(Admission.MOVED);
+    assertThat(write(4, LINK)).isEqualTo(Admission.MOVED);
+    assertThat(table.move(5, OTHER_LINK)).isFalse();
+    assertThat(table.move(6, OTHER_LINK)).isFalse();
+  }
+
+  @Test
+  void confirmedRenewalThatStillWaitsIsLostWhenTheSessionMovesAgain() {
+    tree.add(1L);
+    Submission write = request(client, 1);
+    table.replies.expect(write);
+    Submission renewal = renew(other);
+    table.answerRenewal(renewal, Submission.OK, 5);
+    table.moveApplied(1, 6);
+    answer(write);
+    assertThat(renewal.isLost()).isTrue();
+    assertThat(table.connected()).isEmpty();
+  }
+
+  @Test
+  void confirmedRenewalThatStillWaitsIsLostWithTheTerm() {
+    tree.add(1L);
+    table.replies.expect(request(client, 1));
+    Submission renewal = renew(other);
+    answer(renewal);
+    table.closeAll();
+    assertThat(renewal.isLost()).isTrue();
+    assertThat(table.connected()).isEmpty();
   }
 }
