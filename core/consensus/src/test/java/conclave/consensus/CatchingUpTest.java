@@ -382,13 +382,14 @@ class CatchingUpTest extends LeaderFixture {
   }
 
   @Test
-  void proposalsMayArriveBetweenTwoPiecesFromMemory() {
+  void proposalsMayBeCommittedBetweenTwoPiecesFromMemory() {
     joinAndFill(ALL);
     propose(z(2, 1), z(2, 2));
     assertThat(drain(1)).containsExactly("PROPOSAL 2.1");
     assertThat(leading.linksLacking(z(2, 1))).isEmpty();
-    propose(z(2, 3));
-    assertThat(drain(9)).containsExactly("PROPOSAL 2.2", "PROPOSAL 2.3");
+    leading.durable(z(2, 2));
+    acked(1, z(2, 2));
+    assertThat(drain(9)).containsExactly("PROPOSAL 2.2", "COMMIT 2.2");
   }
 
   @Test

@@ -351,4 +351,13 @@ class ConfigurationChangeTest extends LeaderFixture {
     reconfigure(z(2, 1), THREE);
     assertThatThrownBy(() -> reconfigure(z(2, 2), THREE)).hasMessageContaining("at a time");
   }
+
+  @Test
+  void onlyVoterStaysLeaderAtAnotherAddress() {
+    leading = leaderWith("server.3=a:1:2\n");
+    leading.start(now);
+    reconfigure(z(2, 1), "server.3=b:1:2\n");
+    durable(z(2, 1));
+    assertThat(port.take()).endsWith("committed 2.1");
+  }
 }

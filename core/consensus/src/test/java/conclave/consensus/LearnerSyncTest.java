@@ -343,4 +343,12 @@ class LearnerSyncTest extends LeaderFixture {
     assertThatThrownBy(() -> receive(2, ackEpoch(0, 0)))
         .hasMessageContaining("exactly the committed transactions");
   }
+
+  @Test
+  void observerWithASnapshotOfTheEpochsBeginningDoesNotWaitForACommit() {
+    lead(ALL);
+    connect(4, observerInfo(4, 2, APACHE));
+    receive(4, ackEpoch(z(2, 0), 2));
+    assertThat(port.take()).contains("4 SNAP 1.5");
+  }
 }

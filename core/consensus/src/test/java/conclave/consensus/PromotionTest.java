@@ -80,6 +80,7 @@ class PromotionTest extends LeaderFixture implements Memberships.Store {
     leading.durable(z(2, 1));
     leading.propose(proposal(z(2, 2)), TWO);
     assertThat(port.take()).containsExactly("4 PROMOTE 0.0", "4 PROPOSAL 2.1");
+    assertThat(leading.handOver(4).obstacle()).as("before the commit").contains("is not a voter");
   }
 
   @Test

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value changes on its way to one learner, as by faulty memory. The learner is repaired. */
@@ -64,10 +64,11 @@ class DivergedMemberTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"PROPOSAL", "INFORM"})
-  void learnerWithAnAlteredZnodeGetsTheLeadersData(QuorumPacketType type) {
+  @CsvSource({"PROPOSAL, false", "INFORM, false", "INFORM, true"})
+  void learnerWithAnAlteredZnodeGetsTheLeadersData(QuorumPacketType type, boolean isHosted) {
     alteredType = type;
-    SimulatedHost leader = start(SingleFaultTest.calm(3, 1));
+    SimulatedHost leader =
+        start(SingleFaultTest.calm(3, 1).with(copy -> copy.observerMasters = isHosted));
     leader.submit(new Request.Create(OpCode.CREATE, "/a", BYTES, Acl.OPEN, 0, 0));
 
     assertThat(statesAfterTheRepair()).extracting(state -> state.data("/a")).containsOnly(BYTES);

@@ -111,14 +111,13 @@ class RareRequestsTest {
   }
 
   @Test
-  void followerAsksTheLeaderForTheTimeLeftOfALease() {
-    start(SingleFaultTest.calm(3, 0));
-    int follower = script.follower();
+  void hostedObserverAsksTheLeaderForTheTimeLeftOfALease() {
+    start(SingleFaultTest.calm(3, 1).with(copy -> copy.observerMasters = true));
     this.<conclave.keyspace.Reply>call(
-        follower, answer -> new KeyCall.Execute(new LeaseGrant(7, 10), answer));
+        3, answer -> new KeyCall.Execute(new LeaseGrant(7, 10), answer));
     script.pass(3_000);
 
-    assertThat(this.<Long>call(follower, answer -> new KeyCall.Remaining(7, answer)))
+    assertThat(this.<Long>call(3, answer -> new KeyCall.Remaining(7, answer)))
         .isBetween(5_900L, 6_900L);
   }
 
@@ -137,5 +136,16 @@ class RareRequestsTest {
     assertThat(send(0, overwrite)).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(send(0, new Request.Multi(List.of(create, overwrite)))).isEqualTo(ErrorCode.NO_AUTH);
     assertThat(send(0, new Request.Multi(List.of(create)))).isEqualTo(ErrorCode.OK);
+  }
+
+  @Test
+  void unreadableRequestsAreRefusedByLeaderAndFollowerAlike() {
+    start(SingleFaultTest.calm(3, 0));
+    for (OpCode op : List.of(OpCode.CREATE, OpCode.MULTI)) {
+      ErrorCode ofLeader = send(script.leader(), new Request.Unreadable(op));
+      assertThat(send(script.follower(), new Request.Unreadable(op)))
+          .isEqualTo(ofLeader)
+          .isEqualTo(ErrorCode.MARSHALLING_ERROR);
+    }
   }
 }

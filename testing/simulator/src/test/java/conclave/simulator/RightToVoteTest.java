@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.consensus.Membership;
 import conclave.consensus.members.FoundingRule;
+import conclave.replica.Serving;
 import conclave.replica.members.Wait;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -22,7 +23,7 @@ class RightToVoteTest {
   private Ledger ledger;
 
   private void prepare(int voters, int observers) {
-    options = SingleFaultTest.calm(voters, observers);
+    options = SingleFaultTest.calm(voters, observers).with(copy -> copy.readOnlyMode = true);
     script = new Script(new Simulation(1, options, Mutation.NONE, Script.trace()));
     ledger = new Ledger(script.simulation.scheduler());
     script.simulation.members().forEach(Member::uncheck);
@@ -165,5 +166,18 @@ class RightToVoteTest {
     script.cutOff(0, 2_000);
     member(3).switchOff();
     serve(0, 1, 2);
+  }
+
+  @Test
+  void readOnlyMemberStopsAnsweringWhenItLearnsOfASuccessor() {
+    startAll(3, 0);
+    member(1).switchOff();
+    recoverAlone(2);
+    script.pass(8_000);
+    assertThat(member(0).replica().role().serving()).isEqualTo(Serving.READ_ONLY);
+
+    member(2).switchOn();
+    assertWait(Wait.Kind.SUPERSEDED, 0);
+    assertThat(member(0).replica().role().serving()).isEqualTo(Serving.NONE);
   }
 }

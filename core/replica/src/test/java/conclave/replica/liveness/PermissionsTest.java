@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.protocol.MalformedRecordException;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -130,5 +133,15 @@ class PermissionsTest extends PermissionsFixture {
 
     assertThat(lastHeartbeat().isIsolated()).isFalse();
     assertThat(lastHeartbeat().echoMs()).isEqualTo(1000 + SKEW_MS);
+  }
+
+  @Test
+  void replyOfAnOlderVersionLacksTheLastFields() {
+    Heartbeat.Reply reply = new Heartbeat.Reply(1, 2, new Reported(3, 4, 5), 6, List.of(), 7, true);
+    byte[] older = Arrays.copyOf(reply.toPacket().data(), 4 * Long.BYTES + 2 * Integer.BYTES);
+    assertThat(Heartbeat.Reply.read(new QuorumPacket(QuorumPacketType.HEARTBEAT, 0, older)))
+        .isEqualTo(
+            new Heartbeat.Reply(
+                1, 2, reply.reported(), 6, List.of(), Heartbeat.Reply.UNREPORTED, false));
   }
 }

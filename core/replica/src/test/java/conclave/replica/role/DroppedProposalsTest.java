@@ -20,8 +20,13 @@ import conclave.replica.RecordingClient;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
 import conclave.state.Caller;
+import conclave.state.StoredSnapshot;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server 3 leads in epoch 1, and is deposed with three writes of its client in its log. */
 class DroppedProposalsTest extends OneMember {
@@ -98,6 +103,58 @@ class DroppedProposalsTest extends OneMember {
 
     member.proposalsDropped(kept);
     assertThat(votes).isNotEmpty().extracting(Notification::zxid).containsOnly(kept);
+  }
+
+  @Test
+  void snapshotWaitsUntilTheLogIsTruncated() {
+    long kept = writes.get(0).zxid();
+    member.snapshotDue();
+    receive(QuorumPacketType.TRUNC, kept, null);
+    assertThat(called).doesNotContain("beginSnapshot");
+    member.proposalsDropped(kept);
+    member.finish();
+    assertThat(called).contains("beginSnapshot");
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {LINK, LINK - 1})
+  void unexpectedSnapshotIsDeletedUnread(long link) {
+    List<String> calls = new ArrayList<>();
+    member.leaderSnapshot(
+        link,
+        (StoredSnapshot)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {StoredSnapshot.class},
+                (proxy, method, arguments) -> calls.add(method.getName())));
+    assertThat(calls).containsExactly("close");
+  }
+
+  /** The member has promised epoch 2, and meets a leader of epoch 1. */
+  @Test
+  void memberThatCouldOnlyObserveFollowsALeaderThatItElects() {
+    member.leaderClosed(LINK, "killed");
+    member.notified(1, notification(ServerState.FOLLOWING, 2));
+    member.notified(2, notification(ServerState.LEADING, 2));
+    member.leaderConnected(LINK - 1);
+    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, QuorumFeatures.ALL).toBytes();
+    member.leaderPacket(
+        LINK - 1, new QuorumPacket(QuorumPacketType.LEADERINFO, Zxid.beginOf(1), info));
+
+    Notification vote =
+        new Notification(
+            ServerState.LOOKING,
+            1,
+            Zxid.beginOf(2) + 1,
+            9,
+            2,
+            Notification.VERSION,
+            MEMBERS.text());
+    member.notified(1, vote);
+    member.notified(2, vote);
+    sent.clear();
+    member.leaderConnected(LINK - 2);
+    assertThat(sent).extracting(QuorumPacket::type).containsExactly(QuorumPacketType.FOLLOWERINFO);
   }
 
   private Submission submit(int cxid, Request request) {

@@ -327,6 +327,15 @@ class ElectionPauseTest extends OneMember {
     assertThat(renewal).isCompletedWithValue(0L);
   }
 
+  @Test
+  void followerThatHostsNoObserversIgnoresALearnersLink() {
+    called.clear();
+    member.learnerPacket(9, new QuorumPacket(QuorumPacketType.ACK, zxid));
+    member.learnerProgress(9);
+    member.learnerClosed(9);
+    assertThat(called).isEmpty();
+  }
+
   private void assertLost(Submission write) {
     assertThat(write.isLost()).isTrue();
     assertThat(client.isClosed()).isTrue();

@@ -3,19 +3,27 @@ package conclave.replica.role;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import conclave.consensus.Membership;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.LearnerInfo;
+import conclave.protocol.LoggedTxn;
 import conclave.protocol.Notification;
 import conclave.protocol.OpCode;
+import conclave.protocol.Paths;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.ServerState;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.LogPosition;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
+import conclave.state.EventSink;
+import conclave.state.Lineage;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -390,5 +398,18 @@ class LeaderFaultsTest extends OneMember {
   void reachedServersAreALeadersLearnersOrElseTheLocatedVoters() {
     assertThat(start(1, OPTIONS, PAUSES).reachedServers()).containsExactly(1L, 2L, 3L);
     assertThat(leader().reachedServers()).containsExactly(1L, 3L);
+  }
+
+  @Test
+  void leaderKeepsAnApplicationsDataInTheZnodeOfTheEnsemblesId() {
+    features = QuorumFeatures.ALL & ~QuorumFeatures.MEMBER_RECORD;
+    members = Membership.parse("server.3=a:1:2");
+    Txn write = new Txn.SetData(OpCode.SET_DATA, Paths.ZOOKEEPER, new byte[] {'x'}, 1);
+    state.apply(new LoggedTxn(new TxnHeader(0, 0, 1, 0), write, null), EventSink.NONE);
+
+    Replica leader = start(3, OPTIONS, PAUSES);
+    pass(leader, 300);
+    assertThat(warned).containsExactly(Lineage.PREVENTED);
+    assertThat(leader.history().lastZxid()).isOne();
   }
 }

@@ -70,6 +70,7 @@ public abstract class OneMember {
   /** Whether the accepted epoch is lost. */
   boolean promiseLost;
 
+  Membership members = MEMBERS;
   FoundingRule founding = FoundingRule.AFTER_LISTENING;
   boolean awaitsRecovery;
   boolean hasHandshakes;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.consensus.LeaderSettings;
 import conclave.consensus.LearnerView;
+import conclave.consensus.Membership;
 import conclave.consensus.members.FoundingRule;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.LearnerInfo;
@@ -347,6 +348,15 @@ class VotingRulesTest extends OneMember {
     LongStream.range(10, 600).forEach(sid -> hear(sid, sid, Condition.NEW, 0, MemberRecord.NONE));
     listen();
     assertThat(member.waitReason().text()).contains("beside the data of the servers [4]");
+  }
+
+  @Test
+  void aMemberThatListsOnlyItselfListensBeforeItFounds() {
+    members = Membership.parse("server.3=a:1:2");
+    start();
+    assertThat(member.leading()).isNull();
+    listen();
+    assertThat(member.leading()).isNotNull();
   }
 
   private void introduceAsNew(long sid) {

@@ -97,6 +97,14 @@ class ClientSessionTest {
   }
 
   @Test
+  void aStandaloneServerExtendsASessionThatIsLateButHasNotExpired() {
+    open();
+    server.nowNanos = 11_000_000_000L;
+    session.touch();
+    assertThat(session.isOpen()).isTrue();
+  }
+
+  @Test
   void aReadWaitsForTheWriteBeforeItAndEverythingBehindWaitsForTheRead() {
     open();
     session.request(1, WRITE, 0);

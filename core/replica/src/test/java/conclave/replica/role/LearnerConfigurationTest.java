@@ -1,0 +1,94 @@
+package conclave.replica.role;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import conclave.consensus.Membership;
+import conclave.consensus.Proposal;
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.MalformedRecordException;
+import conclave.protocol.OpCode;
+import conclave.protocol.Paths;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
+import conclave.protocol.Zxid;
+import conclave.replica.ReplicaConfig;
+import conclave.state.EventSink;
+import org.junit.jupiter.api.Test;
+
+/** Which configuration a learner puts in force after NEWLEADER. */
+class LearnerConfigurationTest extends OneMember {
+  private static final long FIRST = Zxid.beginOf(1) + 1;
+  private static final Membership EARLIER = members(FIRST);
+  private static final Membership LATER = members(FIRST + 1);
+
+  private ReplicaContext context;
+
+  LearnerConfigurationTest() {
+    super(false);
+    changes = new ReplicaConfig.Changes(null, false, false, false);
+  }
+
+  private static Membership members(long version) {
+    return Membership.parse("server.1=a:1:2\nserver.3=a:1:2\nversion=" + Long.toHexString(version));
+  }
+
+  private static LoggedTxn txn(long zxid, Txn txn) {
+    return new LoggedTxn(new TxnHeader(0, 0, zxid, 0), txn, null);
+  }
+
+  /** Starts with the tree, and logs these configurations without committing them. */
+  private LearnerConfiguration start(Membership... logged) {
+    context = new ReplicaContext(config(1, OPTIONS, PAUSES), state, 1, 1, host, () -> 0);
+    LearnerConfiguration configuration = new LearnerConfiguration(context);
+    for (Membership next : logged) {
+      LoggedTxn txn = txn(next.version(), Configurations.toTxn(next));
+      Proposal proposal = new Proposal(txn.zxid(), new byte[0], txn);
+      context.history.append(proposal);
+      configuration.logged(proposal);
+    }
+    return configuration;
+  }
+
+  @Test
+  void uncommittedConfigurationOfAZooKeeperLeaderStaysPending() {
+    LearnerConfiguration configuration = start(EARLIER);
+    configuration.newLeader(EARLIER.text());
+    configuration.synchronised();
+    assertThat(context.memberships.current()).isSameAs(MEMBERS);
+    assertThat(context.memberships.newest().version()).isEqualTo(FIRST);
+  }
+
+  @Test
+  void newLeaderWithoutAConfigurationChangesNothing() {
+    start(EARLIER).synchronised();
+    assertThat(context.memberships.current()).isSameAs(MEMBERS);
+  }
+
+  @Test
+  void laterConfigurationInTheTreeStaysPending() {
+    state.apply(txn(LATER.version(), Configurations.toTxn(LATER)), EventSink.NONE);
+    LearnerConfiguration configuration = start();
+    configuration.newLeader(EARLIER.text());
+    configuration.synchronised();
+    assertThat(context.memberships.current().version()).isEqualTo(FIRST);
+    assertThat(context.memberships.newest().version()).isEqualTo(FIRST + 1);
+  }
+
+  @Test
+  void truncationForgetsOnlyTheDroppedConfiguration() {
+    start(EARLIER);
+    context.truncate(FIRST);
+    context.proposalsDropped(FIRST);
+    assertThat(context.memberships.isPending()).isTrue();
+    context.truncate(0);
+    context.proposalsDropped(0);
+    assertThat(context.memberships.isPending()).isFalse();
+  }
+
+  @Test
+  void reconfigurationWithoutDataIsMalformed() {
+    LoggedTxn empty = txn(FIRST, new Txn.SetData(OpCode.RECONFIG, Paths.CONFIG, null, -1));
+    assertThatThrownBy(() -> start().check(empty)).isInstanceOf(MalformedRecordException.class);
+  }
+}
