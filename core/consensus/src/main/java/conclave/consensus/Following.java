@@ -180,7 +180,7 @@ public final class Following {
     }
     phase(LearnerPhase.SYNCHRONISATION);
     log.commitUpTo(last);
-    while (!waitsForDisk && !waiting.isEmpty()) {
+    while (!waiting.isEmpty()) {
       receive(waiting.removeFirst());
     }
   }

@@ -54,22 +54,17 @@ record SyncPlan(
 
   private static SyncPlan fromWindow(long peerZxid, boolean truncatesEpochs, History history) {
     long previous = history.beforeWindow();
-    long next = previous;
     for (Proposal proposal : history.window()) {
-      if (previous == peerZxid) {
-        return diff(history, peerZxid, null);
-      }
-      next = proposal.zxid();
-      if (next > peerZxid) {
+      if (proposal.zxid() > peerZxid) {
         break;
       }
-      previous = next;
+      previous = proposal.zxid();
     }
-    if (Zxid.counter(peerZxid) == 0) {
+    if (previous == peerZxid || Zxid.counter(peerZxid) == 0) {
       return diff(history, peerZxid, null);
     }
-    boolean canTruncate = truncatesEpochs || Zxid.epoch(next) == Zxid.epoch(peerZxid);
-    return canTruncate && Zxid.counter(previous) != 0 ? truncate(previous) : SNAPSHOT;
+    // The history has no gaps, so its next transaction is of a later epoch than the learner's.
+    return truncatesEpochs && Zxid.counter(previous) != 0 ? truncate(previous) : SNAPSHOT;
   }
 
   private static SyncPlan diff(
