@@ -11,7 +11,6 @@ import conclave.protocol.ForwardedRequest;
 import conclave.protocol.HandOverRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
-import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Notification;
 import conclave.protocol.OpCode;
 import conclave.protocol.QuorumFeatures;
@@ -37,6 +36,7 @@ import conclave.state.SessionExpiry;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -392,20 +392,18 @@ final class LeaderRole extends ServingRole {
   }
 
   private void forwarded(long link, ForwardedRequest forwarded, QuorumPacket packet) {
-    if (serving == Serving.NONE && links.epoch() < 0) {
-      throw new MalformedRecordException("a request before the epoch has begun");
-    }
+    KeyOrder order = Objects.requireNonNull(keys, "only an established leader gets requests");
     OpCode op = OpCode.of(forwarded.opCode());
     if (op == OpCode.SYNC) {
       SessionClaim.accept(forwarded, link, context.sessions);
       boolean isConfirmed = KeyForwarding.isRead(forwarded) && leading.isConfirmedByRequest(link);
       long round = isConfirmed ? 0 : leading.confirm();
-      byte[] answer = keys == null ? null : KeyForwarding.answer(forwarded, keys);
+      byte[] answer = KeyForwarding.answer(forwarded, order);
       tasks.add(round, () -> links.reply(link, new QuorumPacket(QuorumPacketType.SYNC, 0, answer)));
       return;
     }
-    if (forwarded.opCode() == KeyForwarding.OPERATION && keys != null) {
-      keys.execute(forwarded, KeyForwarding.read(forwarded));
+    if (forwarded.opCode() == KeyForwarding.OPERATION) {
+      order.execute(forwarded, KeyForwarding.read(forwarded));
       return;
     }
     Caller caller =
