@@ -51,9 +51,7 @@ final class RemovalWatch {
   private boolean mayBeTemporary() {
     FeatureTable announced = context.announcements.table();
     return context.ensemble().observerMasters()
-        || !announced.allHave(
-            context.memberships.ids().stream().filter(sid -> !announced.isUnstarted(sid)).toList(),
-            QuorumFeatures.PROMOTION);
+        || !announced.allStartedHave(context.memberships.ids(), QuorumFeatures.PROMOTION);
   }
 
   void tick() {
