@@ -303,11 +303,13 @@ class CatchingUpTest extends LeaderFixture {
     assertThat(kept).isEmpty();
   }
 
-  @Test
-  void learnerIsClosedIfItsPartOfTheLogIsMissing() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void learnerIsClosedIfItsPartOfTheLogIsMissing(boolean isPurged) {
     joinAndFill(ALL);
     commit(4);
-    isLogPurged = true;
+    isLogPurged = isPurged;
+    searchResult = DiskLog.Search.FAILED;
     assertThat(drain(9)).singleElement().asString().startsWith("closed: the log on disk ends");
   }
 

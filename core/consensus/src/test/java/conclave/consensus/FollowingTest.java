@@ -1003,6 +1003,14 @@ class FollowingTest {
   }
 
   @Test
+  void observerIsNotPromotedWhileItSynchronises() {
+    begin(true);
+    agree(ALL);
+    receive(QuorumPacketType.PROMOTE, 0);
+    assertLeft("is unexpected");
+  }
+
+  @Test
   void learnerThatNeedsASnapshotIsNotTruncated() {
     following.needSnapshot();
     agree(ALL);

@@ -10,13 +10,19 @@ import conclave.protocol.HandOverRequest;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
+import conclave.replica.Client;
+import conclave.replica.Delivery;
 import conclave.replica.KeyCall;
+import conclave.replica.Submission;
+import conclave.state.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that the simulated clients never send, in a calm ensemble. */
 @Tag("full")
@@ -147,5 +153,40 @@ class RareRequestsTest {
           .isEqualTo(ofLeader)
           .isEqualTo(ErrorCode.MARSHALLING_ERROR);
     }
+  }
+
+  /** For the leader, a follower and its observer are one connection. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lateWriteOfASessionThatMovesBetweenAnObserverAndItsFollowerIsRefused(boolean toObserver) {
+    start(SingleFaultTest.calm(3, 1).with(copy -> copy.observerMasters = true));
+    int follower = (int) host(3).replica().role().leader() - 1;
+    assertThat(follower).isNotEqualTo(script.leader());
+    int from = toObserver ? follower : 3;
+    int to = toObserver ? 3 : follower;
+    long session = host(from).replica().newSessionId();
+    Caller first = new Caller(session, 0, List.of());
+    Client old = new Connection(session, "old");
+    submit(from, new Submission(old, first, new Request.CreateSession(30_000), 0));
+
+    script.now(new Fault.OneWay(script.leader(), follower, 200));
+    Submission renewal = Submission.renewal(new Connection(session, "new"), first, 30_000, 0);
+    submit(to, renewal);
+    Request create = new Request.Create(OpCode.CREATE, "/late", null, Acl.OPEN, 0, 0);
+    submit(from, new Submission(old, new Caller(session, 1, List.of()), create, 0));
+    script.pass(1_000);
+
+    assertThat(renewal.session()).isNotNull();
+    assertThat(script.simulation.members()).noneMatch(member -> Simulation.has(member, "/late"));
+  }
+
+  private record Connection(long sessionId, Object tenantKey) implements Client {
+    @Override
+    public void deliver(Delivery delivery) {}
+  }
+
+  private void submit(int member, Submission submission) {
+    host(member).input(() -> host(member).replica().submit(submission));
+    script.pass(50);
   }
 }

@@ -336,6 +336,19 @@ class ElectionPauseTest extends OneMember {
     assertThat(called).isEmpty();
   }
 
+  @Test
+  void stopAndLossOfTheLeaderInTheLastBatchOfAPauseAbortIt() {
+    member.detach(client, SESSION);
+    loseLeader();
+    synchroniseWith(2, QuorumFeatures.ALL);
+    member.leaderPacket(link, new QuorumPacket(QuorumPacketType.UPTODATE, -1));
+    member.beginStop();
+    assertThat(served).endsWith(Serving.ALL);
+    member.leaderClosed(link, "killed");
+    member.finish();
+    assertThat(served).endsWith(Serving.NONE, Delivery.Pause.ABORT);
+  }
+
   private void assertLost(Submission write) {
     assertThat(write.isLost()).isTrue();
     assertThat(client.isClosed()).isTrue();
@@ -369,6 +382,12 @@ class ElectionPauseTest extends OneMember {
   }
 
   private void follow(long epoch, int leaderFeatures, LoggedTxn... diff) {
+    synchroniseWith(epoch, leaderFeatures, diff);
+    receive(QuorumPacketType.UPTODATE, -1, null);
+    assertThat(member.role().serving()).as("%s", infos).isEqualTo(Serving.ALL);
+  }
+
+  private void synchroniseWith(long epoch, int leaderFeatures, LoggedTxn... diff) {
     member.notified(3, notification(ServerState.FOLLOWING, 2));
     member.notified(2, notification(ServerState.LEADING, 2));
     member.leaderConnected(link);
@@ -379,8 +398,6 @@ class ElectionPauseTest extends OneMember {
     receive(QuorumPacketType.DIFF, zxid, null);
     List.of(diff).forEach(this::commit);
     receive(QuorumPacketType.NEWLEADER, Zxid.beginOf(epoch), null);
-    receive(QuorumPacketType.UPTODATE, -1, null);
-    assertThat(member.role().serving()).as("%s", infos).isEqualTo(Serving.ALL);
   }
 
   private void confirmClaim() {

@@ -359,6 +359,17 @@ class VotingRulesTest extends OneMember {
     assertThat(member.leading()).isNotNull();
   }
 
+  @Test
+  void aRecoveredServerStillAwaitsAnEmptyMemberThatWasNotToldToJoin() {
+    record = ALL_JOINED.recoveredAs(8);
+    Request write = new Request.SetData("/", null, -1);
+    state.apply(state.prepare(write, new Caller(0, 0, List.of()), DATA, 0), EventSink.NONE);
+    start(2, 4);
+    hear(1, 1, Condition.NEW, 0, MemberRecord.NONE);
+    assertThat(member.waitReason().kind()).isEqualTo(Wait.Kind.JOINERS);
+    assertThat(member.waitReason().text()).contains("[1, 2]");
+  }
+
   private void introduceAsNew(long sid) {
     ReplicaContext other =
         new ReplicaContext(
