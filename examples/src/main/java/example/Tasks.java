@@ -12,6 +12,7 @@ import conclave.recipes.TaskWorker;
 import example.support.Child;
 import example.support.Demo;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -48,6 +49,8 @@ public final class Tasks {
     }
     if (result.join() instanceof TaskResult.Done done) {
       System.out.println("result: " + new String(done.data(), UTF_8));
+    } else if (result.join() instanceof TaskResult.Failed failed) {
+      System.out.println("failed: " + failed.reason());
     }
     task.forget().join(); // deletes the result
   }
@@ -70,7 +73,10 @@ public final class Tasks {
     private static CompletableFuture<byte[]> encode(Job job) {
       String video = new String(job.payload(), UTF_8);
       System.out.println("begins attempt " + job.attempt() + " at " + video);
-      for (int percent = 0; percent < 100 && !job.isCancelled(); percent += 25) {
+      for (int percent = 0; percent < 100; percent += 25) {
+        if (job.isCancelled()) { // the task goes to another worker
+          return CompletableFuture.failedFuture(new CancellationException());
+        }
         job.report(percent + " % of attempt " + job.attempt()).join();
         LockSupport.parkNanos(Duration.ofMillis(700).toNanos()); // stands for the work
       }

@@ -1,6 +1,7 @@
 package example.support;
 
 import conclave.client.ConclaveClient;
+import conclave.client.ConclaveException;
 import conclave.testkit.TestEnsemble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,13 +32,23 @@ public final class Demo implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(this::closeAtExit));
     String address = arguments.length > 0 ? arguments[0] : startEnsemble();
     String subtree = "/conclave-example-" + UUID.randomUUID();
-    ConclaveClient owner = ConclaveClient.builder(address).connectBlocking();
+    ConclaveClient owner = connectOrExit(address);
     cleanups.push(owner::close);
     owner.blocking().ensurePath(subtree);
     cleanups.push(() -> owner.blocking().deleteTree(subtree));
     servers = address.replaceFirst("/$", "") + subtree;
     folder = Files.createTempDirectory("conclave-example");
     cleanups.push(this::deleteFolder);
+  }
+
+  private static ConclaveClient connectOrExit(String address) {
+    try {
+      return ConclaveClient.builder(address).connectBlocking();
+    } catch (ConclaveException | IllegalArgumentException e) {
+      System.err.println(e.getMessage() + ". Without SERVERS, the example starts its own.");
+      System.exit(3);
+      throw e;
+    }
   }
 
   private String startEnsemble() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
 import conclave.harness.Command;
+import conclave.harness.FreePorts;
 import conclave.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -251,7 +252,8 @@ class ExamplesTest {
             .expect(2)
             .lines()
             .filter(line -> line.startsWith("  "))
-            .map(String::strip)
+            .peek(line -> assertThat(line).as("has a description").matches(" +\\w+ +[A-Z].+\\."))
+            .map(line -> line.strip().split(" ")[0])
             .toList();
     String page = Files.readString(Path.of("../../docs/develop/examples.md"));
 
@@ -259,6 +261,21 @@ class ExamplesTest {
         .containsExactlyInAnyOrderElementsOf(
             Stream.concat(examples().stream(), Stream.of("HdfsFailover", "DubboFailover")).toList())
         .allMatch(example -> page.contains("| `" + example + "` |"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"masterelection", "MasterElektion", "election"})
+  void aSimilarNameIsSuggested(String typed) {
+    assertThat(copy.run(typed).runMerged().expect(2)).endsWith("Did you mean MasterElection?\n");
+  }
+
+  @Test
+  void aMissingServerIsReportedInOneLine() {
+    String address = "127.0.0.1:" + FreePorts.next();
+    assertThat(copy.run(EMBEDDED, address).runMerged().expect(3).lines())
+        .singleElement()
+        .asString()
+        .contains(address, "refused");
   }
 
   @Test
