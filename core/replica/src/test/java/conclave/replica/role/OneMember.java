@@ -77,7 +77,6 @@ public abstract class OneMember {
   boolean isListening = true;
   MemberRecord record = MemberRecord.NONE;
 
-  Membership members = MEMBERS;
   boolean leaderServes = true;
   public int electionPauseMs;
   public ReplicaConfig.Leadership leadership = new ReplicaConfig.Leadership(0, 1);
