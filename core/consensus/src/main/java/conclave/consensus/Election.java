@@ -450,8 +450,10 @@ public final class Election {
       // ZooKeeper ignores the format's version here.
       votes.put(from, ballot.withoutVersion());
     }
-    if (ballot.round() == round && existing.isElected(votes::of, ballot, round)
-        || existing.count(from, ballot, round, nowMs)) {
+    boolean isElected =
+        ballot.round() == round && existing.isElected(votes::of, ballot, round)
+            || existing.count(from, ballot, round, nowMs);
+    if (isElected && !existing.wouldDeposeInVain(notification.leader())) {
       round = ballot.round();
       finish(ballot.vote());
       return;

@@ -113,6 +113,10 @@ final class Eligibility {
 
   // --- this server
 
+  boolean hasFailedToLead() {
+    return hasFailedToLead;
+  }
+
   Vote ownVote() {
     return own;
   }

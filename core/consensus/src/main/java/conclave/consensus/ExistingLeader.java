@@ -1,6 +1,8 @@
 package conclave.consensus;
 
 import conclave.consensus.Ballots.Ballot;
+import conclave.protocol.HistoryEnd;
+import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -50,6 +52,22 @@ final class ExistingLeader {
     return state == null || state.isLeaderless() || state.said().state() == ServerState.OBSERVING
         ? null
         : Ballot.of(state.said());
+  }
+
+  /**
+   * Whether that candidate would step down for this server's later history, although this server
+   * has just failed to lead. A quorum has elected the candidate, so it can do without this server.
+   */
+  boolean wouldDeposeInVain(long leader) {
+    VoterState state = voters.stateOf(leader);
+    Notification.Sender its = state == null ? null : state.said().sender();
+    return eligibility.hasFailedToLead()
+        && state != null
+        && its != null
+        && eligibility
+            .ownVote()
+            .end()
+            .isLaterThan(new HistoryEnd(state.said().peerEpoch(), its.lastZxid()));
   }
 
   /** Whether a server has just reported that it leads, so that this one must not lead alone. */

@@ -962,6 +962,27 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(FOLLOWING);
   }
 
+  /** Server 3 would step down, although the only server with a later history can't lead. */
+  @ParameterizedTest
+  @CsvSource({
+    "true,  1, 4, LOOKING",
+    "true,  1, 5, FOLLOWING",
+    "true,  2, 4, FOLLOWING",
+    "false, 1, 4, FOLLOWING"
+  })
+  void serverThatHasFailedToLeadJoinsNoEarlierHistory(
+      boolean hasFailed, long epoch, long lastZxid, ServerState result) {
+    Election election = looking(1, THREE);
+    if (hasFailed) {
+      election.markOwnFailure();
+    }
+    Notification.Sender leader = new Notification.Sender(lastZxid, false, 0, false);
+    election.received(3, said(LEADING, 3, 3, 1, epoch).from(leader), 10);
+    election.received(2, said(FOLLOWING, 3, 3, 1, epoch), 10);
+
+    assertThat(election.state()).isEqualTo(result);
+  }
+
   @Test
   void leaderThatThisServerHasLeftMustReportItselfForASecond() {
     Election election = looking(1, THREE);
