@@ -80,6 +80,19 @@ record Invocation(String command, List<String> arguments, boolean isDebug) {
     return first;
   }
 
+  /** Moves the options that name the servers to the front, where the shell expects them. */
+  static List<String> withOptionsFirst(String... words) {
+    List<String> options = new ArrayList<>();
+    List<String> rest = new ArrayList<>();
+    for (int i = 0; i < words.length; i++) {
+      boolean isValue = i > 0 && OPTIONS_WITH_VALUE.contains(words[i - 1]);
+      boolean isOption = OPTIONS_WITH_VALUE.contains(words[i].replaceFirst("=.*", ""));
+      (isOption || isValue ? options : rest).add(words[i]);
+    }
+    options.addAll(rest);
+    return options;
+  }
+
   boolean runsCommand() {
     return RUNS_COMMANDS.contains(command);
   }

@@ -232,7 +232,8 @@ public final class Main {
     String near = MEANT.getOrDefault(args[0], Guess.nearest(args[0], CommandList.ALL.keySet()));
     String advice =
         OneCommand.isInShell(args[0])
-            ? "It is a command of the shell: conclave shell " + String.join(" ", args)
+            ? "It is a command of the shell: conclave shell "
+                + String.join(" ", Invocation.withOptionsFirst(args))
             : near == null ? "See \"conclave --help\"." : "Did you mean \"conclave " + near + "\"?";
     System.err.println(VisibleText.of("There is no command \"" + args[0] + "\". " + advice));
     return ExitCode.USAGE;

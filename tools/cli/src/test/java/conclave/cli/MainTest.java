@@ -136,6 +136,7 @@ class MainTest {
           """
           lss /               | There is no command "lss". Did you mean "conclave ls"?
           tree /app           | There is no command "tree". It is a command of the shell: conclave shell tree /app
+          tree /app -S a:1    | There is no command "tree". It is a command of the shell: conclave shell -S a:1 tree /app
           start               | There is no command "start". Did you mean "conclave server"?
           put a b             | There is no command "put". Did you mean "conclave key put"?
           server --listen 127.0.0.1:2181 | --listen takes no port. Use --listen 127.0.0.1 --port 2181.

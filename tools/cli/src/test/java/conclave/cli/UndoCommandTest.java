@@ -124,13 +124,15 @@ class UndoCommandTest {
   void beforeLastCountsARecursiveDeletionAsOneChange() {
     List<String> paths = List.of("/tree", "/tree/a", "/tree/a/x", "/tree/b");
     create(paths.toArray(String[]::new));
-    Stream.of("/tree/a/x", "/tree/a", "/tree/b", "/tree")
-        .forEach(path -> client.delete(path).join().orThrow());
+    client.delete("/tree/a/x").join().orThrow();
+    set("/tree/b", "meanwhile");
+    client.delete("/tree/a").join().orThrow();
 
     undo(ExitCode.DONE, "/tree", "before last", "--yes");
 
-    assertThat(captured.err()).contains("delete  /tree ", "ends a recursive deletion");
-    assertThat(paths.stream().map(this::get)).isEqualTo(paths);
+    assertThat(captured.err()).contains("delete  /tree/a ", "ends a recursive deletion");
+    assertThat(paths.stream().map(this::get))
+        .containsExactly("/tree", "/tree/a", "/tree/a/x", "meanwhile");
   }
 
   @Test

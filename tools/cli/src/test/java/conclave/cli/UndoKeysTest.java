@@ -6,6 +6,7 @@ import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.text.Moment;
 import conclave.cli.common.Captured;
 import conclave.client.TlsOptions;
+import conclave.harness.Await;
 import conclave.harness.Certificates;
 import conclave.history.DataDirectory;
 import conclave.protocol.Zxid;
@@ -43,7 +44,10 @@ class UndoKeysTest {
     try (TestServer server = TestServer.start("etcdClientPort=0")) {
       RawEtcd etcd = RawEtcd.at(server.etcdEndpoint());
       etcd.put("app/url", "a", 0);
+      etcd.call("lease/grant", "ID", 7, "TTL", 5);
+      etcd.put("app/alive", "", 7);
       etcd.delete("app/url");
+      Await.until("the lease expires", () -> etcd.get("app/alive").isEmpty());
       etcd.put("other", "b", 0);
 
       undo(server, "--prefix", "app/", "before last", server.etcdEndpoint());

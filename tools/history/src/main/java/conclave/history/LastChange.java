@@ -4,6 +4,7 @@ import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.TreePaths;
 import conclave.keyspace.Event;
 import conclave.keyspace.KeyRange;
+import conclave.keyspace.KeyValue;
 import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
 import java.util.HashSet;
@@ -18,7 +19,12 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
 
-  /** Leaves out ephemerals, which an undo doesn't touch, and the servers' own znodes. */
+  /** Whether the change is the last of several transactions that delete a subtree. */
+  public boolean endsSeries() {
+    return firstZxid != header.zxid();
+  }
+
+  /** Leaves out ephemerals, which an undo doesn't touch, and what the servers write themselves. */
   public static Optional<LastChange<Changes.OfZnode>> ofSubtree(Archive archive, String top)
       throws HistoryException {
     RecursiveDeletions deletions = new RecursiveDeletions(Memory.UNLIMITED);
@@ -31,7 +37,7 @@ public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
                 && !(top.equals(Paths.ROOT) && TreePaths.contains(Paths.ZOOKEEPER, path)),
         (header, change) -> {
           deletions.add(header, change);
-          if (!isOfEphemeral(change, ephemerals)) {
+          if (!isOfEphemeral(change, ephemerals) && header.clientId() != 0) {
             last.set(new LastChange<>(header, change, header.zxid()));
           }
         });
@@ -63,13 +69,22 @@ public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
     };
   }
 
+  /** Leaves out the expiry of leases. */
   public static Optional<LastChange<Event>> ofKeys(Archive archive, KeyRange range)
       throws HistoryException {
     AtomicReference<LastChange<Event>> last = new AtomicReference<>();
     Changes.ofKeys(
         archive,
         range,
-        (header, event) -> last.set(new LastChange<>(header, event, header.zxid())));
+        (header, event) -> {
+          KeyValue before = event.previous();
+          if (!event.isDelete()
+              || header.clientId() != 0
+              || before == null
+              || before.lease() == 0) {
+            last.set(new LastChange<>(header, event, header.zxid()));
+          }
+        });
     return Optional.ofNullable(last.get());
   }
 }

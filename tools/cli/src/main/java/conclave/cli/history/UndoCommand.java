@@ -51,7 +51,7 @@ import picocli.CommandLine.Parameters;
         "Shows the plan and asks before it writes. Restores data, ACLs and counters, and deletes znodes "
             + "that were created after that point. Ephemerals are left out. Znodes that change "
             + "meanwhile are named and not overwritten; the exit code is then 1. An interrupted "
-            + "undo can be repeated.",
+            + "undo can be repeated, with the zxid that it names as --to.",
     footer = {
       "  conclave undo /app --to \"before last\" --from data",
       "  conclave undo /app --to \"10m ago\" --from /var/lib/conclave zk1:2181",
@@ -131,10 +131,18 @@ public final class UndoCommand implements Callable<Integer> {
           ExitCode.USAGE,
           "Remove the chroot from " + target.servers() + ", and put it in front of PATH.");
     }
-    ChangeText text = new ChangeText(false);
-    StateMachine state =
-        source.stateAt(
-            isBeforeLast() ? before(LastChange.ofSubtree(source.open(), top), text::of) : to);
+    if (!isBeforeLast()) {
+      return undoZnodes(dialog, target, top, to);
+    }
+    var last = required(LastChange.ofSubtree(source.open(), top));
+    // Other clients may have written beside the subtree while it was deleted.
+    String changed = last.endsSeries() ? last.change().path() : top;
+    return undoZnodes(dialog, target, changed, before(last, new ChangeText(false)::of));
+  }
+
+  private boolean undoZnodes(UndoDialog dialog, Target target, String top, String moment)
+      throws CommandFailure, HistoryException {
+    StateMachine state = source.stateAt(moment);
     Progress progress = Progress.onTerminal();
     try (PastSubtree past = PastSubtree.of(state, top, Memory.UNLIMITED);
         ConclaveClient client = TargetOptions.connect(target)) {
@@ -194,7 +202,9 @@ public final class UndoCommand implements Callable<Integer> {
     ChangeText text = new ChangeText(false);
     String moment =
         isBeforeLast()
-            ? before(LastChange.ofKeys(source.open(), range), (session, event) -> text.of(event))
+            ? before(
+                required(LastChange.ofKeys(source.open(), range)),
+                (session, event) -> text.of(event))
             : to;
     return new UndoOfKeys(source, moment, force, dialog).run(target(), typed, range);
   }
@@ -203,13 +213,15 @@ public final class UndoCommand implements Callable<Integer> {
     return to.strip().matches("(?i)before +last");
   }
 
+  private <T> LastChange<T> required(Optional<LastChange<T>> found) throws CommandFailure {
+    return found.orElseThrow(
+        () ->
+            new CommandFailure(
+                ExitCode.REFUSED, "The log has no change of " + typed + " to undo."));
+  }
+
   /** Prints the last change on standard error, and returns the moment before it. */
-  private <T> String before(Optional<LastChange<T>> found, BiFunction<Long, T, String> text)
-      throws CommandFailure {
-    if (found.isEmpty()) {
-      throw new CommandFailure(ExitCode.REFUSED, "The log has no change of " + typed + " to undo.");
-    }
-    LastChange<T> last = found.get();
+  private static <T> String before(LastChange<T> last, BiFunction<Long, T, String> text) {
     TxnHeader header = last.header();
     System.err.println(
         VisibleText.of(
@@ -218,7 +230,7 @@ public final class UndoCommand implements Callable<Integer> {
                     Zxid.hex(header.zxid()),
                     Moment.text(header.timeMs()),
                     text.apply(header.clientId(), last.change()))));
-    if (last.firstZxid() != header.zxid()) {
+    if (last.endsSeries()) {
       System.err.println(
           "It ends a recursive deletion that began with " + Zxid.hex(last.firstZxid()) + ".");
     }
