@@ -201,7 +201,7 @@ public sealed interface Txn {
           new CreateContainer(in.readString(), in.readBuffer(), Acl.readList(in), in.readInt());
       case CREATE_TTL ->
           new CreateTtl(
-              in.readString(), in.readBuffer(), Acl.readList(in), in.readInt(), in.readLong());
+              in.readString(), in.readBuffer(), Acl.readList(in), in.readInt(), readTtlMs(in));
       case DELETE, DELETE_CONTAINER -> new Delete(type, in.readString());
       case SET_DATA, RECONFIG -> new SetData(type, in.readString(), in.readBuffer(), in.readInt());
       case SET_ACL -> new SetAcl(in.readString(), Acl.readList(in), in.readInt());
@@ -226,6 +226,14 @@ public sealed interface Txn {
         in.remaining() > 0 ? in.readInt() : -1);
   }
 
+  private static long readTtlMs(JuteReader in) {
+    long ttlMs = in.readLong();
+    if (ttlMs <= 0 || ttlMs > EphemeralOwner.MAX_TTL_MS) {
+      throw new MalformedRecordException("ttlMs=" + ttlMs);
+    }
+    return ttlMs;
+  }
+
   /**
    * Whether the record has paths. Servers before 3.6 write nothing here, and servers that omit the
    * paths only a digest. That takes 12 bytes, which can't be paths: they would be two empty ones.
@@ -242,7 +250,11 @@ public sealed interface Txn {
               int code = item.readInt();
               OpCode type = OpCode.of(code);
               byte[] body = item.readBuffer();
-              if (type == null || type == OpCode.MULTI || body == null) {
+              if (type == null
+                  || type == OpCode.MULTI
+                  || type == OpCode.CREATE_SESSION
+                  || type == OpCode.CLOSE_SESSION
+                  || body == null) {
                 throw new MalformedRecordException(
                     "not a transaction type inside a multi: " + code);
               }

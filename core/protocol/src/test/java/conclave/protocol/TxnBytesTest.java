@@ -1,6 +1,7 @@
 package conclave.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -142,6 +143,23 @@ class TxnBytesTest {
 
     assertThat(LoggedTxn.read(new JuteReader(written(bare)))).isEqualTo(bare);
     assertThat(LoggedTxn.read(new JuteReader(written(withDigest)))).isEqualTo(withDigest);
+  }
+
+  static Stream<Txn> inapplicableTxns() {
+    return Stream.of(
+        new Txn.CreateTtl("/t", DATA, ACL, 9, 0),
+        new Txn.CreateTtl("/t", DATA, ACL, 9, EphemeralOwner.MAX_TTL_MS + 1),
+        new Txn.Multi(List.of(new Txn.CreateSession(1000))),
+        new Txn.Multi(List.of(new Txn.CloseSession(null))));
+  }
+
+  @ParameterizedTest
+  @MethodSource("inapplicableTxns")
+  void transactionThatCannotBeAppliedIsMalformed(Txn txn) {
+    byte[] bytes = written(new LoggedTxn(new TxnHeader(1, 2, 3, 4), txn, null));
+
+    assertThatThrownBy(() -> LoggedTxn.read(new JuteReader(bytes)))
+        .isInstanceOf(MalformedRecordException.class);
   }
 
   private static byte[] written(LoggedTxn txn) {
