@@ -3,6 +3,8 @@ package conclave.keyspace;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Encodes requests that a member forwards to the leader. Each begins with its kind (byte). The
@@ -22,6 +24,9 @@ public final class RequestCodec {
   private static final int CHANGE_AUTH = 11;
   private static final int AS = 12;
   private static final int IMPORT = 13;
+
+  /** Protects the stack. The port for etcd's clients accepts only about half as many levels. */
+  private static final int MAX_DEPTH = 256;
 
   private RequestCodec() {}
 
@@ -122,6 +127,12 @@ public final class RequestCodec {
    */
   public static Request read(JuteReader in) {
     int kind = in.readByte();
+    return kind == AS
+        ? new Request.As(in.readNullableString(), readPlain(in.readByte(), in))
+        : readPlain(kind, in);
+  }
+
+  private static Request readPlain(int kind, JuteReader in) {
     return switch (kind) {
       case COMPACT -> new Request.Compact(in.readLong());
       case LEASE_GRANT -> new Request.LeaseGrant(in.readLong(), in.readLong());
@@ -129,21 +140,13 @@ public final class RequestCodec {
       case ALARM -> new Request.Alarm(in.readBool());
       case CHANGE_AUTH -> new Request.ChangeAuth(AuthChange.read(in));
       case IMPORT -> new Request.Import(ImportStep.read(in));
-      case AS -> new Request.As(in.readNullableString(), readPlain(in));
+      case AS -> throw new MalformedRecordException("request with two senders");
       case ADVERTISE -> new Request.Advertise(in.readLong(), in.readLong(), in.readString());
-      default -> readOperation(kind, in);
+      default -> readOperation(kind, in, 0);
     };
   }
 
-  private static Request readPlain(JuteReader in) {
-    Request request = read(in);
-    if (request instanceof Request.As) {
-      throw new MalformedRecordException("request with two senders");
-    }
-    return request;
-  }
-
-  private static Request.Operation readOperation(int kind, JuteReader in) {
+  private static Request.Operation readOperation(int kind, JuteReader in, int depth) {
     return switch (kind) {
       case RANGE -> readRangeRequest(in);
       case PUT ->
@@ -158,15 +161,23 @@ public final class RequestCodec {
       case TXN ->
           new Request.Txn(
               in.readVector(RequestCodec::readCompare),
-              in.readVector(RequestCodec::readOperation),
-              in.readVector(RequestCodec::readOperation));
+              readBranch(in, depth + 1),
+              readBranch(in, depth + 1));
       case MISSING -> new Request.Missing();
       default -> throw new MalformedRecordException("kind of request=" + kind);
     };
   }
 
-  private static Request.Operation readOperation(JuteReader in) {
-    return readOperation(in.readByte(), in);
+  private static List<Request.Operation> readBranch(JuteReader in, int depth) {
+    if (depth > MAX_DEPTH) {
+      throw new MalformedRecordException("more than " + MAX_DEPTH + " nested transactions");
+    }
+    // Not sized by the count: each level could claim all the remaining bytes.
+    List<Request.Operation> operations = new ArrayList<>();
+    for (int left = in.readCount(); left > 0; left--) {
+      operations.add(readOperation(in.readByte(), in, depth));
+    }
+    return operations;
   }
 
   private static KeyRange readRange(JuteReader in) {

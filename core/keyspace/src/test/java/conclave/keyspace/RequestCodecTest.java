@@ -68,4 +68,38 @@ class RequestCodecTest {
         .isInstanceOf(MalformedRecordException.class)
         .hasMessageContaining("kind of request=99");
   }
+
+  /** Returns the first bytes of the request, many times. */
+  private static JuteReader repeated(Request request, int bytes) {
+    JuteWriter out = new JuteWriter();
+    byte[] encoded = encode(request);
+    for (int i = 0; i < 100_000; i++) {
+      out.writeRaw(encoded, 0, bytes);
+    }
+    return new JuteReader(out.toByteArray());
+  }
+
+  private static Request.Txn nested(int levels) {
+    return new Request.Txn(
+        List.of(), levels == 1 ? List.of() : List.of(nested(levels - 1)), List.of());
+  }
+
+  @Test
+  void nestedSendersAreRefusedWithoutAStackOverflow() {
+    JuteReader in = repeated(new Request.As(null, new Request.Missing()), 5);
+    assertThatThrownBy(() -> RequestCodec.read(in)).hasMessage("request with two senders");
+  }
+
+  @Test
+  void nestedTransactionsAreRefusedWithoutAStackOverflow() {
+    JuteReader in = repeated(nested(2), 9);
+    assertThatThrownBy(() -> RequestCodec.read(in)).isInstanceOf(MalformedRecordException.class);
+  }
+
+  /** The leader must read it to answer that it has too many operations. */
+  @Test
+  void deepestTransactionOfAClientIsRead() {
+    byte[] bytes = encode(nested(Limits.DEFAULT.operations() + 3));
+    assertThat(encode(RequestCodec.read(new JuteReader(bytes)))).isEqualTo(bytes);
+  }
 }
