@@ -13,6 +13,7 @@ import conclave.keyspace.RetentionClock;
 import conclave.protocol.Acl;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.MalformedRecordException;
 import conclave.protocol.Paths;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
@@ -340,7 +341,11 @@ public final class ReplicatedKeys {
     if (data == null) {
       return keyspace == Keyspace.EMPTY;
     }
-    Change last = Change.read(new JuteReader(data));
-    return last.revision() == keyspace.revision() && last.digest() == keyspace.digest();
+    try {
+      Change last = Change.read(new JuteReader(data));
+      return last.revision() == keyspace.revision() && last.digest() == keyspace.digest();
+    } catch (MalformedRecordException damaged) {
+      return false;
+    }
   }
 }

@@ -186,7 +186,7 @@ public final class LogReader {
         writtenByZooKeeper |= highestRead != NONE && !Zxid.followsStandalone(highestRead, zxid);
         highestRead = Math.max(highestRead, zxid);
         if (zxid > lastZxid) {
-          receiver.accept(decodeNext(path, scanner), lastZxid, path);
+          passEntry(path, scanner);
           lastZxid = zxid;
         }
       }
@@ -230,8 +230,8 @@ public final class LogReader {
     }
   }
 
-  /** Decodes the scanner's entry, which must be the transaction after {@link #lastZxid}. */
-  private LoggedTxn decodeNext(Path path, LogScanner scanner) {
+  /** Passes the scanner's entry to the receiver. It must be the next after {@link #lastZxid}. */
+  private void passEntry(Path path, LogScanner scanner) throws IOException {
     if (isGapBefore(scanner.entryZxid(), scanner.zxidBefore())) {
       throw DamagedException.missing(
           path,
@@ -244,12 +244,17 @@ public final class LogReader {
               + ": a log file is missing or truncated");
     }
     try {
-      return LoggedTxn.read(
-          new JuteReader(scanner.entryArray(), scanner.entryOffset(), scanner.entryLength()));
+      JuteReader entry =
+          new JuteReader(scanner.entryArray(), scanner.entryOffset(), scanner.entryLength());
+      // A change of etcd's keys is decoded only when the receiver applies it.
+      receiver.accept(LoggedTxn.read(entry), lastZxid, path);
     } catch (MalformedRecordException e) {
       // The checksum is valid, so a newer release or a bug wrote this entry.
-      throw new DamagedException(
-          path, scanner.entryPosition(), "the entry can't be decoded: " + e.getMessage());
+      DamagedException damage =
+          new DamagedException(
+              path, scanner.entryPosition(), "the entry can't be decoded: " + e.getMessage());
+      damage.initCause(e);
+      throw damage;
     }
   }
 

@@ -1,6 +1,7 @@
 package conclave.storage.replay;
 
 import conclave.protocol.MalformedRecordException;
+import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.state.Notices;
 import conclave.state.StateConfig;
@@ -67,7 +68,11 @@ public final class SnapshotLoader {
       } else if (target.digestZxid() > limit) {
         skip(snapshot, "it contains changes up to " + Zxid.hex(target.digestZxid()));
       } else {
-        return target.finish(snapshot.zxid());
+        StateMachine state = target.finish(snapshot.zxid());
+        if (state.keys().exist() || state.keys().isConsistent()) {
+          return state;
+        }
+        skip(snapshot, "it has keys of the etcd API, but no znode " + Paths.KEYS);
       }
     } catch (IOException | MalformedRecordException e) {
       StorageFailedException.throwIfOutOfDescriptors(path(snapshot), e);

@@ -86,7 +86,7 @@ public final class Timeline {
       log.checkEnd();
     } catch (DamagedException e) {
       // The place where a running server is writing looks damaged, but only once.
-      if (!isIntactAfter(log.lastZxid())) {
+      if (e.getCause() instanceof MalformedRecordException || !isIntactAfter(log.lastZxid())) {
         throw e;
       }
     }
