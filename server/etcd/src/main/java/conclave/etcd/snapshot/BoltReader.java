@@ -129,6 +129,7 @@ final class BoltReader {
               && id + pages <= pageCount
               && pages * pageBytes < Integer.MAX_VALUE,
           "the header of a page is damaged");
+      visitedPages += pages - 1;
       node(
           pages == 1 ? first : read(file, id * pageBytes, (int) pages * pageBytes).order(order),
           depth);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 
 /**
@@ -33,9 +34,14 @@ final class PackedFile {
       return magic == GZIP ? new GZIPInputStream(in) : in;
     }
     ZipInputStream zip = new ZipInputStream(in, StandardCharsets.ISO_8859_1);
-    ZipEntry entry = zip.getNextEntry();
-    while (entry != null && entry.isDirectory()) {
-      entry = zip.getNextEntry();
+    try {
+      ZipEntry entry = zip.getNextEntry();
+      while (entry != null && entry.isDirectory()) {
+        entry = zip.getNextEntry();
+      }
+    } catch (IllegalArgumentException e) {
+      // JDK 17 throws this for a name that claims to be UTF-8 and isn't.
+      throw new ZipException("invalid name of an entry: " + e.getMessage());
     }
     return zip;
   }

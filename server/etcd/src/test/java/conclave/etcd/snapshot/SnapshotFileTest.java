@@ -1,5 +1,6 @@
 package conclave.etcd.snapshot;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +13,7 @@ import conclave.keyspace.Lease;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -155,5 +157,37 @@ class SnapshotFileTest {
       assertThatThrownBy(() -> read(Arrays.copyOf(Files.readAllBytes(file), 2_000)))
           .isInstanceOf(InvalidSnapshotException.class);
     }
+  }
+
+  @Test
+  void zipFileWithADamagedNameIsRefused() throws IOException {
+    Path file = directory.resolve("etcd.zip");
+    try (var zip = new ZipOutputStream(Files.newOutputStream(file))) {
+      zip.putNextEntry(new ZipEntry("etcd.db"));
+    }
+    byte[] damaged = Files.readAllBytes(file);
+    damaged[new String(damaged, ISO_8859_1).indexOf("etcd.db")] = (byte) 0xff;
+
+    assertThat(EtcdSnapshotReader.recognises(Files.write(file, damaged))).isFalse();
+    assertThatThrownBy(() -> read(damaged)).isInstanceOf(InvalidSnapshotException.class);
+  }
+
+  /** Otherwise the time to read a file could grow with the square of its size. */
+  @Test
+  void repeatedReferencesToALargePageAreRefused() {
+    List<Entry> entries = new ArrayList<>();
+    for (int value : List.of(10 * BoltWriter.PAGE_BYTES, BoltWriter.PAGE_BYTES, 0)) {
+      entries.add(new Entry(EtcdSchema.revision(entries.size(), 0), new byte[value]));
+    }
+    byte[] file = write(Map.of("key", entries, "meta", List.of()));
+    ByteBuffer pages = ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN);
+    // The large leaf is page 2. It loses its entry, and becomes every child of the branch.
+    pages.putShort(2 * BoltWriter.PAGE_BYTES + 10, (short) 0);
+    int branch = file.length - 3 * BoltWriter.PAGE_BYTES;
+    for (int child = 0; child < entries.size(); child++) {
+      pages.putLong(branch + BoltFormat.HEADER_BYTES + child * BoltFormat.ELEMENT_BYTES + 8, 2);
+    }
+
+    assertThatThrownBy(() -> read(file)).hasMessage("a reference to a page is damaged");
   }
 }
