@@ -3,7 +3,6 @@ package conclave.backup.repository;
 import conclave.protocol.BigEndian;
 import conclave.protocol.JuteReader;
 import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.InflaterInputStream;
@@ -22,16 +21,24 @@ final class RecordReader implements AutoCloseable {
   RecordReader(String name, InputStream file, Encryption encryption) throws IOException {
     this.name = name;
     frames = new Frames.Input(name, file);
-    DataInputStream header = new DataInputStream(frames);
-    int version = header.readInt();
+    int version = BigEndian.getInt(takeFromHeader(Integer.BYTES), 0);
     if (version != RecordWriter.VERSION) {
       throw new RefusedBackupException(
           name + " has format version " + version + ", which needs a later version of Conclave.");
     }
+    long keyId = BigEndian.getLong(takeFromHeader(Long.BYTES), 0);
     in =
         new BufferedInputStream(
-            new InflaterInputStream(encryption.decrypt(name, header.readLong(), frames)),
+            new InflaterInputStream(encryption.decrypt(name, keyId, frames)),
             RecordWriter.BUFFER_BYTES);
+  }
+
+  private byte[] takeFromHeader(int count) throws IOException {
+    byte[] bytes = frames.readNBytes(count);
+    if (bytes.length < count) {
+      throw new DamagedFileException(name, "has an incomplete header");
+    }
+    return bytes;
   }
 
   Item next() throws IOException {
