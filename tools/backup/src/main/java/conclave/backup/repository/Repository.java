@@ -112,7 +112,7 @@ public final class Repository implements AutoCloseable {
     return store.sentParts();
   }
 
-  private StoredIndex decode(ObjectStore.@Nullable Version stored) throws IOException {
+  StoredIndex decode(ObjectStore.@Nullable Version stored) throws IOException {
     if (stored == null) {
       throw new DamagedFileException(INDEX, "is missing");
     }

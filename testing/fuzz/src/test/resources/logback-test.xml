@@ -1,0 +1,4 @@
+<configuration>
+  <!-- No appender, because a line for each input would slow the fuzzer. -->
+  <root level="WARN"/>
+</configuration>
