@@ -737,6 +737,9 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
       if (ensemble.mutation().resumesWhenElected()) {
         clients.pause(Delivery.Pause.RESUME);
       }
+    } else if (leads) {
+      // The backlog of requests may use up a short epoch within this input.
+      batches.noteRole();
     }
     if (role.serving() != Serving.ALL) {
       activity.lostLeader();

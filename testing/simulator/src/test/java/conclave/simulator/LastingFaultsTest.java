@@ -471,6 +471,13 @@ class LastingFaultsTest {
         .isNull();
   }
 
+  /** A leader is established, answers a client, and uses up its epoch within one input. */
+  @Test
+  @Tag("full")
+  void commitsOfAnEpochThatEndsAtOnceAreChecked() {
+    assertThat(run(1070, 300_000).violation()).isNull();
+  }
+
   @Test
   @Tag("full")
   void sessionsOutlastPingsThatWaitForTheLeadersDisk() {
