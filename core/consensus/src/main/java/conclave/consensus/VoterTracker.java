@@ -111,7 +111,7 @@ public final class VoterTracker {
     row(server).link = Link.UP;
   }
 
-  /** Returns whether a voter that the last candidate needs has dropped out for a second time. */
+  /** Returns whether the last candidate, or a voter that it needs, has dropped out again. */
   boolean linkDown(long server) {
     Row row = row(server);
     boolean isRepeated = row.isDropout && row.link == Link.UP;
@@ -121,7 +121,7 @@ public final class VoterTracker {
       return false;
     }
     row.isDropout = true;
-    return isRepeated && !isQuorumWithoutDropouts(this::hasElected);
+    return isRepeated && (server == candidate || !isQuorumWithoutDropouts(this::hasElected));
   }
 
   void markSilent(long leader) {

@@ -873,6 +873,26 @@ class ElectionTest {
     assertThat(election.isExcluded(2)).isFalse();
   }
 
+  /** Server 3 has a full disk, and wins each election before the timer of the next chance. */
+  @Test
+  void failedCandidateGetsAnotherChanceWhenTheWinnerDropsOutAgain() {
+    Election election = looking(1, THREE);
+    election.markFailed(2);
+    for (int round = 1; round <= 2; round++) {
+      assertThat(election.isExcluded(2)).isTrue();
+      long nowMs = round * 500L;
+      election.linkUp(3, nowMs);
+      election.received(3, said(LOOKING, 3, 5, round, 1), nowMs);
+      election.received(2, said(LOOKING, 3, 5, round, 1), nowMs);
+      election.tick(nowMs + 200);
+      assertThat(election.state()).isEqualTo(FOLLOWING);
+      election.linkDown(3, nowMs + 201);
+      election.lookForLeader(5, 1, nowMs + 202);
+    }
+
+    assertThat(election.isExcluded(2)).isFalse();
+  }
+
   /** Server 1 has a full disk. It stops whenever it is to store an epoch, and is restarted. */
   @ParameterizedTest
   @CsvSource({"true, 1500", "false, 200"})
