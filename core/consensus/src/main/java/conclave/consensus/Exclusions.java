@@ -4,8 +4,8 @@ import static conclave.consensus.VoteSender.NEVER;
 
 import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,7 +31,7 @@ final class Exclusions {
 
   private final long self;
   private final VoterTracker voters;
-  private final Map<Long, Reason> reasons = new HashMap<>();
+  private final Map<Long, Reason> reasons = new LinkedHashMap<>();
 
   /** Each counts once in a search, so a voter with bad links can't exclude a candidate for ever. */
   private final Set<Warning> warnings = new HashSet<>();
@@ -47,8 +47,15 @@ final class Exclusions {
     this.voters = voters;
   }
 
+  /** If the other voters are no quorum, progress needs a failed one, so the earliest returns. */
   void add(long candidate, Reason reason) {
     reasons.put(candidate, reason);
+    if (!voters.isQuorum(voter -> !contains(voter))) {
+      reasons.keySet().stream()
+          .filter(other -> other != candidate && reasons.get(other) != Reason.REFUSED)
+          .findFirst()
+          .ifPresent(reasons::remove);
+    }
   }
 
   boolean contains(long candidate) {

@@ -233,7 +233,7 @@ public final class VoterTracker {
     return isQuorum(voter -> !is(voter, row -> row.isDropout) && counts.test(voter));
   }
 
-  private boolean isQuorum(LongPredicate counts) {
+  boolean isQuorum(LongPredicate counts) {
     return configurations.electorate().quorum().isQuorum(counts);
   }
 

@@ -9,6 +9,7 @@ import conclave.protocol.QuorumFeatures;
 import conclave.protocol.ServerState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,16 @@ class ExclusionsTest {
 
     assertThat(List.of(five.isExcluded(4), five.isExcluded(5)))
         .containsExactly(isRefused, isFailed);
+  }
+
+  @Test
+  void earliestFailureEndsIfTheOtherVotersAreNoQuorum() {
+    five.refuse(2);
+    five.markFailed(5);
+    assertThat(five.isExcluded(5)).isTrue();
+
+    five.markFailed(3);
+    assertThat(Stream.of(2, 3, 5).map(five::isExcluded)).containsExactly(true, true, false);
   }
 
   @Test
