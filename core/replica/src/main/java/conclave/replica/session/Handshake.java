@@ -149,7 +149,10 @@ final class Handshake {
     if (session.isClosed()) {
       // The first detach came before the replica knew that the session is this connection's.
       loop.detach(session);
-    } else if (isLost || handle != null && loop.mayHaveExpired(submittedMs, timeoutMs)) {
+    } else if (isLost) {
+      link.close();
+    } else if (handle != null && loop.mayHaveExpired(submittedMs, timeoutMs)) {
+      link.reportClosing("a handshake that has taken longer than its session timeout");
       link.close();
     } else if (session.isHandshaking()) {
       if (handle != null) {

@@ -97,6 +97,21 @@ class ClientSessionTest {
   }
 
   @Test
+  void aHandshakeThatOutlastsItsSessionIsClosedAndLogged() {
+    server.answersUntilMs = 20_000;
+    session.processFrame(handshake(0), 0);
+    Submission create = next();
+    Answers.create(create, new SessionExpiry(1000).add(7, 10_000, 0));
+    server.nowNanos = 10_000_000_000L;
+
+    deliver(create);
+
+    assertThat(link.closed).isTrue();
+    assertThat(link.news()).isEmpty();
+    assertThat(link.closings).singleElement().asString().contains("session timeout");
+  }
+
+  @Test
   void aStandaloneServerExtendsASessionThatIsLateButHasNotExpired() {
     open();
     server.nowNanos = 11_000_000_000L;

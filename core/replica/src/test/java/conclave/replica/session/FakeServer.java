@@ -40,6 +40,7 @@ final class FakeServer extends SessionLoop {
   Serving serving = Serving.ALL;
   long lastAppliedZxid = 1;
   long nowNanos;
+  long answersUntilMs = Long.MAX_VALUE;
 
   /** Runs after a reply was made and before the session looks for events; once. */
   Runnable betweenReadAndReply = () -> {};
@@ -72,6 +73,11 @@ final class FakeServer extends SessionLoop {
   @Override
   protected long nowNanos() {
     return nowNanos;
+  }
+
+  @Override
+  protected long answersUntilMs() {
+    return answersUntilMs;
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.List;
 /** Keeps what a client is sent, as "xid@zxid", and as "event path@zxid". */
 final class RecordingLink implements ClientLink {
   final List<String> sent = new ArrayList<>();
+  final List<String> closings = new ArrayList<>();
   final JuteWriter pieces = new JuteWriter();
   private int longReplyBytes;
   byte[] lastReply = {};
@@ -68,6 +69,11 @@ final class RecordingLink implements ClientLink {
   @Override
   public void closeAfterReplies() {
     closed = true;
+  }
+
+  @Override
+  public void reportClosing(String why) {
+    closings.add(why);
   }
 
   @Override
