@@ -4,6 +4,7 @@ import static conclave.replica.liveness.ProgressTimer.NEVER;
 
 import conclave.consensus.Election;
 import conclave.consensus.Following;
+import conclave.consensus.LearnerPhase;
 import conclave.consensus.LearnerPort;
 import conclave.consensus.VoterState;
 import conclave.replica.ReplicaState;
@@ -26,6 +27,9 @@ public final class LeaderProgress {
 
   /** For how long the leader may show no progress until this member serves; 0 for initLimit. */
   private long candidateMs;
+
+  /** The same until the first connection to the leader is open. */
+  private long connectMs;
 
   /** When this member has last kept the leader waiting, or has begun to follow it. */
   private long readyMs;
@@ -60,10 +64,11 @@ public final class LeaderProgress {
   public void begin() {
     readyMs = replica.nowMs();
     // Other versions may load their data before they answer.
-    candidateMs =
-        replica.hasHeartbeats() && !election.voters().lacksHeartbeats(leader)
-            ? timeout.candidateMs() + ApplyingTime.ofTailMs(replica.history, replica.state())
-            : 0;
+    if (replica.hasHeartbeats() && !election.voters().lacksHeartbeats(leader)) {
+      long applyingMs = ApplyingTime.ofTailMs(replica.history, replica.state());
+      candidateMs = timeout.candidateMs() + applyingMs;
+      connectMs = timeout.connectMs(leader) + applyingMs;
+    }
   }
 
   /** Ends a batch of inputs. A member that waits for its own disk must not blame the leader. */
@@ -79,7 +84,8 @@ public final class LeaderProgress {
   }
 
   private long limitMs() {
-    return wasBusy ? 0 : following.isServing() ? watch.timeoutMs() : candidateMs;
+    long joinMs = following.phase() == LearnerPhase.NEW ? connectMs : candidateMs;
+    return wasBusy ? 0 : following.isServing() ? watch.timeoutMs() : joinMs;
   }
 
   /** Until this member serves, a PING shows only that the leader runs. */

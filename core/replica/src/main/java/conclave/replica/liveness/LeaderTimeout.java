@@ -127,7 +127,19 @@ public final class LeaderTimeout {
 
   /** For how long an elected server may show no progress. */
   public long candidateMs() {
-    return Math.max(CANDIDATE_MS, configuredMs()) << Math.min(MAX_DOUBLINGS, failuresInARow);
+    return firstCandidateMs() << Math.min(MAX_DOUBLINGS, failuresInARow);
+  }
+
+  /**
+   * For how long an elected server may be unreachable. Slow data delays all candidates alike, but
+   * the failures of other servers are no reason to wait longer for a connection to this one.
+   */
+  long connectMs(long candidate) {
+    return Math.min(candidateMs(), afterFailures(candidate, firstCandidateMs()));
+  }
+
+  private long firstCandidateMs() {
+    return Math.max(CANDIDATE_MS, configuredMs());
   }
 
   /** An elected server has shown no progress. */

@@ -100,6 +100,44 @@ class LeaderProgressTest extends OneMember {
     assertThat(isFollowing()).isFalse();
   }
 
+  /** Server 3 has failed, so a slow candidate would get twice the time. */
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, false"})
+  void failureOfAnotherCandidateGivesNoMoreTimeToConnect(boolean isConnected, boolean stays) {
+    failServer3();
+    voter.notified(2, said(LOOKING, 2, 2));
+    pass(300);
+    if (isConnected) {
+      voter.leaderConnected(-2);
+    }
+    pass(DEADLINE_MS);
+    voter.notified(2, said(LEADING, 2, 2));
+
+    assertThat(isFollowing()).isEqualTo(stays);
+  }
+
+  /** A TLS handshake may take seconds on a machine that lacks CPU. */
+  @Test
+  void secondAttemptOfACandidateGivesTwiceTheTimeToConnect() {
+    failServer3();
+    voter.peerLinkUp(3);
+    elect(2);
+    pass(DEADLINE_MS);
+    voter.notified(3, said(LEADING, 3, 2));
+    assertThat(isFollowing()).isTrue();
+
+    pass(DEADLINE_MS);
+    voter.notified(3, said(LEADING, 3, 2));
+    assertThat(isFollowing()).isFalse();
+  }
+
+  private void failServer3() {
+    elect(1);
+    pass(DEADLINE_MS);
+    voter.notified(3, said(LEADING, 3, 1));
+    assertThat(isFollowing()).isFalse();
+  }
+
   @Test
   void joinedLeaderThatHasHandedOverIsLeftAtOnceAndIsNotBlamed() {
     join();
