@@ -426,4 +426,58 @@ class CatchingUpTest extends LeaderFixture {
     assertThat(sent()).contains("SNAP 2.2");
     assertThat(leading.linksLacking(z(2, 2))).isEmpty();
   }
+
+  @Test
+  void heartbeatForAClosedLinkIsDropped() {
+    joinAndFill(ALL);
+    commit(1);
+    leading.closed(2);
+    leading.outboxes().overtake(2, () -> packet(QuorumPacketType.HEARTBEAT, 0));
+    assertThat(sent()).isEmpty();
+  }
+
+  @Test
+  void proposalForAPromotedObserverIsNotSentAsInform() {
+    commit(2);
+    connect(2, observerInfo(4, 1, ALL));
+    receive(2, ackEpoch(z(2, 2), 2));
+    acked(2, z(2, 0));
+    port.take();
+    port.room(0);
+    commit(1);
+    propose(z(2, 4));
+    leading.outboxes().send(2, Learners.packetOf(QuorumPacketType.PROPOSAL, proposal(z(2, 4))));
+    assertThat(drain(9)).containsExactly("INFORM 2.3", "PROPOSAL 2.4");
+  }
+
+  @Test
+  void readerStaysFailedWhenTheLogReturns() {
+    commit(3);
+    HistoryReader reader = new HistoryReader(2, history, disk);
+    isLogPurged = true;
+    assertThat(reader.next(z(1, 5))).isNull();
+    isLogPurged = false;
+    assertThat(reader.next(z(1, 5))).isNull();
+  }
+
+  /** The first transaction of an epoch may follow any other, so only this bound shows the gap. */
+  @Test
+  void logThatSkipsToALaterEpochHasAGap() {
+    commit(3);
+    DiskLog skipping =
+        new DiskLog() {
+          @Override
+          public Transactions read(long afterZxid, long upToZxid) {
+            return transactions(z(3, 1));
+          }
+
+          @Override
+          public Transactions resume(long afterZxid) {
+            return read(afterZxid, Long.MAX_VALUE);
+          }
+        };
+    HistoryReader reader = new HistoryReader(2, history, skipping);
+    assertThat(reader.next(z(1, 5))).isNull();
+    assertThat(reader.hasFailed()).isTrue();
+  }
 }

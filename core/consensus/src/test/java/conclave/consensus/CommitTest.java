@@ -278,4 +278,12 @@ class CommitTest extends LeaderFixture {
     durable(z(2, 1));
     assertThat(port.take()).containsSubsequence("committed 2.1", "ready 1");
   }
+
+  @Test
+  void followerThatStillSynchronisesDoesNotKeepTheLeaderInOffice() {
+    lead(ALL);
+    connect(2, followerInfo(2, 1, ALL));
+    leading.closed(1);
+    assertThat(steppedDown()).isNotNull();
+  }
 }

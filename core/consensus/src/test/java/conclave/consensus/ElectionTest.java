@@ -1164,4 +1164,11 @@ class ElectionTest {
 
     assertThat(election.state()).isEqualTo(result);
   }
+
+  @ParameterizedTest
+  @CsvSource({"-1, 200, 200", "200, 0, 200", "200, 200, 199"})
+  void impossibleIntervalsAreRefused(int finalizeMs, int minMs, int maxMs) {
+    assertThatThrownBy(() -> new ElectionSettings(finalizeMs, minMs, maxMs))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
 }

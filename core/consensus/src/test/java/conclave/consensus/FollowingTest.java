@@ -1077,4 +1077,15 @@ class FollowingTest {
     }
     assertThat(port.take()).filteredOn("ACK 0.0"::equals).hasSize(30 * INIT / TICK);
   }
+
+  /** ZooKeeper ignores such data, too. */
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 1})
+  void newLeaderMayComeWithoutAConfiguration(int bytes) {
+    agree(APACHE);
+    receive(QuorumPacketType.DIFF, z(1, 5));
+    receive(
+        new QuorumPacket(QuorumPacketType.NEWLEADER, z(2, 0), bytes < 0 ? null : new byte[bytes]));
+    assertThat(port.take()).containsExactly("current=2", "ACK 2.0");
+  }
 }

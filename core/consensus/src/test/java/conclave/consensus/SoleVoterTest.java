@@ -1,6 +1,7 @@
 package conclave.consensus;
 
 import static conclave.consensus.Packets.ALL;
+import static conclave.consensus.Packets.followerInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -49,5 +50,16 @@ class SoleVoterTest extends LeaderFixture {
     now += 2 * SYNC;
     leading.tick(now);
     assertThat(leading.isAlone()).isTrue();
+  }
+
+  @Test
+  void permissionReplacesThePromiseOfAVoterOnlyAfterItIsLost() {
+    leading.start(now);
+    connect(1, followerInfo(1, 1, ALL));
+    permit();
+    assertThat(leading.phase()).isEqualTo(Leading.Phase.EPOCH_PROPOSED);
+    leading.closed(1);
+    permit();
+    assertThat(port.take()).endsWith("lead 3");
   }
 }

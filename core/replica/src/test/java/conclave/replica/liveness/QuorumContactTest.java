@@ -167,4 +167,17 @@ class QuorumContactTest extends PermissionsFixture {
     contact.tick();
     assertThat(lastHeartbeat().isIsolated()).isTrue();
   }
+
+  /** It was downgraded, and has no timeout from this leader. */
+  @Test
+  void voterWithoutHeartbeatsCountsAsInformedOfSyncLimit() {
+    begin(table(ALL, ALL, ALL));
+    confirm(1, 1500);
+    contact.announced(table(ALL, ALL, ALL, 0));
+    assertThat(contact.isLowering()).isTrue();
+
+    connect(1, ALL & ~QuorumFeatures.HEARTBEATS);
+
+    assertThat(contact.isLowering()).isFalse();
+  }
 }

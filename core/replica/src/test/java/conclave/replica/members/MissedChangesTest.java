@@ -46,4 +46,14 @@ class MissedChangesTest extends OneMember {
     IntStream.range(0, 20).forEach(host -> hear("10.0.0." + host, LAST_ZXID + 1, LATER));
     assertThat(called).filteredOn("writeLaterLists"::equals).hasSize(8);
   }
+
+  /** The lists differ, but agree about that server, so it can't have been added in between. */
+  @Test
+  void laterHistoryOfAListedServerIsNoSign() {
+    changes.heard(
+        2,
+        "a",
+        new Notification(ServerState.LOOKING, 2, LAST_ZXID + 1, 1, 1, Notification.VERSION, LATER));
+    assertThat(changes.waitReason()).isNull();
+  }
 }

@@ -21,6 +21,7 @@ import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.KeyCall;
 import conclave.replica.RecordingClient;
+import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Submission;
 import conclave.state.Caller;
@@ -199,6 +200,27 @@ class HandOverTest extends OneMember {
     leader.notified(
         2, new Notification(ServerState.FOLLOWING, 3, 0, 1, 1, Notification.VERSION, other));
     assertThat(leader.handOver(1)).isEqualTo("servers [2] have other server.N lines");
+  }
+
+  @Test
+  void otherLinksSayNothingAboutTheSuccessor() {
+    leadership = new ReplicaConfig.Leadership(1_000, 1);
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    leader.leaderConnected(-7);
+    leader.leaderClosed(-7, "refused");
+    assertThat(leader.handOver(1)).isNull();
+
+    leader.leaderClosed(-7, "refused");
+    pass(leader, 1);
+    assertThat(leader.handOver(2)).as("still probing").isEqualTo("a hand-over is in progress");
+
+    leader.leaderConnected(-7);
+    leader.durable(leader.history().lastZxid());
+    for (long sid = 1; sid <= 2; sid++) {
+      receive(leader, sid, QuorumPacketType.ACK, leader.history().lastZxid(), null);
+      answerPing(leader, sid);
+    }
+    assertThat(named()).isEmpty();
   }
 
   private Replica leader(int featuresOfServer1, int featuresOfServer2) {

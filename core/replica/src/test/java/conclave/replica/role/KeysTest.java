@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.consensus.Membership;
 import conclave.keyspace.AuthChange;
 import conclave.keyspace.BcryptSecret;
 import conclave.keyspace.ImportStep;
@@ -18,14 +19,18 @@ import conclave.keyspace.Retention;
 import conclave.keyspace.UnavailableException;
 import conclave.protocol.AckEpoch;
 import conclave.protocol.ForwardedRequest;
+import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LearnerInfo;
+import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.OpCode;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.ServerState;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.KeyCall;
 import conclave.replica.RoleView;
@@ -280,6 +285,66 @@ class KeysTest extends OneMember {
 
     assertThat(compactRevisionAfter(leader, 9)).isEqualTo(-1);
     assertThat(compactRevisionAfter(leader, 4)).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void largeChangeNeedsMembersThatCanReadIt(boolean canRead) {
+    long bytes = 100_000_000;
+    Limits large = new Limits(128, 2_000_000, 4_000_000, Long.MAX_VALUE, 2);
+    StateLimits limits =
+        new StateLimits(
+            bytes, bytes, 10, bytes, bytes, () -> bytes, new Retention.Periodic(10_000), large);
+    state = new StateMachine(withLimits(StateConfig.DEFAULT, limits));
+    int lacking = canRead ? 0 : QuorumFeatures.LARGE_CHANGES;
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL & ~lacking);
+    connect(leader, LINK + 2, 4, QuorumFeatures.ALL);
+
+    Reply reply = commit(leader, Request.Put.of("large".getBytes(UTF_8), new byte[3_000_000]));
+
+    assertThat(reply instanceof Reply.Put).isEqualTo(canRead);
+  }
+
+  /** Only servers for etcd's clients have one port for peers, and all of them know keys. */
+  @Test
+  void membersWithOnePeerPortNeedNotBeConnectedForTheFirstChange() {
+    members = Membership.parse("server.1=a:1:1\nserver.2=a:1:1\nserver.3=a:1:1\nversion=0");
+    Replica leader = start(3, OPTIONS, PAUSES);
+    leader.notified(1, notification(ServerState.LOOKING, 3).withoutConfig());
+    pass(leader, 300);
+    connect(leader, LINK, 1, QuorumFeatures.ALL);
+
+    assertThat(commit(leader, PUT)).isInstanceOf(Reply.Put.class);
+  }
+
+  @Test
+  void keysThatHaveDivergedAreNotWrittenToASnapshot() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    for (int i = 0; i < 3; i++) {
+      commit(leader, PUT);
+    }
+    List<Txn> logged =
+        sent.stream()
+            .filter(packet -> packet.is(QuorumPacketType.PROPOSAL))
+            .map(packet -> LoggedTxn.read(new JuteReader(packet.requiredData())).txn())
+            .toList();
+    state = new StateMachine(StateConfig.DEFAULT);
+    Replica follower = start(1, OPTIONS, PAUSES);
+    synchronise(follower);
+
+    long zxid = Zxid.beginOf(1);
+    for (Txn change : List.of(logged.get(0), logged.get(logged.size() - 1))) {
+      JuteWriter txn = new JuteWriter();
+      new LoggedTxn(new TxnHeader(0, 0, ++zxid, 0), change, null).write(txn);
+      follower.leaderPacket(
+          -1, new QuorumPacket(QuorumPacketType.PROPOSAL, zxid, txn.toByteArray()));
+      follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.COMMIT, zxid));
+    }
+    follower.finish();
+    follower.snapshotDue();
+    follower.finish();
+
+    assertThat(called).doesNotContain("beginSnapshot");
   }
 
   private long compactRevisionAfter(Replica leader, int seconds) {

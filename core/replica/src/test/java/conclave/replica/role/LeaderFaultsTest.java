@@ -159,6 +159,23 @@ class LeaderFaultsTest extends OneMember {
     assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
   }
 
+  @Test
+  void repeatedVoteOfAnUnlistedServerDoesNotSuppressTheNextWarning() {
+    Replica leader = leader();
+    leader.notified(8, laterVote(8));
+    pass(leader, 1_000);
+    leader.notified(8, laterVote(8));
+    leader.notified(9, laterVote(9));
+
+    assertThat(warned).filteredOn(line -> line.contains("can't follow")).hasSize(2);
+  }
+
+  private static Notification laterVote(long sid) {
+    long epoch = 1_000_000;
+    return new Notification(
+        ServerState.LOOKING, sid, Zxid.beginOf(epoch), 1, epoch, 2, MEMBERS.text());
+  }
+
   private Replica overdue() {
     leadership = new ReplicaConfig.Leadership(1_000, 1);
     Replica leader = elected();

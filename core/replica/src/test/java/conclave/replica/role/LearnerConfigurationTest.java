@@ -14,7 +14,11 @@ import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaConfig;
 import conclave.state.EventSink;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullAndEmptySource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which configuration a learner puts in force after NEWLEADER. */
 class LearnerConfigurationTest extends OneMember {
@@ -90,5 +94,23 @@ class LearnerConfigurationTest extends OneMember {
   void reconfigurationWithoutDataIsMalformed() {
     LoggedTxn empty = txn(FIRST, new Txn.SetData(OpCode.RECONFIG, Paths.CONFIG, null, -1));
     assertThatThrownBy(() -> start().check(empty)).isInstanceOf(MalformedRecordException.class);
+  }
+
+  @Test
+  void divergedKeysAreReloadedEvenIfOnlyProposalsAreDropped() {
+    start(EARLIER);
+    context.keysDiverged();
+    context.truncate(0);
+    assertThat(called).contains("truncate").doesNotContain("dropProposals");
+  }
+
+  @ParameterizedTest
+  @NullAndEmptySource
+  @ValueSource(strings = "no configuration")
+  void otherDataInTheTreeIsNoConfiguration(String data) {
+    byte[] bytes = data == null ? null : data.getBytes(StandardCharsets.UTF_8);
+    state.apply(
+        txn(FIRST, new Txn.SetData(OpCode.SET_DATA, Paths.CONFIG, bytes, 1)), EventSink.NONE);
+    assertThat(Configurations.in(state)).isNull();
   }
 }

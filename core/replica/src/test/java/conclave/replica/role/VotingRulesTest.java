@@ -7,6 +7,7 @@ import conclave.consensus.LearnerView;
 import conclave.consensus.Membership;
 import conclave.consensus.members.FoundingRule;
 import conclave.protocol.AckEpoch;
+import conclave.protocol.Invitation;
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.MemberRecord;
 import conclave.protocol.MemberRecord.Status;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When server 3 votes, and when it counts another member. */
@@ -394,5 +396,20 @@ class VotingRulesTest extends OneMember {
         new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, features).toBytes(introduction);
     member.learnerConnected(sid);
     member.learnerPacket(sid, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, true", "8, false"})
+  void laterListOfAnotherEnsembleIsNotStored(long ensembleId, boolean isStored) {
+    invitation = new Invitation(false, 7, 1);
+    Request write = new Request.SetData("/", null, -1);
+    state.apply(state.prepare(write, new Caller(0, 0, List.of()), DATA - 1, 0), EventSink.NONE);
+    start(4);
+    String later = MEMBERS.text() + "\nserver.5=b:1:2";
+
+    member.notifiedFromElsewhere(
+        5, "b", new Notification(ServerState.LOOKING, 5, DATA, 1, 1, 2, later, ensembleId));
+
+    assertThat(called.contains("writeLaterLists")).isEqualTo(isStored);
   }
 }
