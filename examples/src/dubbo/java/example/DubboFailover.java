@@ -24,42 +24,6 @@ public final class DubboFailover {
     String greet();
   }
 
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = start(demo, "provider-1", Provider.class);
-      Child second = start(demo, "provider-2", Provider.class);
-      first.await("is registered");
-      second.await("is registered");
-      Child consumer = start(demo, "consumer", Consumer.class).await("[provider-1, provider-2]");
-
-      first.kill();
-      consumer.await("[provider-2]");
-      String service = URLEncoder.encode(Greeter.class.getName(), UTF_8);
-      Group registry = new Group(demo.client(), "/" + service + "/providers");
-      registry.start().join().when(providers -> providers.size() == 1).join();
-      System.out.println("provider-1's session has expired, and the registry has one provider");
-
-      start(demo, "provider-3", Provider.class);
-      consumer.await("[provider-2, provider-3]");
-    }
-  }
-
-  private static Child start(Demo demo, String name, Class<?> program) throws IOException {
-    // "zk1:2181,zk2:2181/path" becomes "zookeeper://zk1:2181?backup=zk2:2181" and the group
-    // "/path".
-    String[] hostsAndPath = demo.servers().split("/", 2);
-    List<String> flags =
-        List.of(
-            "-Ddubbo.registry.address=zookeeper://" + hostsAndPath[0].replaceFirst(",", "?backup="),
-            "-Ddubbo.registry.group=/" + hostsAndPath[1],
-            "-Ddubbo.protocol.port=" + Ports.free(1).get(0),
-            "-Ddubbo.network.interface.ignored=.*", // or Dubbo probes this machine's other
-            // addresses
-            "-Ddubbo.application.logger=slf4j",
-            "-Duser.home=" + name); // for Dubbo's caches
-    return demo.start(name, flags, program, name);
-  }
-
   static final class Provider {
     public static void main(String[] arguments) throws Exception {
       ServiceConfig<Greeter> service = new ServiceConfig<>();
@@ -91,6 +55,42 @@ public final class DubboFailover {
         before = providers;
         Thread.sleep(500);
       }
+    }
+  }
+
+  private static Child start(Demo demo, String name, Class<?> program) throws IOException {
+    // "zk1:2181,zk2:2181/path" becomes "zookeeper://zk1:2181?backup=zk2:2181" and the group
+    // "/path".
+    String[] hostsAndPath = demo.servers().split("/", 2);
+    List<String> flags =
+        List.of(
+            "-Ddubbo.registry.address=zookeeper://" + hostsAndPath[0].replaceFirst(",", "?backup="),
+            "-Ddubbo.registry.group=/" + hostsAndPath[1],
+            "-Ddubbo.protocol.port=" + Ports.free(1).get(0),
+            "-Ddubbo.network.interface.ignored=.*", // or Dubbo probes this machine's other
+            // addresses
+            "-Ddubbo.application.logger=slf4j",
+            "-Duser.home=" + name); // for Dubbo's caches
+    return demo.start(name, flags, program, name);
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = start(demo, "provider-1", Provider.class);
+      Child second = start(demo, "provider-2", Provider.class);
+      first.await("is registered");
+      second.await("is registered");
+      Child consumer = start(demo, "consumer", Consumer.class).await("[provider-1, provider-2]");
+
+      first.kill();
+      consumer.await("[provider-2]");
+      String service = URLEncoder.encode(Greeter.class.getName(), UTF_8);
+      Group registry = new Group(demo.client(), "/" + service + "/providers");
+      registry.start().join().when(providers -> providers.size() == 1).join();
+      System.out.println("provider-1's session has expired, and the registry has one provider");
+
+      start(demo, "provider-3", Provider.class);
+      consumer.await("[provider-2, provider-3]");
     }
   }
 }

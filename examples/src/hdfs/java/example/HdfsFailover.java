@@ -27,39 +27,6 @@ import org.apache.hadoop.hdfs.tools.NNHAServiceTarget;
  * active NameNode's host dies, and the other takes over. The settings are in hdfs-site.xml.
  */
 public final class HdfsFailover {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      System.setProperty("example.servers", demo.servers());
-      List<Integer> ports = Ports.free(6);
-      for (int i = 0; i < ports.size(); i++) {
-        System.setProperty("example.port." + i, ports.get(i).toString());
-      }
-      start(demo, "nn1", NameNode.class, "-format").stop();
-      start(demo, "nn1", DFSZKFailoverController.class, "-formatZK").stop();
-      Child nameNode = start(demo, "nn1", NameNode.class);
-      Child controller = start(demo, "nn1", DFSZKFailoverController.class);
-      await("nn1", HAServiceState.ACTIVE);
-      start(demo, "nn2", NameNode.class, "-bootstrapStandby").stop();
-      start(demo, "nn2", NameNode.class);
-      start(demo, "nn2", DFSZKFailoverController.class);
-      await("nn2", HAServiceState.STANDBY);
-      start(demo, "dn1", DataNode.class);
-
-      try (FileSystem hdfs = FileSystem.get(new HdfsConfiguration())) {
-        while (((DistributedFileSystem) hdfs).getDataNodeStats().length == 0) {
-          Thread.sleep(500);
-        }
-        write(hdfs, "/before", "written through nn1");
-        controller.kill(); // so only the expiry of its session can start the failover
-        nameNode.kill();
-        await("nn2", HAServiceState.ACTIVE);
-        write(hdfs, "/after", "written through nn2");
-        read(hdfs, "/before");
-        read(hdfs, "/after");
-      }
-    }
-  }
-
   private static Child start(Demo demo, String node, Class<?> program, String... arguments)
       throws IOException {
     List<String> flags = new ArrayList<>(List.of("-Dexample.node=" + node));
@@ -101,6 +68,39 @@ public final class HdfsFailover {
   private static void read(FileSystem hdfs, String file) throws IOException {
     try (InputStream in = hdfs.open(new Path(file))) {
       System.out.println("the client reads " + file + ": " + new String(in.readAllBytes(), UTF_8));
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      System.setProperty("example.servers", demo.servers());
+      List<Integer> ports = Ports.free(6);
+      for (int i = 0; i < ports.size(); i++) {
+        System.setProperty("example.port." + i, ports.get(i).toString());
+      }
+      start(demo, "nn1", NameNode.class, "-format").stop();
+      start(demo, "nn1", DFSZKFailoverController.class, "-formatZK").stop();
+      Child nameNode = start(demo, "nn1", NameNode.class);
+      Child controller = start(demo, "nn1", DFSZKFailoverController.class);
+      await("nn1", HAServiceState.ACTIVE);
+      start(demo, "nn2", NameNode.class, "-bootstrapStandby").stop();
+      start(demo, "nn2", NameNode.class);
+      start(demo, "nn2", DFSZKFailoverController.class);
+      await("nn2", HAServiceState.STANDBY);
+      start(demo, "dn1", DataNode.class);
+
+      try (FileSystem hdfs = FileSystem.get(new HdfsConfiguration())) {
+        while (((DistributedFileSystem) hdfs).getDataNodeStats().length == 0) {
+          Thread.sleep(500);
+        }
+        write(hdfs, "/before", "written through nn1");
+        controller.kill(); // so only the expiry of its session can start the failover
+        nameNode.kill();
+        await("nn2", HAServiceState.ACTIVE);
+        write(hdfs, "/after", "written through nn2");
+        read(hdfs, "/before");
+        read(hdfs, "/after");
+      }
     }
   }
 }

@@ -12,20 +12,6 @@ import java.time.Duration;
  * together.
  */
 public final class Barriers {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Barrier maintenance = new Barrier(demo.client(), "/barriers/maintenance");
-      maintenance.raise().join();
-      Child fast = demo.start("fast", Worker.class).await("waits for the end of maintenance");
-      System.out.println("maintenance has ended");
-      maintenance.remove().join();
-
-      fast.await("waits for the other worker");
-      demo.start("slow", Worker.class).await("ends the step");
-      fast.await("ends the step");
-    }
-  }
-
   static final class Worker {
     public static void main(String[] arguments) throws Exception {
       try (ConclaveClient client = Demo.connect(arguments[0])) {
@@ -51,6 +37,20 @@ public final class Barriers {
       System.out.println("has done its part");
       step.awaitLeft();
       System.out.println("ends the step");
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Barrier maintenance = new Barrier(demo.client(), "/barriers/maintenance");
+      maintenance.raise().join();
+      Child fast = demo.start("fast", Worker.class).await("waits for the end of maintenance");
+      System.out.println("maintenance has ended");
+      maintenance.remove().join();
+
+      fast.await("waits for the other worker");
+      demo.start("slow", Worker.class).await("ends the step");
+      fast.await("ends the step");
     }
   }
 }

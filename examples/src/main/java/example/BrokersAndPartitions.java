@@ -22,44 +22,6 @@ import java.util.concurrent.ScheduledExecutorService;
 
 /** A producer balances over live brokers, and consumers share the partitions. One of each dies. */
 public final class BrokersAndPartitions {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child east = demo.start("east", Broker.class).await("partitions");
-      demo.start("west", Broker.class).await("partitions");
-      Child first = demo.start("consumer-1", Consumer.class).await("owns 4");
-      Child second = demo.start("consumer-2", Consumer.class).await("owns 2");
-      ServiceProvider brokers = findBrokers(demo.client());
-      produce(brokers, 1, 4);
-      first.await("reads").await("reads");
-      second.await("reads").await("reads");
-
-      first.kill();
-      produce(brokers, 5, 8); // two of these wait until consumer-1's session has expired
-      second.await("reads").await("reads").await("reads").await("reads");
-
-      east.kill();
-      produce(brokers, 9, 10);
-      second.await("reads").await("reads").stop();
-    }
-  }
-
-  static ServiceProvider findBrokers(ConclaveClient client) {
-    ServiceDiscovery discovery = new ServiceDiscovery(client, "/services");
-    return discovery.provider("brokers", Strategy.roundRobin()).start().join();
-  }
-
-  static void produce(ServiceProvider brokers, int from, int to) {
-    for (int order = from; order <= to; order++) {
-      int partition = order / 2 % Broker.PARTITIONS;
-      ServiceInstance broker = brokers.next().orElseThrow();
-      while (!Broker.append(broker, partition, "order " + order)) {
-        System.out.println("the producer can't reach " + broker.id());
-        brokers.failed(broker);
-        broker = brokers.next().orElseThrow();
-      }
-    }
-  }
-
   static final class Consumer implements PartitionConsumer.Listener {
     /** All reads happen on this thread, and only this thread uses {@link #owned}. */
     private final ScheduledExecutorService reader = Executors.newSingleThreadScheduledExecutor();
@@ -112,6 +74,44 @@ public final class BrokersAndPartitions {
             System.out.println("owns " + owned.size() + ": " + owned);
           },
           reader);
+    }
+  }
+
+  static ServiceProvider findBrokers(ConclaveClient client) {
+    ServiceDiscovery discovery = new ServiceDiscovery(client, "/services");
+    return discovery.provider("brokers", Strategy.roundRobin()).start().join();
+  }
+
+  static void produce(ServiceProvider brokers, int from, int to) {
+    for (int order = from; order <= to; order++) {
+      int partition = order / 2 % Broker.PARTITIONS;
+      ServiceInstance broker = brokers.next().orElseThrow();
+      while (!Broker.append(broker, partition, "order " + order)) {
+        System.out.println("the producer can't reach " + broker.id());
+        brokers.failed(broker);
+        broker = brokers.next().orElseThrow();
+      }
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child east = demo.start("east", Broker.class).await("partitions");
+      demo.start("west", Broker.class).await("partitions");
+      Child first = demo.start("consumer-1", Consumer.class).await("owns 4");
+      Child second = demo.start("consumer-2", Consumer.class).await("owns 2");
+      ServiceProvider brokers = findBrokers(demo.client());
+      produce(brokers, 1, 4);
+      first.await("reads").await("reads");
+      second.await("reads").await("reads");
+
+      first.kill();
+      produce(brokers, 5, 8); // two of these wait until consumer-1's session has expired
+      second.await("reads").await("reads").await("reads").await("reads");
+
+      east.kill();
+      produce(brokers, 9, 10);
+      second.await("reads").await("reads").stop();
     }
   }
 }

@@ -13,29 +13,6 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 
 /** Follows a subtree with Curator's cache, which renews its watch and its session by itself. */
 public final class CuratorWatcher {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments);
-        CuratorFramework client = connect(demo.servers())) {
-      Child watcher = demo.start("watcher", Follower.class).await("is watching");
-      System.out.println("create /flags/search");
-      client.create().creatingParentsIfNeeded().forPath("/flags/search", "off".getBytes(UTF_8));
-      watcher.await("created /flags/search");
-      System.out.println("set /flags/search");
-      client.setData().forPath("/flags/search", "on".getBytes(UTF_8));
-      watcher.await("changed");
-      System.out.println("delete /flags/search");
-      client.delete().forPath("/flags/search");
-      watcher.await("deleted");
-    }
-  }
-
-  private static CuratorFramework connect(String servers) {
-    CuratorFramework client =
-        CuratorFrameworkFactory.newClient(servers, new ExponentialBackoffRetry(1000, 3));
-    client.start();
-    return client;
-  }
-
   static final class Follower {
     public static void main(String[] arguments) throws Exception {
       try (CuratorFramework client = connect(arguments[0]);
@@ -56,6 +33,29 @@ public final class CuratorWatcher {
     private static void print(String change, ChildData node) {
       String data = node.getData() == null ? "" : new String(node.getData(), UTF_8);
       System.out.println(change + " " + node.getPath() + " \"" + data + "\"");
+    }
+  }
+
+  private static CuratorFramework connect(String servers) {
+    CuratorFramework client =
+        CuratorFrameworkFactory.newClient(servers, new ExponentialBackoffRetry(1000, 3));
+    client.start();
+    return client;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments);
+        CuratorFramework client = connect(demo.servers())) {
+      Child watcher = demo.start("watcher", Follower.class).await("is watching");
+      System.out.println("create /flags/search");
+      client.create().creatingParentsIfNeeded().forPath("/flags/search", "off".getBytes(UTF_8));
+      watcher.await("created /flags/search");
+      System.out.println("set /flags/search");
+      client.setData().forPath("/flags/search", "on".getBytes(UTF_8));
+      watcher.await("changed");
+      System.out.println("delete /flags/search");
+      client.delete().forPath("/flags/search");
+      watcher.await("deleted");
     }
   }
 }

@@ -18,24 +18,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** A consumer finds the providers of a service. When one dies, its calls go to the other. */
 public final class Discovery {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = demo.start("orders-1", Provider.class).await("is registered");
-      demo.start("orders-2", Provider.class).await("is registered");
-      ServiceDiscovery discovery = new ServiceDiscovery(demo.client(), "/services");
-      ServiceProvider orders = discovery.provider("orders", Strategy.roundRobin()).start().join();
-      call(orders);
-      call(orders);
-
-      CompletableFuture<List<ServiceInstance>> changed = new CompletableFuture<>();
-      orders.onChange(changed::complete);
-      first.kill();
-      call(orders); // orders-1 is listed until its session expires
-      call(orders);
-      System.out.println("the list has shrunk to " + changed.join().get(0).id());
-    }
-  }
-
   static void call(ServiceProvider orders) throws IOException {
     for (int attempt = 1; attempt <= 3; attempt++) {
       ServiceInstance next = orders.next().orElseThrow();
@@ -64,6 +46,24 @@ public final class Discovery {
           }
         }
       }
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("orders-1", Provider.class).await("is registered");
+      demo.start("orders-2", Provider.class).await("is registered");
+      ServiceDiscovery discovery = new ServiceDiscovery(demo.client(), "/services");
+      ServiceProvider orders = discovery.provider("orders", Strategy.roundRobin()).start().join();
+      call(orders);
+      call(orders);
+
+      CompletableFuture<List<ServiceInstance>> changed = new CompletableFuture<>();
+      orders.onChange(changed::complete);
+      first.kill();
+      call(orders); // orders-1 is listed until its session expires
+      call(orders);
+      System.out.println("the list has shrunk to " + changed.join().get(0).id());
     }
   }
 }

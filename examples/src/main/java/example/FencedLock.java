@@ -10,18 +10,6 @@ import java.io.RandomAccessFile;
 
 /** A lock's holder pauses and loses the lock. Its fencing token keeps it from doing damage. */
 public final class FencedLock {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = demo.start("host-1", Biller.class).await("holds the lock");
-      Child second = demo.start("host-2", Biller.class).await("asks for the lock");
-
-      first.signal("STOP");
-      second.await("holds the lock").stop(); // when host-1's session has expired
-      first.signal("CONT");
-      first.stop();
-    }
-  }
-
   static final class Biller {
     public static void main(String[] arguments) throws Exception {
       try (ConclaveClient client = Demo.connect(arguments[0])) {
@@ -47,6 +35,18 @@ public final class FencedLock {
         storage.writeLong(token);
         return true;
       }
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("host-1", Biller.class).await("holds the lock");
+      Child second = demo.start("host-2", Biller.class).await("asks for the lock");
+
+      first.signal("STOP");
+      second.await("holds the lock").stop(); // when host-1's session has expired
+      first.signal("CONT");
+      first.stop();
     }
   }
 }

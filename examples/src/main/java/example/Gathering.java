@@ -11,6 +11,18 @@ import java.util.List;
 
 /** A game starts when three players have gathered. A later player isn't in it. */
 public final class Gathering {
+  static final class Player {
+    public static void main(String[] arguments) {
+      try (ConclaveClient client = Demo.connect(arguments[0])) {
+        GatheringQueue game = new GatheringQueue(client, "/games/17", 3);
+        System.out.println("joins");
+        GatheringQueue.Start start = game.join(arguments[1].getBytes(UTF_8)).join();
+        List<String> all = start.members().stream().map(name -> new String(name, UTF_8)).toList();
+        System.out.println((start.position() < 0 ? "is too late for " : "plays in ") + all);
+      }
+    }
+  }
+
   public static void main(String[] arguments) throws Exception {
     try (Demo demo = new Demo(arguments)) {
       List<Child> players = new ArrayList<>();
@@ -21,18 +33,6 @@ public final class Gathering {
         player.await("plays");
       }
       demo.start("dave", Player.class).await("is too late");
-    }
-  }
-
-  static final class Player {
-    public static void main(String[] arguments) {
-      try (ConclaveClient client = Demo.connect(arguments[0])) {
-        GatheringQueue game = new GatheringQueue(client, "/games/17", 3);
-        System.out.println("joins");
-        GatheringQueue.Start start = game.join(arguments[1].getBytes(UTF_8)).join();
-        List<String> all = start.members().stream().map(name -> new String(name, UTF_8)).toList();
-        System.out.println((start.position() < 0 ? "is too late for " : "plays in ") + all);
-      }
     }
   }
 }

@@ -12,22 +12,6 @@ import java.util.List;
 
 /** A monitor knows which hosts are alive. One host leaves in order, and another dies. */
 public final class LiveMembers {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child monitor = demo.start("monitor", Monitor.class).await("0 of 2 present");
-      Child first = demo.start("host-1", Host.class).await("host-1 is a member");
-      monitor.await("host-1 is PRESENT");
-      Child second = demo.start("host-2", Host.class).await("host-2 is a member");
-      monitor.await("host-2 is PRESENT");
-
-      first.kill(); // noticed when its session expires
-      monitor.await("host-1 is ABSENT");
-      second.await("host-1 has left");
-      second.stop(); // noticed at once
-      monitor.await("host-2 is ABSENT").stop();
-    }
-  }
-
   static final class Host {
     public static void main(String[] arguments) throws Exception {
       try (ConclaveClient client = Demo.connect(arguments[0])) {
@@ -58,6 +42,22 @@ public final class LiveMembers {
         Child.awaitStop();
         System.out.print(monitor.report());
       }
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child monitor = demo.start("monitor", Monitor.class).await("0 of 2 present");
+      Child first = demo.start("host-1", Host.class).await("host-1 is a member");
+      monitor.await("host-1 is PRESENT");
+      Child second = demo.start("host-2", Host.class).await("host-2 is a member");
+      monitor.await("host-2 is PRESENT");
+
+      first.kill(); // noticed when its session expires
+      monitor.await("host-1 is ABSENT");
+      second.await("host-1 has left");
+      second.stop(); // noticed at once
+      monitor.await("host-2 is ABSENT").stop();
     }
   }
 }

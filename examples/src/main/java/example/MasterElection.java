@@ -10,20 +10,6 @@ import example.support.Demo;
 
 /** One of two hosts is the master. When it dies or stops, the other takes over. */
 public final class MasterElection {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = demo.start("host-1", Candidate.class).await("is the master");
-      Child second = demo.start("host-2", Candidate.class).await("follows host-1");
-
-      first.kill();
-      second.await("is the master"); // when host-1's session has expired
-      first = demo.start("host-1", Candidate.class).await("follows host-2");
-
-      second.stop();
-      first.await("is the master"); // at once
-    }
-  }
-
   static final class Candidate implements LeaderListener {
     public static void main(String[] arguments) throws Exception {
       String name = arguments[1];
@@ -53,6 +39,20 @@ public final class MasterElection {
     @Override
     public void deposed(Held term, Loss why) {
       System.out.println("stops the master's work: " + why);
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("host-1", Candidate.class).await("is the master");
+      Child second = demo.start("host-2", Candidate.class).await("follows host-1");
+
+      first.kill();
+      second.await("is the master"); // when host-1's session has expired
+      first = demo.start("host-1", Candidate.class).await("follows host-2");
+
+      second.stop();
+      first.await("is the master"); // at once
     }
   }
 }

@@ -12,14 +12,6 @@ import java.util.List;
 
 /** A reentrant lock, a semaphore, and two locks that are held together. */
 public final class MoreLocks {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      reenter(demo.client());
-      shareLicences(demo.client());
-      transfer(demo.client());
-    }
-  }
-
   static void reenter(ConclaveClient client) throws InterruptedException {
     ReentrantLock lock = new ReentrantLock(client, "/locks/accounts");
     try (Held outer = lock.lock();
@@ -47,6 +39,14 @@ public final class MoreLocks {
     Lock to = new Lock(client, "/locks/account-42");
     try (MultiLock.Locks both = new MultiLock(client, List.of(from, to)).lock()) {
       System.out.println("both accounts: tokens " + both.each().stream().map(Held::token).toList());
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      reenter(demo.client());
+      shareLicences(demo.client());
+      transfer(demo.client());
     }
   }
 }

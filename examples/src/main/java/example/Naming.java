@@ -7,12 +7,6 @@ import example.support.Demo;
 
 /** A name leads to the primary database. Two operators move it, and only the first succeeds. */
 public final class Naming {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      moveTheDatabase(demo.client(), demo.client());
-    }
-  }
-
   static void moveTheDatabase(ConclaveClient alicesClient, ConclaveClient bobsClient) {
     NamingService alice = new NamingService(alicesClient, "/names");
     NamingService bob = new NamingService(bobsClient, "/names");
@@ -28,5 +22,11 @@ public final class Naming {
 
     System.out.println("alice gets the name " + alice.uniqueName("worker-", "alice").join());
     System.out.println("bob gets the name " + bob.uniqueName("worker-", "bob").join());
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      moveTheDatabase(demo.client(), demo.client());
+    }
   }
 }

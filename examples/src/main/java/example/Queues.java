@@ -12,16 +12,6 @@ import java.time.Instant;
 
 /** Three orders for items: by arrival, by priority, and by time. */
 public final class Queues {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      ConclaveClient producer = demo.client();
-      ConclaveClient consumer = demo.client();
-      byArrival(producer, consumer);
-      byPriority(producer, consumer);
-      byTime(producer, consumer);
-    }
-  }
-
   static void byArrival(ConclaveClient producer, ConclaveClient consumer) {
     Queue in = new Queue(producer, "/jobs");
     in.offer("resize".getBytes(UTF_8)).join();
@@ -51,5 +41,15 @@ public final class Queues {
     byte[] due = new DelayQueue(consumer, "/reminders").take().join();
     long waitedMs = Duration.between(start, Instant.now()).toMillis();
     System.out.println("due after " + waitedMs + " ms: " + new String(due, UTF_8));
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      ConclaveClient producer = demo.client();
+      ConclaveClient consumer = demo.client();
+      byArrival(producer, consumer);
+      byPriority(producer, consumer);
+      byTime(producer, consumer);
+    }
   }
 }

@@ -9,18 +9,6 @@ import example.support.Demo;
 
 /** Two readers share a lock. A writer waits for both, although one of them dies. */
 public final class ReadersAndWriter {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = demo.start("reader-1", Host.class).await("holds the lock");
-      Child second = demo.start("reader-2", Host.class).await("holds the lock");
-      Child writer = demo.start("writer", Host.class).await("asks for the lock");
-
-      first.stop();
-      second.kill();
-      writer.await("holds the lock").stop(); // when reader-2's session has expired
-    }
-  }
-
   static final class Host {
     public static void main(String[] arguments) throws Exception {
       try (ConclaveClient client = Demo.connect(arguments[0])) {
@@ -33,6 +21,18 @@ public final class ReadersAndWriter {
           System.out.println("releases the lock");
         }
       }
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("reader-1", Host.class).await("holds the lock");
+      Child second = demo.start("reader-2", Host.class).await("holds the lock");
+      Child writer = demo.start("writer", Host.class).await("asks for the lock");
+
+      first.stop();
+      second.kill();
+      writer.await("holds the lock").stop(); // when reader-2's session has expired
     }
   }
 }

@@ -15,19 +15,6 @@ import java.util.concurrent.CompletableFuture;
  * A consumer dies while it processes an item. The item stays queued, and another consumer gets it.
  */
 public final class ReliableMail {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      ReliableQueue queue = new ReliableQueue(demo.client(), "/mails", "/mails-locks");
-      Child first = demo.start("sender-1", Sender.class);
-      queue.offer("the invoice".getBytes(UTF_8)).join();
-      first.await("is sending the invoice").kill();
-
-      Child second = demo.start("sender-2", Sender.class);
-      second.await("is sending the invoice"); // when sender-1's session has expired
-      second.stop(); // in the middle of that mail, which it finishes first
-    }
-  }
-
   static final class Sender {
     public static void main(String[] arguments) throws Exception {
       try (ConclaveClient client = Demo.connect(arguments[0])) {
@@ -46,6 +33,19 @@ public final class ReliableMail {
       return CompletableFuture.runAsync(
           () -> System.out.println("has sent " + mail),
           CompletableFuture.delayedExecutor(2_000, MILLISECONDS));
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      ReliableQueue queue = new ReliableQueue(demo.client(), "/mails", "/mails-locks");
+      Child first = demo.start("sender-1", Sender.class);
+      queue.offer("the invoice".getBytes(UTF_8)).join();
+      first.await("is sending the invoice").kill();
+
+      Child second = demo.start("sender-2", Sender.class);
+      second.await("is sending the invoice"); // when sender-1's session has expired
+      second.stop(); // in the middle of that mail, which it finishes first
     }
   }
 }

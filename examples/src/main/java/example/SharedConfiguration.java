@@ -8,6 +8,19 @@ import example.support.Demo;
 
 /** An operator publishes a setting, and every host that has subscribed to it gets each change. */
 public final class SharedConfiguration {
+  static final class Host {
+    static final Setting<Integer> THREADS =
+        Setting.ofInt("threads", 8).where(n -> n > 0, "greater than 0");
+
+    public static void main(String[] arguments) throws Exception {
+      try (ConclaveClient client = Demo.connect(arguments[0])) {
+        Configuration config = new Configuration(client, "/config/shop", arguments[1]);
+        config.onChange(THREADS, n -> System.out.println("runs with " + n + " threads"));
+        Child.awaitStop();
+      }
+    }
+  }
+
   public static void main(String[] arguments) throws Exception {
     try (Demo demo = new Demo(arguments)) {
       Child first = demo.start("host-1", Host.class).await("8 threads");
@@ -29,19 +42,6 @@ public final class SharedConfiguration {
       second.await("16 threads");
       for (Configuration.Revision revision : config.history(Host.THREADS).join()) {
         System.out.println("history: " + revision.author() + " set " + revision.text());
-      }
-    }
-  }
-
-  static final class Host {
-    static final Setting<Integer> THREADS =
-        Setting.ofInt("threads", 8).where(n -> n > 0, "greater than 0");
-
-    public static void main(String[] arguments) throws Exception {
-      try (ConclaveClient client = Demo.connect(arguments[0])) {
-        Configuration config = new Configuration(client, "/config/shop", arguments[1]);
-        config.onChange(THREADS, n -> System.out.println("runs with " + n + " threads"));
-        Child.awaitStop();
       }
     }
   }

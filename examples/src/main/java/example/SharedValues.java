@@ -11,16 +11,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Two clients share a counter, a value and a source of ids, and neither loses a change. */
 public final class SharedValues {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      ConclaveClient alice = demo.client();
-      ConclaveClient bob = demo.client();
-      count(alice, bob);
-      changeTheMode(alice, bob);
-      drawIds(alice, bob);
-    }
-  }
-
   static void count(ConclaveClient alice, ConclaveClient bob) {
     Counter alices = new Counter(alice, "/visits");
     Counter bobs = new Counter(bob, "/visits");
@@ -49,5 +39,15 @@ public final class SharedValues {
     UniqueIds bobs = new UniqueIds(bob, "/ids/orders", 1_000);
     System.out.println("alice's ids: " + alices.nextBlocking() + ", " + alices.nextBlocking());
     System.out.println("bob's ids: " + bobs.nextBlocking() + ", " + bobs.nextBlocking());
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      ConclaveClient alice = demo.client();
+      ConclaveClient bob = demo.client();
+      count(alice, bob);
+      changeTheMode(alice, bob);
+      drawIds(alice, bob);
+    }
   }
 }

@@ -9,14 +9,6 @@ import java.time.Duration;
 
 /** Two hosts take turns at a job that only one may do at a time. */
 public final class TakingTurns {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = demo.start("host-1", Cleaner.class).await("has finished");
-      demo.start("host-2", Cleaner.class).await("has finished").await("has finished").stop();
-      first.stop();
-    }
-  }
-
   static final class Cleaner {
     public static void main(String[] arguments) throws Exception {
       LeaderSelector.Work work = LeaderSelector.onThread(Cleaner::clean);
@@ -33,6 +25,14 @@ public final class TakingTurns {
       System.out.println("cleans up, with the token " + term.token());
       Thread.sleep(500); // interrupted if the term is lost
       System.out.println("has finished");
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("host-1", Cleaner.class).await("has finished");
+      demo.start("host-2", Cleaner.class).await("has finished").await("has finished").stop();
+      first.stop();
     }
   }
 }

@@ -20,41 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A worker dies in the middle of a task. Another repeats the task, and reports its progress. */
 public final class Tasks {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child first = demo.start("worker-1", Worker.class);
-      Task task = submit(demo.client(), "cat.mp4");
-      first.await("begins attempt 1").kill();
-
-      Child second = demo.start("worker-2", Worker.class);
-      follow(task); // worker-2 gets the task when worker-1's session has expired
-      second.stop();
-    }
-  }
-
-  static Task submit(ConclaveClient client, String video) {
-    return new TaskDistribution(client, "/videos").submit(video.getBytes(UTF_8)).join();
-  }
-
-  static void follow(Task task) throws InterruptedException {
-    CompletableFuture<TaskResult> result = task.result();
-    String shown = "";
-    while (!result.isDone()) {
-      String progress = task.progress().join().orElse(shown);
-      if (!progress.equals(shown)) {
-        System.out.println("progress: " + progress);
-      }
-      shown = progress;
-      Thread.sleep(100);
-    }
-    if (result.join() instanceof TaskResult.Done done) {
-      System.out.println("result: " + new String(done.data(), UTF_8));
-    } else if (result.join() instanceof TaskResult.Failed failed) {
-      System.out.println("failed: " + failed.reason());
-    }
-    task.forget().join(); // deletes the result
-  }
-
   static final class Worker {
     public static void main(String[] arguments) throws Exception {
       ExecutorService pool = Executors.newFixedThreadPool(2);
@@ -81,6 +46,41 @@ public final class Tasks {
         LockSupport.parkNanos(Duration.ofMillis(700).toNanos()); // stands for the work
       }
       return completedFuture((video + " was encoded in attempt " + job.attempt()).getBytes(UTF_8));
+    }
+  }
+
+  static Task submit(ConclaveClient client, String video) {
+    return new TaskDistribution(client, "/videos").submit(video.getBytes(UTF_8)).join();
+  }
+
+  static void follow(Task task) throws InterruptedException {
+    CompletableFuture<TaskResult> result = task.result();
+    String shown = "";
+    while (!result.isDone()) {
+      String progress = task.progress().join().orElse(shown);
+      if (!progress.equals(shown)) {
+        System.out.println("progress: " + progress);
+      }
+      shown = progress;
+      Thread.sleep(100);
+    }
+    if (result.join() instanceof TaskResult.Done done) {
+      System.out.println("result: " + new String(done.data(), UTF_8));
+    } else if (result.join() instanceof TaskResult.Failed failed) {
+      System.out.println("failed: " + failed.reason());
+    }
+    task.forget().join(); // deletes the result
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child first = demo.start("worker-1", Worker.class);
+      Task task = submit(demo.client(), "cat.mp4");
+      first.await("begins attempt 1").kill();
+
+      Child second = demo.start("worker-2", Worker.class);
+      follow(task); // worker-2 gets the task when worker-1's session has expired
+      second.stop();
     }
   }
 }

@@ -14,27 +14,6 @@ import java.util.concurrent.CompletionStage;
 
 /** A bank and a stock both commit an order, or neither does. */
 public final class TwoPhaseOrder {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments)) {
-      Child bank = demo.start("bank", Site.class);
-      Child stock = demo.start("stock", Site.class);
-      bank.await("takes part");
-      stock.await("takes part");
-      ConclaveClient client = demo.client();
-
-      propose(client, "3 apples");
-      bank.await("commits 3 apples");
-      stock.await("commits 3 apples");
-
-      propose(client, "1 unicorn");
-      stock.await("aborts 1 unicorn");
-
-      stock.kill();
-      propose(client, "2 pears");
-      bank.await("aborts 2 pears").stop();
-    }
-  }
-
   static void propose(ConclaveClient client, String order) {
     System.out.println("the coordinator proposes " + order);
     TwoPhaseCommit.Decision decision =
@@ -76,6 +55,27 @@ public final class TwoPhaseOrder {
     private static CompletionStage<?> print(String action, byte[] order) {
       System.out.println(action + " " + new String(order, UTF_8));
       return completedFuture(null);
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments)) {
+      Child bank = demo.start("bank", Site.class);
+      Child stock = demo.start("stock", Site.class);
+      bank.await("takes part");
+      stock.await("takes part");
+      ConclaveClient client = demo.client();
+
+      propose(client, "3 apples");
+      bank.await("commits 3 apples");
+      stock.await("commits 3 apples");
+
+      propose(client, "1 unicorn");
+      stock.await("aborts 1 unicorn");
+
+      stock.kill();
+      propose(client, "2 pears");
+      bank.await("aborts 2 pears").stop();
     }
   }
 }

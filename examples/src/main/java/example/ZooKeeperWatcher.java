@@ -15,23 +15,6 @@ import org.apache.zookeeper.ZooKeeper;
 
 /** Follows a znode with ZooKeeper's own client, whose watches fire only once. */
 public final class ZooKeeperWatcher {
-  public static void main(String[] arguments) throws Exception {
-    try (Demo demo = new Demo(arguments);
-        ZooKeeper zooKeeper = new ZooKeeper(demo.servers(), 30_000, event -> {})) {
-      Child watcher = demo.start("watcher", Follower.class).await("is missing");
-      System.out.println("create /mode");
-      zooKeeper.create(
-          "/mode", "normal".getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-      watcher.await("is normal");
-      System.out.println("set /mode");
-      zooKeeper.setData("/mode", "read-only".getBytes(UTF_8), -1);
-      watcher.await("is read-only");
-      System.out.println("delete /mode");
-      zooKeeper.delete("/mode", -1);
-      watcher.await("is missing");
-    }
-  }
-
   static final class Follower {
     public static void main(String[] arguments) throws Exception {
       // Gets the events of the watches, and those of the connection.
@@ -59,6 +42,23 @@ public final class ZooKeeperWatcher {
       } catch (KeeperException.NoNodeException | KeeperException.ConnectionLossException e) {
         // The event of that deletion, or of the next connection, causes another read.
       }
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    try (Demo demo = new Demo(arguments);
+        ZooKeeper zooKeeper = new ZooKeeper(demo.servers(), 30_000, event -> {})) {
+      Child watcher = demo.start("watcher", Follower.class).await("is missing");
+      System.out.println("create /mode");
+      zooKeeper.create(
+          "/mode", "normal".getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+      watcher.await("is normal");
+      System.out.println("set /mode");
+      zooKeeper.setData("/mode", "read-only".getBytes(UTF_8), -1);
+      watcher.await("is read-only");
+      System.out.println("delete /mode");
+      zooKeeper.delete("/mode", -1);
+      watcher.await("is missing");
     }
   }
 }
