@@ -8,16 +8,17 @@
     <conclave.version>0.7.0-SNAPSHOT</conclave.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- The folder of src that is built: main, hdfs or dubbo. -->
+    <!-- The folder of src that is built: main, etcd, hdfs or dubbo. -->
     <part>main</part>
+    <!-- ZooKeeper's client, Hadoop and Dubbo need Netty 4.1. Conclave's client works with it, too. -->
+    <netty.version>4.1.137.Final</netty.version>
   </properties>
   <dependencyManagement>
     <dependencies>
-      <!-- ZooKeeper's client, Hadoop and Dubbo need Netty 4.1. Conclave's client works with it, too. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.1.137.Final</version>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -98,6 +99,19 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <id>etcd</id>
+      <activation><property><name>part</name><value>etcd</value></property></activation>
+      <!-- jetcd needs Netty 4.2. -->
+      <properties><netty.version>4.2.21.Final</netty.version></properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.etcd</groupId>
+          <artifactId>jetcd-core</artifactId>
+          <version>0.8.6</version>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>hdfs</id>
       <activation><property><name>part</name><value>hdfs</value></property></activation>

@@ -21,6 +21,8 @@
   <dependencies>
     <dependency><groupId>conclave</groupId><artifactId>conclave-recipes</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-testkit</artifactId></dependency>
+    <!-- The testkit's published jar contains it. -->
+    <dependency><groupId>conclave</groupId><artifactId>conclave-server</artifactId></dependency>
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.curator</groupId><artifactId>curator-recipes</artifactId><scope>provided</scope></dependency>
   </dependencies>
@@ -66,6 +68,7 @@
                 <configuration>
                   <compileSourceRoots>
                     <root>${examples}/src/main/java</root>
+                    <root>${examples}/src/etcd/java</root>
                     <root>${examples}/src/hdfs/java</root>
                     <root>${examples}/src/dubbo/java</root>
                     <root>${examples}/first-programs/client/src/main/java</root>

@@ -47,7 +47,8 @@ public final class DubboFailover {
       while (true) {
         Set<String> providers = new TreeSet<>();
         for (int call = 0; call < 10; call++) {
-          providers.add(greeter.greet()); // Dubbo repeats a failed call at another provider
+          // Dubbo repeats a failed call at another provider. Set retries=0 unless it is idempotent.
+          providers.add(greeter.greet());
         }
         if (!providers.equals(before)) {
           System.out.println("ten calls are answered by " + providers);
@@ -59,16 +60,15 @@ public final class DubboFailover {
   }
 
   private static Child start(Demo demo, String name, Class<?> program) throws IOException {
-    // "zk1:2181,zk2:2181/path" becomes "zookeeper://zk1:2181?backup=zk2:2181" and the group
-    // "/path".
+    // "a:2181,b:2181/path" becomes "zookeeper://a:2181?backup=b:2181" and the group "/path".
     String[] hostsAndPath = demo.servers().split("/", 2);
     List<String> flags =
         List.of(
             "-Ddubbo.registry.address=zookeeper://" + hostsAndPath[0].replaceFirst(",", "?backup="),
             "-Ddubbo.registry.group=/" + hostsAndPath[1],
             "-Ddubbo.protocol.port=" + Ports.free(1).get(0),
-            "-Ddubbo.network.interface.ignored=.*", // or Dubbo probes this machine's other
-            // addresses
+            // Or Dubbo probes this machine's other addresses.
+            "-Ddubbo.network.interface.ignored=.*",
             "-Ddubbo.application.logger=slf4j",
             "-Duser.home=" + name); // for Dubbo's caches
     return demo.start(name, flags, program, name);

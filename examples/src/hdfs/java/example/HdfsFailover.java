@@ -11,6 +11,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
@@ -24,7 +25,7 @@ import org.apache.hadoop.hdfs.tools.NNHAServiceTarget;
 
 /**
  * HDFS with two NameNodes, whose failover controllers (ZKFC) hold their election in Conclave. The
- * active NameNode's host dies, and the other takes over. The settings are in hdfs-site.xml.
+ * active NameNode's host dies, and the other takes over. The part to copy is in hdfs-site.xml.
  */
 public final class HdfsFailover {
   private static Child start(Demo demo, String node, Class<?> program, String... arguments)
@@ -40,22 +41,30 @@ public final class HdfsFailover {
     return demo.start(name, flags, program, arguments);
   }
 
-  private static void await(String node, HAServiceState wanted) throws InterruptedException {
+  private static void await(String node, HAServiceState wanted) throws Exception {
     Configuration config = new HdfsConfiguration();
     NNHAServiceTarget nameNode = new NNHAServiceTarget(config, "example", node);
+    await(
+        node + " is " + wanted,
+        () -> nameNode.getProxy(config, 5_000).getServiceStatus().getState() == wanted);
+  }
+
+  /** Polls, because HDFS has no notification. A process that is still starting fails the call. */
+  private static void await(String what, Callable<Boolean> condition) throws Exception {
     Instant deadline = Instant.now().plusSeconds(180);
+    IOException lastFailure = null;
     while (Instant.now().isBefore(deadline)) {
       try {
-        if (nameNode.getProxy(config, 5_000).getServiceStatus().getState() == wanted) {
-          System.out.println(node + " is " + wanted);
+        if (condition.call()) {
+          System.out.println(what);
           return;
         }
       } catch (IOException e) {
-        // It is still starting.
+        lastFailure = e;
       }
       Thread.sleep(500);
     }
-    throw new IllegalStateException(node + " didn't become " + wanted);
+    throw new IllegalStateException("not within three minutes: " + what, lastFailure);
   }
 
   private static void write(FileSystem hdfs, String file, String text) throws IOException {
@@ -90,9 +99,9 @@ public final class HdfsFailover {
       start(demo, "dn1", DataNode.class);
 
       try (FileSystem hdfs = FileSystem.get(new HdfsConfiguration())) {
-        while (((DistributedFileSystem) hdfs).getDataNodeStats().length == 0) {
-          Thread.sleep(500);
-        }
+        await(
+            "dn1 is registered",
+            () -> ((DistributedFileSystem) hdfs).getDataNodeStats().length > 0);
         write(hdfs, "/before", "written through nn1");
         controller.kill(); // so only the expiry of its session can start the failover
         nameNode.kill();

@@ -21,21 +21,20 @@ public final class Barriers {
     }
 
     static void awaitMaintenance(ConclaveClient client) throws InterruptedException {
-      Barrier maintenance = new Barrier(client, "/barriers/maintenance");
-      if (!maintenance.awaitRemoval(Duration.ZERO).join()) {
-        System.out.println("waits for the end of maintenance");
-        maintenance.pass();
-      }
+      System.out.println("waits for the end of maintenance");
+      new Barrier(client, "/barriers/maintenance").pass(); // returns at once if it isn't raised
     }
 
     static void doStep(ConclaveClient client, long workMs) throws InterruptedException {
       DoubleBarrier step = new DoubleBarrier(client, "/barriers/step-1", 2);
       System.out.println("waits for the other worker");
-      step.awaitEntered();
+      if (!step.enter(Duration.ofMinutes(2)).join()) {
+        throw new IllegalStateException("the other worker hasn't arrived");
+      }
       System.out.println("begins the step");
-      Thread.sleep(workMs);
+      Thread.sleep(workMs); // stands for the work
       System.out.println("has done its part");
-      step.awaitLeft();
+      step.awaitLeft(); // a dead worker also counts as having left, so check the results
       System.out.println("ends the step");
     }
   }

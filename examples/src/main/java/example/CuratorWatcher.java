@@ -17,6 +17,7 @@ public final class CuratorWatcher {
     public static void main(String[] arguments) throws Exception {
       try (CuratorFramework client = connect(arguments[0]);
           CuratorCache cache = CuratorCache.build(client, "/flags")) {
+        // The cache reaches the newest state, but can skip the states in between.
         CuratorCacheListener listener =
             CuratorCacheListener.builder()
                 .forInitialized(() -> System.out.println("is watching /flags"))
@@ -48,13 +49,18 @@ public final class CuratorWatcher {
         CuratorFramework client = connect(demo.servers())) {
       Child watcher = demo.start("watcher", Follower.class).await("is watching");
       System.out.println("create /flags/search");
-      client.create().creatingParentsIfNeeded().forPath("/flags/search", "off".getBytes(UTF_8));
+      // Curator repeats a write whose answer is lost. The repetition must not count as a failure.
+      client
+          .create()
+          .idempotent()
+          .creatingParentsIfNeeded()
+          .forPath("/flags/search", "off".getBytes(UTF_8));
       watcher.await("created /flags/search");
       System.out.println("set /flags/search");
       client.setData().forPath("/flags/search", "on".getBytes(UTF_8));
       watcher.await("changed");
       System.out.println("delete /flags/search");
-      client.delete().forPath("/flags/search");
+      client.delete().idempotent().forPath("/flags/search");
       watcher.await("deleted");
     }
   }

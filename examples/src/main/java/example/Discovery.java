@@ -1,7 +1,5 @@
 package example;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import conclave.client.ConclaveClient;
 import conclave.recipes.ServiceDiscovery;
 import conclave.recipes.ServiceInstance;
@@ -9,8 +7,11 @@ import conclave.recipes.ServiceProvider;
 import conclave.recipes.Strategy;
 import example.support.Child;
 import example.support.Demo;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
@@ -20,11 +21,14 @@ import java.util.concurrent.CompletableFuture;
 public final class Discovery {
   static void call(ServiceProvider orders) throws IOException {
     for (int attempt = 1; attempt <= 3; attempt++) {
-      ServiceInstance next = orders.next().orElseThrow();
-      try (Socket socket = new Socket(next.address(), next.port())) {
-        System.out.println(new String(socket.getInputStream().readAllBytes(), UTF_8));
+      ServiceInstance next = orders.next().orElseThrow(() -> new IOException("no provider"));
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(next.address(), next.port()), 5_000);
+        socket.setSoTimeout(10_000); // a listed provider may hang
+        System.out.println(new DataInputStream(socket.getInputStream()).readUTF());
         return;
       } catch (IOException e) {
+        // The provider may have executed the call. Repeat only reads and other idempotent calls.
         System.out.println("the call to " + next.id() + " fails: " + e.getMessage());
         orders.failed(next); // avoids it for half a minute
       }
@@ -41,8 +45,11 @@ public final class Discovery {
         new ServiceDiscovery(client, "/services").register(me.withId(name)).join();
         System.out.println("is registered with port " + me.port());
         while (true) {
-          try (Socket caller = server.accept()) {
-            caller.getOutputStream().write((name + " answers").getBytes(UTF_8));
+          Socket caller = server.accept();
+          try (caller) {
+            new DataOutputStream(caller.getOutputStream()).writeUTF(name + " answers");
+          } catch (IOException e) {
+            System.out.println("has lost a caller: " + e.getMessage());
           }
         }
       }
@@ -59,7 +66,12 @@ public final class Discovery {
       call(orders);
 
       CompletableFuture<List<ServiceInstance>> changed = new CompletableFuture<>();
-      orders.onChange(changed::complete);
+      orders.onChange(
+          instances -> {
+            if (instances.size() == 1) {
+              changed.complete(instances);
+            }
+          });
       first.kill();
       call(orders); // orders-1 is listed until its session expires
       call(orders);

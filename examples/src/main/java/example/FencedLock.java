@@ -5,8 +5,7 @@ import conclave.recipes.Held;
 import conclave.recipes.Lock;
 import example.support.Child;
 import example.support.Demo;
-import java.io.IOException;
-import java.io.RandomAccessFile;
+import example.support.Table;
 
 /** A lock's holder pauses and loses the lock. Its fencing token keeps it from doing damage. */
 public final class FencedLock {
@@ -19,21 +18,10 @@ public final class FencedLock {
           held.lost().thenAccept(why -> System.out.println("has lost the lock: " + why));
           Child.awaitStop(); // stands for long work
           // A check of isHeld() isn't enough, because a pause can begin right after it.
-          System.out.println("its write is " + (write(held.token()) ? "accepted" : "refused"));
+          // The database refuses tokens below the greatest that it has seen.
+          boolean isStored = Table.named("invoices").insert(held.token(), "by " + arguments[1]);
+          System.out.println("its write is " + (isStored ? "accepted" : "refused"));
         }
-      }
-    }
-
-    /** Stands for a database, which refuses tokens below the greatest that it has seen. */
-    private static boolean write(long token) throws IOException {
-      try (RandomAccessFile storage = new RandomAccessFile("greatest-token", "rw")) {
-        storage.getChannel().lock(); // makes the check and the write one step
-        if (storage.length() > 0 && token < storage.readLong()) {
-          return false;
-        }
-        storage.seek(0);
-        storage.writeLong(token);
-        return true;
       }
     }
   }

@@ -7,6 +7,9 @@ import conclave.recipes.LeaderListener;
 import conclave.recipes.Loss;
 import example.support.Child;
 import example.support.Demo;
+import example.support.Table;
+import java.time.Duration;
+import java.util.Optional;
 
 /** One of two hosts is the master. When it dies or stops, the other takes over. */
 public final class MasterElection {
@@ -25,20 +28,25 @@ public final class MasterElection {
                 System.out.println("follows " + leader.get().id());
               }
             });
-        Child.awaitStop();
-        System.out.println("resigns");
+        while (!Child.awaitStop(Duration.ofMillis(200))) {
+          // The work pauses without a connection. If this process pauses, only the token protects.
+          Optional<Held> term = latch.term().filter(Held::isHeld);
+          if (term.isPresent() && !Table.named("schedule").insert(term.get().token(), name)) {
+            System.out.println("its write is refused, because there is a later master");
+          }
+        }
+        System.out.println("resigns"); // by closing the latch, after the work has ended
       }
     }
 
     @Override
     public void elected(Held term) {
-      // Start the master's work here. Pause it while term.isHeld() is false.
       System.out.println("is the master, with the token " + term.token());
     }
 
     @Override
     public void deposed(Held term, Loss why) {
-      System.out.println("stops the master's work: " + why);
+      System.out.println("is no longer the master: " + why);
     }
   }
 

@@ -9,6 +9,7 @@ import conclave.recipes.Semaphore;
 import example.support.Demo;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A reentrant lock, a semaphore, and two locks that are held together. */
 public final class MoreLocks {
@@ -34,10 +35,11 @@ public final class MoreLocks {
     }
   }
 
-  static void transfer(ConclaveClient client) throws InterruptedException {
-    Lock from = new Lock(client, "/locks/account-17");
-    Lock to = new Lock(client, "/locks/account-42");
-    try (MultiLock.Locks both = new MultiLock(client, List.of(from, to)).lock()) {
+  static void transfer(ConclaveClient client, String from, String to) throws InterruptedException {
+    // Sorted, or a transfer in the other direction could deadlock with this one.
+    List<Lock> locks =
+        Stream.of(from, to).sorted().map(id -> new Lock(client, "/locks/" + id)).toList();
+    try (MultiLock.Locks both = new MultiLock(client, locks).lock()) {
       System.out.println("both accounts: tokens " + both.each().stream().map(Held::token).toList());
     }
   }
@@ -46,7 +48,7 @@ public final class MoreLocks {
     try (Demo demo = new Demo(arguments)) {
       reenter(demo.client());
       shareLicences(demo.client());
-      transfer(demo.client());
+      transfer(demo.client(), "account-42", "account-17");
     }
   }
 }

@@ -1,6 +1,7 @@
 package example;
 
 import conclave.client.ConclaveClient;
+import conclave.client.Outcome;
 import conclave.client.Refusal;
 import conclave.recipes.NamingService;
 import example.support.Demo;
@@ -15,8 +16,11 @@ public final class Naming {
 
     bob.rebind(seen, "db2:5432").join().orThrow();
     System.out.println("bob moves it to db2:5432");
-    if (alice.rebind(seen, "db3:5432").join().was(Refusal.BAD_VERSION)) {
+    Outcome<NamingService.Binding> moved = alice.rebind(seen, "db3:5432").join();
+    if (moved.was(Refusal.BAD_VERSION)) {
       System.out.println("alice can't move it to db3:5432: it has changed since she saw it");
+    } else {
+      System.out.println("alice moves it to " + moved.orThrow().value());
     }
     System.out.println("alice finds " + alice.lookup("db/primary").join().orElseThrow().value());
 

@@ -1,13 +1,13 @@
 package example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.client.ConclaveClient;
 import conclave.client.Registration;
 import conclave.recipes.PublishSubscribe;
 import example.support.Child;
 import example.support.Demo;
+import example.support.Table;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,13 +21,21 @@ public final class PriceTopic {
             topic.subscribe("books", PublishSubscribe.From.EARLIEST, Bookkeeper::book).join();
         System.out.println("has subscribed as \"books\"");
         Child.awaitStop();
-        books.stop(Duration.ofSeconds(10)).join(); // the next "books" continues here
+        if (!books.stop(Duration.ofSeconds(10)).join()) {
+          System.out.println("the next subscriber may get the last message again");
+        }
       }
     }
 
+    /** Must not block. The next message comes when the result is complete. */
     private static CompletableFuture<?> book(PublishSubscribe.Message message) {
-      System.out.println("books " + new String(message.data(), UTF_8));
-      return completedFuture(null); // the next message comes when this is complete
+      String price = new String(message.data(), UTF_8);
+      return CompletableFuture.runAsync(
+          () -> {
+            // A message can come again after a crash, so its number is the row's unique key.
+            boolean isNew = Table.named("books").insertIfAbsent("" + message.number(), price);
+            System.out.println((isNew ? "books " : "has already booked ") + price);
+          });
     }
   }
 

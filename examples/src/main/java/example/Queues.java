@@ -17,6 +17,7 @@ public final class Queues {
     in.offer("resize".getBytes(UTF_8)).join();
     in.offer("upload".getBytes(UTF_8)).join();
 
+    // An item is lost if its consumer dies after take(). ReliableMail shows how to prevent that.
     Queue out = new Queue(consumer, "/jobs");
     System.out.println("first in, first out: " + new String(out.take().join(), UTF_8));
     System.out.println("then: " + new String(out.take().join(), UTF_8));

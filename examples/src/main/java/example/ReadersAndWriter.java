@@ -2,10 +2,11 @@ package example;
 
 import conclave.client.ConclaveClient;
 import conclave.recipes.Held;
-import conclave.recipes.Lock;
 import conclave.recipes.ReadWriteLock;
 import example.support.Child;
 import example.support.Demo;
+import example.support.Table;
+import java.util.List;
 
 /** Two readers share a lock. A writer waits for both, although one of them dies. */
 public final class ReadersAndWriter {
@@ -13,11 +14,20 @@ public final class ReadersAndWriter {
     public static void main(String[] arguments) throws Exception {
       try (ConclaveClient client = Demo.connect(arguments[0])) {
         ReadWriteLock catalogue = new ReadWriteLock(client, "/locks/catalogue");
-        Lock lock = arguments[1].equals("writer") ? catalogue.write() : catalogue.read();
+        boolean isWriter = arguments[1].equals("writer");
         System.out.println("asks for the lock");
-        try (Held held = lock.lock()) {
+        try (Held held = (isWriter ? catalogue.write() : catalogue.read()).lock()) {
           System.out.println("holds the lock, with the token " + held.token());
-          Child.awaitStop(); // stands for reading or writing
+          Child.awaitStop(); // stands for long work
+          Table products = Table.named("products");
+          if (isWriter) {
+            boolean isStored = products.insert(held.token(), "apples");
+            System.out.println("its write is " + (isStored ? "accepted" : "refused"));
+          } else {
+            List<String> rows = products.rows();
+            // Checked after the read: without the lock, a writer may have been active meanwhile.
+            System.out.println(held.isHeld() ? "has read " + rows : "discards what it has read");
+          }
           System.out.println("releases the lock");
         }
       }

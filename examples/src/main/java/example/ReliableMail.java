@@ -8,6 +8,7 @@ import conclave.client.Registration;
 import conclave.recipes.ReliableQueue;
 import example.support.Child;
 import example.support.Demo;
+import example.support.Table;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -22,7 +23,9 @@ public final class ReliableMail {
         Registration consumer = queue.consume(4, Sender::send); // up to four at a time
         Child.awaitStop();
         System.out.println("stops");
-        consumer.stop(Duration.ofSeconds(10)).join();
+        if (!consumer.stop(Duration.ofSeconds(10)).join()) {
+          System.out.println("leaves unfinished mails to another sender");
+        }
       }
     }
 
@@ -31,8 +34,12 @@ public final class ReliableMail {
       String mail = new String(delivery.item(), UTF_8);
       System.out.println("is sending " + mail + ", with the token " + delivery.token());
       return CompletableFuture.runAsync(
-          () -> System.out.println("has sent " + mail),
-          CompletableFuture.delayedExecutor(2_000, MILLISECONDS));
+          () -> {
+            // An item can come again after a crash, so its name is the mail's idempotency key.
+            boolean isNew = Table.named("outbox").insertIfAbsent(delivery.name(), mail);
+            System.out.println((isNew ? "has sent " : "skips a duplicate of ") + mail);
+          },
+          CompletableFuture.delayedExecutor(2_000, MILLISECONDS)); // stands for slow work
     }
   }
 

@@ -5,6 +5,7 @@ import conclave.recipes.Held;
 import conclave.recipes.LeaderSelector;
 import example.support.Child;
 import example.support.Demo;
+import example.support.Table;
 import java.time.Duration;
 
 /** Two hosts take turns at a job that only one may do at a time. */
@@ -17,14 +18,18 @@ public final class TakingTurns {
               new LeaderSelector(client, "/elections/cleaner", arguments[1], work)) {
         selector.start(); // does the work each time it is elected
         Child.awaitStop();
-        selector.stop(Duration.ofSeconds(10)).join(); // lets the current turn finish
+        if (!selector.stop(Duration.ofSeconds(10)).join()) { // lets the current turn finish
+          System.out.println("may have left its turn unfinished");
+        }
       }
     }
 
     private static void clean(Held term) throws InterruptedException {
       System.out.println("cleans up, with the token " + term.token());
-      Thread.sleep(500); // interrupted if the term is lost
-      System.out.println("has finished");
+      Thread.sleep(500); // stands for the work, and is interrupted if the term is lost
+      // The interrupt can come too late, so the write has the token.
+      boolean isStored = Table.named("cleanups").insert(term.token(), "done");
+      System.out.println(isStored ? "has finished" : "is refused, because there is a later leader");
     }
   }
 

@@ -28,7 +28,9 @@ public final class Tasks {
         work.dispatch(arguments[1]).join(); // one dispatcher is active, the others stand by
         TaskWorker worker = work.work(arguments[1], 2, pool, Worker::encode).join();
         Child.awaitStop();
-        worker.stop(Duration.ofSeconds(10)).join(); // running tasks finish first
+        if (!worker.stop(Duration.ofSeconds(10)).join()) { // running tasks finish first
+          System.out.println("leaves unfinished tasks to another worker");
+        }
       } finally {
         pool.shutdown();
       }

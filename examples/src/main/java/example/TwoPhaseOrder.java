@@ -1,21 +1,23 @@
 package example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.client.ConclaveClient;
 import conclave.client.Registration;
 import conclave.recipes.TwoPhaseCommit;
 import example.support.Child;
 import example.support.Demo;
+import example.support.Table;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** A bank and a stock both commit an order, or neither does. */
 public final class TwoPhaseOrder {
   static void propose(ConclaveClient client, String order) {
     System.out.println("the coordinator proposes " + order);
+    // An exception isn't an abort: the participants then decide, and may commit.
     TwoPhaseCommit.Decision decision =
         new TwoPhaseCommit(client, "/orders")
             .propose(order.getBytes(UTF_8), Set.of("bank", "stock"), Duration.ofSeconds(5))
@@ -31,30 +33,39 @@ public final class TwoPhaseOrder {
         Registration part = new TwoPhaseCommit(client, "/orders").participate(site.name(), site);
         System.out.println("takes part");
         Child.awaitStop();
-        part.stop(Duration.ofSeconds(10)).join();
+        if (!part.stop(Duration.ofSeconds(10)).join()) {
+          System.out.println("leaves undecided orders to its next start");
+        }
       }
     }
 
     @Override
     public CompletionStage<Boolean> prepare(String id, byte[] order) {
-      // A real participant writes the prepared order to its disk before it votes yes.
       boolean isPossible = name.equals("bank") || !new String(order, UTF_8).contains("unicorn");
-      return print(isPossible ? "votes for" : "votes against", order).thenApply(done -> isPossible);
+      // The vote is stored before it is sent, so that it survives a restart.
+      return store(id, isPossible ? "votes for" : "votes against", order)
+          .thenApply(done -> isPossible);
     }
 
     @Override
     public CompletionStage<?> commit(String id, byte[] order) {
-      return print("commits", order);
+      return store(id, "commits", order);
     }
 
     @Override
     public CompletionStage<?> abort(String id, byte[] order) {
-      return print("aborts", order);
+      return store(id, "aborts", order);
     }
 
-    private static CompletionStage<?> print(String action, byte[] order) {
-      System.out.println(action + " " + new String(order, UTF_8));
-      return completedFuture(null);
+    /** Each step can be called again, so the id and the step are the row's unique key. */
+    private CompletionStage<?> store(String id, String step, byte[] order) {
+      String text = new String(order, UTF_8);
+      return CompletableFuture.runAsync( // the client's thread must not block
+          () -> {
+            if (Table.named(name).insertIfAbsent(id + " " + step, text)) {
+              System.out.println(step + " " + text);
+            }
+          });
     }
   }
 

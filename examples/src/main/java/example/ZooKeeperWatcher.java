@@ -17,13 +17,22 @@ import org.apache.zookeeper.ZooKeeper;
 public final class ZooKeeperWatcher {
   static final class Follower {
     public static void main(String[] arguments) throws Exception {
+      while (true) {
+        followUntilExpiry(arguments[0]);
+        System.out.println("needs a new client, because its session has expired");
+      }
+    }
+
+    private static void followUntilExpiry(String servers) throws Exception {
       // Gets the events of the watches, and those of the connection.
       BlockingQueue<WatchedEvent> events = new LinkedBlockingQueue<>();
-      try (ZooKeeper zooKeeper = new ZooKeeper(arguments[0], 30_000, events::add)) {
+      try (ZooKeeper zooKeeper = new ZooKeeper(servers, 30_000, events::add)) {
         while (true) {
           KeeperState state = events.take().getState();
           if (state == KeeperState.Expired) {
-            throw new IllegalStateException("The session has expired; a new client is needed.");
+            return;
+          } else if (state == KeeperState.AuthFailed) {
+            throw new IllegalStateException("the login has failed");
           } else if (state == KeeperState.SyncConnected) {
             readAndWatch(zooKeeper);
           }
@@ -31,16 +40,20 @@ public final class ZooKeeperWatcher {
       }
     }
 
+    /** Reads the newest state. A change before the watch is set again has no event of its own. */
     private static void readAndWatch(ZooKeeper zooKeeper) throws Exception {
       try {
         // Unlike getData, exists also sets a watch on a missing znode.
-        byte[] data =
-            zooKeeper.exists("/mode", true) == null
-                ? "missing".getBytes(UTF_8)
-                : zooKeeper.getData("/mode", false, null);
-        System.out.println("/mode is " + new String(data, UTF_8));
-      } catch (KeeperException.NoNodeException | KeeperException.ConnectionLossException e) {
-        // The event of that deletion, or of the next connection, causes another read.
+        if (zooKeeper.exists("/mode", true) == null) {
+          System.out.println("/mode is missing");
+        } else {
+          byte[] data = zooKeeper.getData("/mode", false, null);
+          System.out.println("/mode is " + (data == null ? "empty" : new String(data, UTF_8)));
+        }
+      } catch (KeeperException.NoNodeException
+          | KeeperException.ConnectionLossException
+          | KeeperException.SessionExpiredException e) {
+        // An event follows, and causes another read: of the deletion, reconnection or expiry.
       }
     }
   }
@@ -50,9 +63,8 @@ public final class ZooKeeperWatcher {
         ZooKeeper zooKeeper = new ZooKeeper(demo.servers(), 30_000, event -> {})) {
       Child watcher = demo.start("watcher", Follower.class).await("is missing");
       System.out.println("create /mode");
-      zooKeeper.create(
-          "/mode", "normal".getBytes(UTF_8), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
-      watcher.await("is normal");
+      zooKeeper.create("/mode", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+      watcher.await("is empty");
       System.out.println("set /mode");
       zooKeeper.setData("/mode", "read-only".getBytes(UTF_8), -1);
       watcher.await("is read-only");

@@ -1,15 +1,20 @@
 package example.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,6 +24,7 @@ public final class Child {
   private static final int PATIENCE_MINUTES = 3;
 
   private final String name;
+  private final Path folder;
   private final Process process;
   private final Thread reader = new Thread(this::printOutput);
 
@@ -34,14 +40,38 @@ public final class Child {
     command.add(program.getName());
     command.addAll(List.of(arguments));
     this.name = name;
+    this.folder = folder;
     process =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true).start();
     reader.start();
   }
 
   /** Called inside such a process: blocks until the example calls {@link #stop}, or has ended. */
-  public static void awaitStop() throws IOException {
-    System.in.readAllBytes();
+  public static void awaitStop() throws InterruptedException {
+    Input.ENDED.await();
+  }
+
+  /** Like {@link #awaitStop()}, but returns false at a time limit. */
+  public static boolean awaitStop(Duration limit) throws InterruptedException {
+    return Input.ENDED.await(limit.toMillis(), MILLISECONDS);
+  }
+
+  /** Called inside such a process: stands for work, in which {@link #pauseInWork} can pause it. */
+  public static void work() throws IOException, InterruptedException {
+    long pid = ProcessHandle.current().pid();
+    if (Files.deleteIfExists(Path.of(pauseRequest(pid)))) {
+      System.out.println("pauses in the middle of its work");
+      signal("STOP", pid);
+    }
+  }
+
+  /** Makes the process send STOP to itself in its next call of {@link #work}. */
+  public void pauseInWork() throws IOException {
+    Files.createFile(folder.resolve(pauseRequest(process.pid())));
+  }
+
+  private static String pauseRequest(long pid) {
+    return "pause-" + pid;
   }
 
   /** Waits for the process's next line that contains a text. */
@@ -75,7 +105,11 @@ public final class Child {
   /** Sends STOP, which pauses all threads as a long garbage collection does, or CONT. */
   public void signal(String signal) throws IOException, InterruptedException {
     System.out.println("*** kill -" + signal + " " + name);
-    String kill = "kill -" + signal + " " + process.pid();
+    signal(signal, process.pid());
+  }
+
+  private static void signal(String signal, long pid) throws IOException, InterruptedException {
+    String kill = "kill -" + signal + " " + pid;
     if (new ProcessBuilder("sh", "-c", kill).inheritIO().start().waitFor() != 0) {
       throw new IllegalStateException(kill + " failed");
     }
@@ -103,5 +137,26 @@ public final class Child {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .map(entry -> new File(entry).getAbsolutePath())
         .collect(Collectors.joining(File.pathSeparator));
+  }
+
+  /** Reads the standard input to its end, from the first use of this class. */
+  private static final class Input {
+    static final CountDownLatch ENDED = new CountDownLatch(1);
+
+    static {
+      Thread thread = new Thread(Input::drain);
+      thread.setDaemon(true);
+      thread.start();
+    }
+
+    private static void drain() {
+      try {
+        System.in.readAllBytes();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } finally {
+        ENDED.countDown();
+      }
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.stream.Stream;
@@ -24,12 +25,20 @@ public final class Demo implements AutoCloseable {
   public static final int SESSION_TIMEOUT_MS = 5_000;
 
   private final Deque<Runnable> cleanups = new ConcurrentLinkedDeque<>();
-  private final String servers;
   private final Path folder;
+  private Optional<TestEnsemble> embedded = Optional.empty();
+  private String servers = "";
+
+  /** Begins a run without an ensemble, for an example that starts {@link Servers}. */
+  public Demo() throws IOException {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::closeAtExit));
+    folder = Files.createTempDirectory("conclave-example");
+    cleanups.push(this::deleteFolder);
+  }
 
   /** Uses the servers in the program's first argument, or else starts three in this process. */
   public Demo(String[] arguments) throws IOException {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::closeAtExit));
+    this();
     String address = arguments.length > 0 ? arguments[0] : startEnsemble();
     String subtree = "/conclave-example-" + UUID.randomUUID();
     ConclaveClient owner = connectOrExit(address);
@@ -37,8 +46,15 @@ public final class Demo implements AutoCloseable {
     owner.blocking().ensurePath(subtree);
     cleanups.push(() -> owner.blocking().deleteTree(subtree));
     servers = address.replaceFirst("/$", "") + subtree;
-    folder = Files.createTempDirectory("conclave-example");
-    cleanups.push(this::deleteFolder);
+  }
+
+  /** Ends the program if it was given servers, for an example that needs its own. */
+  public static void refuseServers(String[] arguments, String reason) {
+    if (arguments.length > 0) {
+      System.err.println(
+          "This example " + reason + ", so it starts its own ensemble. Omit SERVERS.");
+      System.exit(2);
+    }
   }
 
   private static ConclaveClient connectOrExit(String address) {
@@ -54,6 +70,7 @@ public final class Demo implements AutoCloseable {
   private String startEnsemble() {
     TestEnsemble ensemble = TestEnsemble.start(3);
     cleanups.push(ensemble::close);
+    embedded = Optional.of(ensemble);
     return ensemble.connectString();
   }
 
@@ -67,6 +84,16 @@ public final class Demo implements AutoCloseable {
   /** Returns the connection string, which ends with this run's subtree as the chroot. */
   public String servers() {
     return servers;
+  }
+
+  /** Returns the embedded ensemble's URLs for etcd's clients, separated by commas. */
+  public String etcdEndpoints() {
+    return String.join(",", embedded.orElseThrow().etcdEndpoints());
+  }
+
+  /** Returns the table that this run's processes get from {@link Table#named}. */
+  public Table table(String name) {
+    return new Table(folder.resolve(name));
   }
 
   /** Opens a session that lasts until the end of this run. */

@@ -2,6 +2,7 @@ package conclave.packaging;
 
 import conclave.harness.Command;
 import conclave.harness.Directories;
+import conclave.harness.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,16 @@ final class ExamplesCopy {
   /** Returns the command that builds an example if necessary, and runs it. */
   Command run(String... arguments) {
     return withMaven(Command.of(folder.resolve("run")), repository).with((Object[]) arguments);
+  }
+
+  /** Returns the command that runs a class of {@code src/main}, which must have been built. */
+  Command runClass(String name, String... arguments) throws IOException {
+    Path built = folder.resolve("target/main");
+    String classPath =
+        built.resolve("examples-1.jar")
+            + File.pathSeparator
+            + Files.readString(built.resolve("classpath"));
+    return Command.of(Jvm.executable(), "-cp", classPath, name).with((Object[]) arguments);
   }
 
   /** Builds the examples of one folder of {@code src}. */

@@ -3,8 +3,11 @@ package conclave.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
+import conclave.harness.Await;
+import conclave.harness.ChildProcess;
 import conclave.harness.Command;
 import conclave.harness.FreePorts;
+import conclave.testkit.Relay;
 import conclave.testkit.TestServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,14 +39,36 @@ class ExamplesTest {
   /** Runs first and without an address, so it builds the copy and starts its own ensemble. */
   private static final String EMBEDDED = "Naming";
 
+  /** These refuse an address. */
+  private static final Set<String> WITH_OWN_ENSEMBLE = Set.of("KeysAndZnodes", "ServerFailure");
+
   /** What each example prints, in this order. The longest examples come first. */
   private static final Map<String, List<String>> STORIES = new LinkedHashMap<>();
 
   static {
     story(
+        "KeysAndZnodes",
+        "jetcd puts db1:5432",
+        "shop: the znode has \"\"",
+        "shop: the znode has \"db1:5432\"",
+        "jetcd puts db2:5432",
+        "shop: the znode has \"db2:5432\"",
+        "jetcd deletes the key",
+        "shop: the znode has \"\"");
+    story(
+        "ServerFailure",
+        "host-1: holds",
+        "host-2: asks for the lock",
+        "kill -9 server-",
+        "host-1: its session is SUSPENDED",
+        "host-1: its session is CONNECTED",
+        "host-1: writes",
+        "host-2: holds",
+        "host-2: writes");
+    story(
         "BrokersAndPartitions",
-        "consumer-1: reads",
-        "kill -9 consumer-1",
+        "consumer-1: bills",
+        "consumer-1: pauses",
         "consumer-2: owns 4",
         "kill -9 east",
         "can't reach east",
@@ -79,9 +106,11 @@ class ExamplesTest {
         "ReadersAndWriter",
         "reader-1: holds",
         "reader-2: holds",
+        "reader-1: has read []",
         "reader-1: releases",
         "kill -9 reader-2",
-        "writer: holds");
+        "writer: holds",
+        "writer: its write is accepted");
     story(
         "ReliableMail",
         "sender-1: is sending the invoice",
@@ -132,7 +161,7 @@ class ExamplesTest {
         "created /flags/search \"off\"",
         "changed /flags/search \"on\"",
         "deleted /flags/search");
-    story("ZooKeeperWatcher", "is missing", "is normal", "is read-only", "is missing");
+    story("ZooKeeperWatcher", "is missing", "is empty", "is read-only", "is missing");
     story(
         "Queues",
         "first out: resize",
@@ -176,21 +205,24 @@ class ExamplesTest {
     RUNS.put(EMBEDDED, CompletableFuture.completedFuture(first));
     // An archive of one example's classes halves the start of the other JVMs.
     String archive = dir.resolve("classes.jsa") + " -Xlog:disable";
-    Command.Result second =
-        onServer("MoreLocks", "-XX:ArchiveClassesAtExit=" + archive).runMerged();
+    Command.Result second = command("MoreLocks", "-XX:ArchiveClassesAtExit=" + archive).runMerged();
     RUNS.put("MoreLocks", CompletableFuture.completedFuture(second));
     // The examples spend about half of their time waiting for sessions to expire.
     ExecutorService pool = Executors.newFixedThreadPool(4);
     for (String example : examples()) {
-      Command run = onServer(example, "-XX:SharedArchiveFile=" + archive);
+      Command run = command(example, "-XX:SharedArchiveFile=" + archive);
       RUNS.computeIfAbsent(example, name -> CompletableFuture.supplyAsync(run::runMerged, pool));
     }
     pool.shutdown();
     RUNS.values().forEach(run -> run.exceptionally(failure -> null).join());
   }
 
-  private static Command onServer(String example, String flags) {
-    return copy.run(example, server.connectString()).variable("JAVA_TOOL_OPTIONS", flags);
+  private static Command command(String example, String flags) {
+    Command run =
+        WITH_OWN_ENSEMBLE.contains(example)
+            ? copy.run(example)
+            : copy.run(example, server.connectString());
+    return run.variable("JAVA_TOOL_OPTIONS", flags);
   }
 
   @AfterAll
@@ -223,7 +255,14 @@ class ExamplesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"MasterElection", "FencedLock", "ReadersAndWriter", "ReliableMail"})
+  @ValueSource(
+      strings = {
+        "MasterElection",
+        "FencedLock",
+        "ReadersAndWriter",
+        "ReliableMail",
+        "ServerFailure"
+      })
   void laterHoldersHaveGreaterTokens(String example) {
     assertThat(numbers(example, "the token "))
         .hasSizeGreaterThan(1)
@@ -232,9 +271,70 @@ class ExamplesTest {
   }
 
   @Test
-  void everyOrderIsReadOnce() {
-    assertThat(numbers("BrokersAndPartitions", "reads order "))
+  void theDatabaseHasEveryOrderOnce() {
+    assertThat(numbers("BrokersAndPartitions", "(?:has \\[|, )order "))
         .containsExactlyInAnyOrder(1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L, 10L);
+  }
+
+  @Test
+  void aDeposedOwnerIsRefusedAtTheOffsetWhereItsSuccessorContinued() {
+    assertThat(output("BrokersAndPartitions"))
+        .containsPattern(
+            "(?s)consumer-1: pauses.*consumer-2: bills (order \\d+ from \\S+ at offset 1)\n"
+                + ".*kill -CONT consumer-1.*consumer-1: is refused: [^\n]* \\1\n");
+  }
+
+  @Test
+  void aHolderKeepsItsLockAndSkipsNoNumberWhenItsServerDies() {
+    String output = output("ServerFailure");
+    List<Long> invoices = numbers("ServerFailure", "writes invoice ");
+
+    assertThat(output).contains("host-1: releases the lock").doesNotContain("LOST", "refused");
+    assertThat(invoices)
+        .hasSizeGreaterThan(3)
+        .isEqualTo(LongStream.rangeClosed(1, invoices.size()).boxed().toList());
+  }
+
+  @ParameterizedTest
+  @FieldSource("WITH_OWN_ENSEMBLE")
+  void anExampleThatNeedsItsOwnEnsembleRefusesAnAddress(String example) {
+    assertThat(copy.run(example, server.connectString()).runMerged().expect(2).lines())
+        .singleElement()
+        .asString()
+        .endsWith("Omit SERVERS.");
+  }
+
+  @Test
+  void zooKeepersWatcherContinuesAfterItsSessionHasExpired() throws Exception {
+    try (TestServer own = TestServer.start("minSessionTimeout=2000", "maxSessionTimeout=2000");
+        Relay relay = Relay.to(own::port);
+        ChildProcess watcher =
+            copy.runClass("example.ZooKeeperWatcher$Follower", relay.connectString())
+                .start(dir.resolve("watcher.log"))) {
+      Await.until("the first read", () -> watcher.log().contains("is missing"));
+      relay.refuse();
+      Await.until("the expiry", () -> own.server().view().globalSessionCount() == 0);
+      relay.open();
+
+      Await.until(
+          "a read in a new session", () -> watcher.log().matches("(?s).*expired.*is missing.*"));
+    }
+  }
+
+  @Test
+  void theStoryComesAfterThePartToCopy() throws IOException {
+    try (Stream<Path> files = Files.walk(ExamplesCopy.ORIGINAL.resolve("src"))) {
+      assertThat(
+              files.filter(
+                  file -> file.getParent().endsWith("example") && Files.isRegularFile(file)))
+          .hasSizeGreaterThan(STORIES.size())
+          .allSatisfy(
+              file -> {
+                String source = Files.readString(file);
+                String fromStory = source.substring(source.indexOf("\n  public static void main"));
+                assertThat(fromStory).doesNotContain("\n  static ", "\n  record ");
+              });
+    }
   }
 
   @Test
