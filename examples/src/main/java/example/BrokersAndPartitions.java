@@ -54,10 +54,11 @@ public final class BrokersAndPartitions {
     }
 
     private void read(ServiceInstance broker) {
-      for (Partition partition : List.copyOf(tokens.keySet())) {
+      for (Map.Entry<Partition, Long> owned : new TreeMap<>(tokens).entrySet()) {
+        Partition partition = owned.getKey();
         try {
           if (partition.topic().equals(broker.id())) {
-            billNext(broker, partition, tokens.get(partition));
+            billNext(broker, partition, owned.getValue());
           }
         } catch (IOException | RuntimeException e) { // an exception would cancel all later rounds
           System.out.println("will try " + partition + " again: " + e.getMessage());
