@@ -19,7 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,12 +65,12 @@ public final class ServerProcess implements FatalErrorHandler {
   /**
    * Runs a server until it is stopped or can't continue.
    *
-   * @param started called when clients can connect
+   * @param started called when clients can connect; its result is run before an orderly stop
    * @return the exit code
    * @throws IOException if a port can't be bound or the disk can't be read
    */
   public static int run(
-      ServerConfig config, Supervisor supervisor, Consumer<ConclaveServer> started)
+      ServerConfig config, Supervisor supervisor, Function<ConclaveServer, Runnable> started)
       throws IOException, InterruptedException {
     ServerProcess process = new ServerProcess(LONGEST_STOP_MS, ServerProcess::halt);
     Signals.handle("TERM", process::signalled);
@@ -85,7 +85,7 @@ public final class ServerProcess implements FatalErrorHandler {
         ConclaveServer.start(config, process, new RealDisk(), supervisor::assessment);
     process.isStarted = true;
     supervisor.started(server, process.stop::countDown);
-    started.accept(server);
+    Runnable beforeStop = started.apply(server);
     JmxPublisher beans = JmxPublisher.start(server.view());
     try {
       process.stop.await();
@@ -93,6 +93,7 @@ public final class ServerProcess implements FatalErrorHandler {
       beans.stop();
     }
     if (process.exitCode == ExitCode.OK) {
+      beforeStop.run();
       server.close();
       LOG.info("Stopped.");
     }

@@ -30,10 +30,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
   static final String LEVEL_PROPERTY = "conclave.log.level";
   private static final String FORMAT_PROPERTY = "conclave.log.format";
+  private static final String FILE_PROPERTY = "logback.configurationFile";
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    if (System.getProperty("logback.configurationFile") != null) {
+    if (System.getProperty(FILE_PROPERTY) != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     LayoutBase<ILoggingEvent> line = isJson() ? new JsonLogLine() : new LogLine();
@@ -71,6 +72,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   /** Whether each event is logged as a JSON object. */
   static boolean isJson() {
     return option("CONCLAVE_LOG_FORMAT", FORMAT_PROPERTY).equalsIgnoreCase("json");
+  }
+
+  /** Whether the operator has chosen neither a level, nor JSON, nor a file for Logback. */
+  static boolean isDefault() {
+    return System.getProperty(FILE_PROPERTY) == null
+        && option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY).isEmpty()
+        && !isJson();
   }
 
   private static String option(String variable, String property) {

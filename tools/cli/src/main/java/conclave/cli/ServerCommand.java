@@ -1,8 +1,10 @@
 package conclave.cli;
 
+import conclave.admin.connection.Hosts;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.VisibleText;
 import conclave.cli.log.BackgroundLog;
+import conclave.console.Console;
 import conclave.launch.container.SettingsCheck;
 import conclave.protocol.HostPort;
 import conclave.server.ConclaveServer;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -113,11 +116,7 @@ final class ServerCommand implements Callable<Integer> {
   public Integer call() throws CommandFailure {
     if (file == null) {
       ServerConfig config = withoutFile();
-      if (onlyChecks) {
-        return check(config);
-      }
-      logVersion();
-      return run(config, Supervisor.NONE, etcdPort == null, consolePort == null);
+      return onlyChecks ? check(config) : runWithoutFile(config);
     }
     if (consolePort != null) {
       throw new CommandFailure(
@@ -167,31 +166,77 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   static int runConfigured(ServerConfig config, Supervisor supervisor) throws CommandFailure {
-    return run(config, supervisor, false, false);
+    return run(
+        config,
+        supervisor,
+        server -> {
+          ServerConfig.Listener plain = config.ports().client();
+          boolean warns = config.file() == null && plain != null && isOpen(plain);
+          printBanner(config, server, Map.of(), warns, System.out);
+          Optional<Console> console = ServerConsole.start(server, false);
+          if (console.isPresent() && !LogSetup.isJson()) {
+            System.out.println("  console   " + console.get().url() + "\n");
+            System.out.flush();
+          }
+          return () -> console.ifPresent(Console::close);
+        });
+  }
+
+  /** Opens the default ports before the banner, which replaces the log of the start. */
+  private int runWithoutFile(ServerConfig config) throws CommandFailure {
+    ServerConfig.Listener plain = config.ports().client();
+    boolean warns = plain != null && !isLoopback(plain.host());
+    boolean isTrial = suitsDefaultConsole(config);
+    // If only the AdminServer is on the network, its warning in the log is the only one.
+    boolean isQuiet = isTrial && (warns || isLoopback(config.adminServer().address()));
+    try (QuietStart quiet = new QuietStart(isQuiet)) {
+      logVersion();
+      return run(
+          config,
+          Supervisor.NONE,
+          server -> {
+            Map<String, String> ports = openDefaultPorts(server);
+            Optional<Console> console = ServerConsole.start(server, isTrial && consolePort == null);
+            console.ifPresent(open -> ports.put("console", open.url()));
+            quiet.end();
+            printBanner(config, server, ports, warns, System.out);
+            return () -> console.ifPresent(Console::close);
+          });
+    }
+  }
+
+  /** Returns the banner's lines for the ports that the configuration doesn't describe. */
+  private Map<String, String> openDefaultPorts(ConclaveServer server) {
+    Map<String, String> lines = new LinkedHashMap<>();
+    if (etcdPort == null && server.etcdClientPort() < 0) {
+      openEtcdPortIfFree(server, DEFAULT_ETCD_PORT);
+      lines.put(
+          "etcd",
+          server.etcdClientPort() < 0
+              ? inUse(DEFAULT_ETCD_PORT, "--etcd-port")
+              : place(Consoles.LOOPBACK, server.etcdClientPort()));
+    }
+    ServerConfig.AdminServer admin = server.config().adminServer();
+    if (admin.enabled() && server.adminPort() < 0) {
+      lines.put("admin", inUse(admin.port(), "CONCLAVE_ADMIN_SERVER_PORT"));
+    }
+    return lines;
+  }
+
+  private static String inUse(int port, String option) {
+    return "off, because port " + port + " is in use; choose another with " + option;
+  }
+
+  private static boolean isLoopback(@Nullable String host) {
+    return host != null && Hosts.isLoopback(host);
   }
 
   private static int run(
-      ServerConfig config,
-      Supervisor supervisor,
-      boolean hasDefaultEtcdPort,
-      boolean hasDefaultConsole)
+      ServerConfig config, Supervisor supervisor, Function<ConclaveServer, Runnable> started)
       throws CommandFailure {
     BackgroundLog log = new BackgroundLog();
     try {
-      return ServerProcess.run(
-          config,
-          supervisor,
-          server -> {
-            printBanner(config, server, System.out);
-            if (hasDefaultEtcdPort && server.etcdClientPort() < 0) {
-              // After the banner, because loading the port's classes would delay it.
-              openEtcdPortIfFree(server, DEFAULT_ETCD_PORT);
-            }
-            if (hasDefaultConsole && suitsDefaultConsole(config)
-                || config.ports().console().port() != null) {
-              ServerConsole.start(server, System.out);
-            }
-          });
+      return ServerProcess.run(config, supervisor, started);
     } catch (StorageException e) {
       throw failure(config, e);
     } catch (IOException e) {
@@ -327,7 +372,16 @@ final class ServerCommand implements Callable<Integer> {
     return properties;
   }
 
-  static void printBanner(ServerConfig config, ConclaveServer server, PrintStream out) {
+  /**
+   * @param morePorts further lines, by their labels
+   * @param warns whether to end with a warning that the client port is open to the network
+   */
+  static void printBanner(
+      ServerConfig config,
+      ConclaveServer server,
+      Map<String, String> morePorts,
+      boolean warns,
+      PrintStream out) {
     StringBuilder banner = new StringBuilder();
     banner.append('\n').append("  Conclave ").append(Version.number());
     banner.append(" on Java ").append(System.getProperty("java.version")).append('\n');
@@ -342,6 +396,7 @@ final class ServerCommand implements Callable<Integer> {
     for (EtcdListener etcd : config.ports().etcd().listeners()) {
       line(banner, "etcd", place(etcd, server.etcdClientPort()));
     }
+    morePorts.forEach((name, value) -> line(banner, name, value));
     addOtherPorts(banner, config, server);
     Path file = config.file();
     if (file != null) {
@@ -352,19 +407,18 @@ final class ServerCommand implements Callable<Integer> {
       line(
           banner, "log", config.directories().dataLogDir().toAbsolutePath().normalize().toString());
     }
+    String host = plain == null || isOpen(plain) ? "localhost" : String.valueOf(plain.host());
+    String address = plain == null ? "" : Consoles.address(host, server.clientPort());
     if (plain != null) {
-      String address =
-          Consoles.address(
-              isOpen(plain) ? "localhost" : String.valueOf(plain.host()), server.clientPort());
       line(banner, "connect", "any ZooKeeper client to " + address);
       line(banner, "", "or: " + commandName() + " ls --server " + address + " /");
-      if (file == null && isOpen(plain)) {
-        line(banner, "warning", "open to the network, without authentication");
-        line(banner, "", "for this machine only: --listen 127.0.0.1");
-        line(banner, "", "what is open: " + commandName() + " status --security " + address);
-      }
     }
     line(banner, "stop", "Ctrl-C, or kill " + ProcessHandle.current().pid());
+    if (warns) {
+      line(banner.append('\n'), "warning", "open to the network, without authentication");
+      line(banner, "", "for this machine only: --listen 127.0.0.1");
+      line(banner, "", "what is open: " + commandName() + " status --security " + address);
+    }
     if (LogSetup.isJson()) {
       LoggerFactory.getLogger(ServerCommand.class).info(banner.toString().strip());
       return;

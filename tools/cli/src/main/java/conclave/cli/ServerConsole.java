@@ -20,10 +20,10 @@ import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.Listener;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,19 +51,24 @@ final class ServerConsole {
             : null;
   }
 
-  /** Starts the console and prints its URL. If it can't start, the server continues without it. */
-  static void start(ConclaveServer server, PrintStream out) {
+  /**
+   * Starts the console if it has a port, or by default. If it can't start, the server continues
+   * without it. Close it before the server, so that its sessions end without a warning.
+   */
+  static Optional<Console> start(ConclaveServer server, boolean isDefault) {
+    if (!isDefault && server.config().ports().console().port() == null) {
+      return Optional.empty();
+    }
     try {
-      String url = open(server).url();
+      Console console = open(server);
       if (LogSetup.isJson()) {
-        LOG.info("Console: {}", url);
-      } else {
-        out.println("  console   " + url + "\n");
-        out.flush();
+        LOG.info("Console: {}", console.url());
       }
+      return Optional.of(console);
     } catch (IOException | IllegalArgumentException e) {
       LOG.error(
           "The console is not started: {}. Check the settings console.*.", Consoles.reason(e));
+      return Optional.empty();
     }
   }
 

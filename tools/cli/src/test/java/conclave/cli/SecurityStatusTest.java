@@ -60,12 +60,13 @@ class SecurityStatusTest {
           .contains(
               "admin.serverPort: downloads or replaces all data", "cure: set protect.snapshots")
           .contains("every client may change /open")
-          .endsWith("Data is exposed.\n");
+          .endsWith("Data is exposed only to programs on the same machine.\n");
       assertThat(run(1, "status --security --json --timeout 20s " + server.connectString()))
           .startsWith("{\"level\":\"exposed\"");
 
       captured.reset();
-      ServerCommand.printBanner(server.server().config(), server.server(), System.out);
+      ServerCommand.printBanner(
+          server.server().config(), server.server(), Map.of(), false, System.out);
       assertThat(captured.out()).contains("admin     127.0.0.1, port " + admin.substring(1));
     }
   }

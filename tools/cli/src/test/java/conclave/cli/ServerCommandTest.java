@@ -160,7 +160,8 @@ class ServerCommandTest {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     try (ConclaveServer server =
         ConclaveServer.start(config, (code, what, cause) -> fail(what, cause))) {
-      ServerCommand.printBanner(config, server, new PrintStream(text, true, UTF_8));
+      ServerCommand.printBanner(
+          config, server, Map.of(), false, new PrintStream(text, true, UTF_8));
       assertThat(text.toString(UTF_8))
           .contains("127.0.0.1, port " + server.clientPort(), "127.0.0.1:" + server.clientPort())
           .contains("config    " + file, "data      " + directory.resolve("data"))
@@ -187,13 +188,10 @@ class ServerCommandTest {
           .isEqualTo("imok");
       assertThat(FourLetterWord.ask("127.0.0.1", server.clientPort(), null, "srst", 10_000))
           .contains("not in the whitelist");
-      ServerCommand.printBanner(config, server, new PrintStream(text, true, UTF_8));
-      assertThat(text.toString(UTF_8)).doesNotContain("warning");
-      ServerCommand.printBanner(
-          parsed("--data", data.toString()).withoutFile(),
-          server,
-          new PrintStream(text, true, UTF_8));
-      assertThat(text.toString(UTF_8)).contains("open to the network", "--listen 127.0.0.1");
+      ServerCommand.printBanner(config, server, Map.of(), true, new PrintStream(text, true, UTF_8));
+      assertThat(text.toString(UTF_8))
+          .containsSubsequence(
+              "stop ", "\n\n  warning   open to the network", "--listen 127.0.0.1");
     }
   }
 

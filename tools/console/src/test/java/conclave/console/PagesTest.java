@@ -296,7 +296,10 @@ class PagesTest {
   @Test
   void securityNamesOpenPortsAndTheirCures() throws Exception {
     open("security")
-        .sees("Data is exposed.", "clientPort", "use secureClientPort")
+        .sees(
+            "Data is exposed only to programs on the same machine.",
+            "clientPort",
+            "use secureClientPort")
         .inspect("security");
     assertThat(browser.driver.findElements(By.tagName("table"))).as("equal members").hasSize(1);
   }

@@ -29,6 +29,7 @@ final class Servers {
   /** Runs a server of Conclave. */
   public static void main(String[] args) throws Exception {
     System.exit(
-        ServerProcess.run(ZooCfg.load(Path.of(args[0]), Map.of()), Supervisor.NONE, server -> {}));
+        ServerProcess.run(
+            ZooCfg.load(Path.of(args[0]), Map.of()), Supervisor.NONE, server -> () -> {}));
   }
 }

@@ -55,6 +55,15 @@ public record SecurityFinding(
         level, server, fields[1], fields[2], fields[3], fields[4], fields[5].equals("sessions"));
   }
 
+  boolean servesZnodes() {
+    return port.matches("clientPort|secureClientPort|console\\.port");
+  }
+
+  /** Host names aren't looked up, because the server's machine may resolve them differently. */
+  boolean isOnNetwork() {
+    return !port.isEmpty() && !address.matches("(localhost|127(\\.\\d+){3}|\\[[0:]+1]):\\d+");
+  }
+
   Map<String, @Nullable Object> fields() {
     return Json.object(
         "level", level.word(),

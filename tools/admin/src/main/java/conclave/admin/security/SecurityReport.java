@@ -187,11 +187,25 @@ public record SecurityReport(List<SecurityFinding> findings) {
 
   private String summary() {
     return switch (level()) {
-      case EXPOSED -> "Data is exposed.";
+      case EXPOSED -> "Data is exposed " + audience() + ".";
       case UNKNOWN -> "No exposed data was found, but the check is incomplete.";
       case WARNING -> "No data is exposed, but see the warnings.";
       case OK -> "No data is exposed.";
     };
+  }
+
+  private String audience() {
+    // Open ACLs and the like expose data at every port for znodes, even if it needs credentials.
+    boolean hasOpenZnodes =
+        findings.stream().anyMatch(each -> each.level() == Level.EXPOSED && each.port().isEmpty());
+    if (findings.stream()
+        .filter(each -> each.level() == Level.EXPOSED || (hasOpenZnodes && each.servesZnodes()))
+        .anyMatch(SecurityFinding::isOnNetwork)) {
+      return "to clients on the network";
+    }
+    return findings.stream().anyMatch(each -> each.level() == Level.UNKNOWN)
+        ? "to programs on the same machine, and the check is incomplete"
+        : "only to programs on the same machine";
   }
 
   /** Returns a table of each member's ports, the findings with their cures, and a summary. */
