@@ -29,13 +29,18 @@ import org.jspecify.annotations.Nullable;
  * @param serverId the lowest byte of the server's id, from the session's id; -1 without a session
  * @param config the configuration of the ensemble, or null if the server does not send it
  * @param needsLogin whether the server has closed the session for lack of authentication
+ * @param sessionId the session that has read the configuration, or 0
  */
 public record EnsembleProbe(
-    boolean commits, long serverId, @Nullable MembershipText config, boolean needsLogin) {
+    boolean commits,
+    long serverId,
+    @Nullable MembershipText config,
+    boolean needsLogin,
+    long sessionId) {
   static final EnsembleProbe NOTHING = new EnsembleProbe(false, -1, null);
 
   public EnsembleProbe(boolean commits, long serverId, @Nullable MembershipText config) {
-    this(commits, serverId, config, false);
+    this(commits, serverId, config, false, 0);
   }
 
   /** Probes the leader of the latest epoch, or else any server that follows one. Blocks. */
@@ -97,12 +102,14 @@ public record EnsembleProbe(
           serverId,
           data == null || data.length == 0
               ? null
-              : MembershipText.parse(new String(data, StandardCharsets.UTF_8)));
+              : MembershipText.parse(new String(data, StandardCharsets.UTF_8)),
+          false,
+          client.sessionId());
     } catch (ExecutionException | TimeoutException | MalformedRecordException e) {
       boolean needsLogin =
           e.getCause() instanceof RefusedException refused
               && refused.error() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH;
-      return new EnsembleProbe(true, serverId, null, needsLogin);
+      return new EnsembleProbe(true, serverId, null, needsLogin, 0);
     }
   }
 

@@ -25,7 +25,7 @@ class RequiredLoginProbeTest {
           "enforce.auth.schemes=digest");
       members.serve(1);
       assertThat(EnsembleReport.ask(Target.of(members.address(1)), 20_000).probe())
-          .isEqualTo(new EnsembleProbe(true, 1, null, true));
+          .isEqualTo(new EnsembleProbe(true, 1, null, true, 0));
       // A page needs an extension, for which the client asks first.
       try (ConclaveClient client = ConclaveClient.connect(members.address(1)).join()) {
         assertThatThrownBy(() -> client.getChildrenPage("/", "", 10, false).join().orThrow())

@@ -72,7 +72,7 @@ final class Site implements AutoCloseable {
             new ServerProtections(members)::get,
             new ServerConnections(atClientPorts),
             options.sockets());
-    sampler = new Sampler(members);
+    sampler = new Sampler(members, visitors.ownSessions());
     ServerProtections ofKeys = new ServerProtections(members, Protected.KEYS);
     Gateway gateway =
         new Gateway(options.etcd(), visitors, () -> ofKeys.get().join().contains(Protected.KEYS));

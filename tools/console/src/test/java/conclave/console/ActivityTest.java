@@ -50,6 +50,27 @@ class ActivityTest {
   }
 
   @Test
+  void theConsolesOwnReadsCanBeLeftOutOfTheHotPaths() throws IOException {
+    try (Fixture fixture = new Fixture();
+        RawClient app = RawClient.connect(fixture.server.port())) {
+      app.ok(create("/browsed", Acl.OPEN));
+      app.ok(new Request.GetData("/browsed", false));
+      fixture.api.create("/edited", "");
+      fixture.api.get("children/zookeeper").ok();
+      fixture.api.get("children/browsed").ok();
+      fixture.api.get("security").ok();
+      fixture.api.get("overview").ok();
+
+      assertThat(fixture.api.get("activity").ok().text())
+          .contains("\"getChildrenPage\"", "\"getAcl\"", "/zookeeper/config");
+      assertThat(fixture.api.get("activity?withoutConsole").ok().text())
+          .contains("\"getData\"", "\"path\":\"/edited\"")
+          .doesNotContain(
+              "\"getChildrenPage\"", "\"getAcl\"", "/zookeeper/config", "\"sync\"", "word srvr");
+    }
+  }
+
+  @Test
   void oneClosedZnodeHidesOnlyItsNamesAndThePagesThatTopLacks() throws IOException {
     try (Fixture fixture = new Fixture();
         RawClient owner = RawClient.connect(fixture.server.port())) {

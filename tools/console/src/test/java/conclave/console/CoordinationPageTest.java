@@ -54,6 +54,7 @@ class CoordinationPageTest extends PageFixture {
                           relay.connectString())
                       .url()
                   + "#/coordination")
+          .sees("Path", "Holder", "Status", "Held for")
           .sees("worker-16", "Queues are not listed")
           .until("two refreshes", () -> listings() >= 3);
 
@@ -67,6 +68,23 @@ class CoordinationPageTest extends PageFixture {
           .sees("waiter-7", "127.0.0.1:")
           .inspect("coordination-locks");
       IntStream.range(0, 30).forEach(parent -> client.deleteTree("/large" + parent).join());
+    }
+  }
+
+  @Test
+  void thePagesOwnReadsAppearInTrafficOnlyOnRequest() throws Exception {
+    try (Fixture own = new Fixture();
+        ConclaveClient client = own.connect()) {
+      locks(new Programs(client, ""), "/job-", 1);
+      browser
+          .open(own.api.url() + "#/coordination")
+          .sees("worker-1")
+          .open(own.api.url() + "#/traffic?last=15")
+          .sees("Leaves out this console's reads", "/job-1")
+          .inspect("traffic-without-console");
+      assertThat(browser.text()).doesNotContain("/zookeeper");
+      browser.click("Show them").sees("/zookeeper").click("Hide them").lacks("/zookeeper");
+      open("coordination");
     }
   }
 

@@ -5,6 +5,8 @@ import conclave.recipes.json.Json;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,17 @@ public record Activity(
 
   /** Joins answers to {@link TimeRange#command}. */
   public static Activity of(List<Answer> answers, TimeRange range, long nowMs) {
+    return of(answers, range, nowMs, flow -> true);
+  }
+
+  /** Joins answers, and leaves four-letter words and these sessions' reads out of the hot paths. */
+  public static Activity withoutMonitoring(
+      List<Answer> answers, TimeRange range, long nowMs, Set<String> sessions) {
+    return of(answers, range, nowMs, flow -> !flow.isWord() && !flow.isReadBy(sessions));
+  }
+
+  private static Activity of(
+      List<Answer> answers, TimeRange range, long nowMs, Predicate<Flow> isListed) {
     List<Answer> current =
         answers.stream().filter(each -> each.hasTable() || range.isOpen()).toList();
     List<SlowRequest> slow =
@@ -45,7 +58,7 @@ public record Activity(
             .filter(each -> range.lists(each.timeMs(), each.timeMs()))
             .sorted(Comparator.comparingLong(SlowRequest::timeMs).reversed())
             .toList();
-    List<HotPath> hot = HotPath.of(Flow.in(current));
+    List<HotPath> hot = HotPath.of(Flow.in(current).stream().filter(isListed).toList());
     List<Subtree> subtrees = subtrees(current);
     List<Ended> ended =
         Ended.in(answers).stream()

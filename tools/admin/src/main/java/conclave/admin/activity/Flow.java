@@ -2,6 +2,7 @@ package conclave.admin.activity;
 
 import conclave.admin.member.Item;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A row of a member's table, as a mean over a time range.
@@ -37,6 +38,15 @@ record Flow(
 
   Client client() {
     return columns.client();
+  }
+
+  /** Whether it counts a four-letter word. Words have no session that identifies their sender. */
+  boolean isWord() {
+    return columns.operation().startsWith("word ");
+  }
+
+  boolean isReadBy(Set<String> sessions) {
+    return columns.kind().equals("read") && sessions.contains(client().session());
   }
 
   /** A request takes about as long as a kilobyte of a reply. */

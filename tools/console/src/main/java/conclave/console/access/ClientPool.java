@@ -35,11 +35,13 @@ public final class ClientPool implements AutoCloseable {
   }
 
   private final Connector connector;
+  private final OwnSessions sessions;
 
   /** The least recently used comes first. */
   private final Map<Credentials, Shared> clients = new LinkedHashMap<>(16, 0.75f, true);
 
-  ClientPool(Connector connector) {
+  ClientPool(Connector connector, OwnSessions sessions) {
+    this.sessions = sessions;
     this.connector = connector;
   }
 
@@ -69,6 +71,7 @@ public final class ClientPool implements AutoCloseable {
             credentials.equals(Credentials.NONE)
                 ? connector.connectAnonymous()
                 : connector.connect(credentials, UnaryOperator.identity()));
+    shared.client.thenAccept(open -> sessions.add(open.unguarded().sessionId()));
     clients.put(credentials, shared);
     return shared;
   }

@@ -28,6 +28,7 @@ public final class Visitors implements AutoCloseable {
 
   private final Connector connector;
   private final ClientPool pool;
+  private final OwnSessions ownSessions = new OwnSessions();
   private final Logins logins = new Logins();
   private final Map<String, HttpSession> sessions = new ConcurrentHashMap<>();
   private final Semaphore freeSessions = new Semaphore(Limits.SESSIONS);
@@ -44,7 +45,11 @@ public final class Visitors implements AutoCloseable {
       SocketShare sockets) {
     connector =
         new Connector(backend, servers, protections, new ConnectionBudget(connections, sockets));
-    pool = new ClientPool(connector);
+    pool = new ClientPool(connector, ownSessions);
+  }
+
+  public OwnSessions ownSessions() {
+    return ownSessions;
   }
 
   public Logins logins() {

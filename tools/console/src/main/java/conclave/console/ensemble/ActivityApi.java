@@ -73,7 +73,13 @@ public final class ActivityApi {
       throw Kind.FORBIDDEN.because(
           "The data is protected, so this is for administrators. Log in as the super user, or as a user with all permissions on /.");
     }
-    return Replies.json(200, Activity.of(answers, range, System.currentTimeMillis()).fields());
+    long answeredMs = System.currentTimeMillis();
+    Activity activity =
+        call.isSet("withoutConsole")
+            ? Activity.withoutMonitoring(
+                answers, range, answeredMs, overseers.visitors().ownSessions().ids())
+            : Activity.of(answers, range, answeredMs);
+    return Replies.json(200, activity.fields());
   }
 
   private static @Nullable Long timeMs(Call call, String name) {

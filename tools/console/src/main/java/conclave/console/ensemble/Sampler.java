@@ -6,6 +6,7 @@ import conclave.admin.EnsembleReport;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.Event;
 import conclave.admin.member.QueriedServer;
+import conclave.console.access.OwnSessions;
 import conclave.console.web.Kind;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
@@ -49,6 +50,7 @@ public final class Sampler implements AutoCloseable {
       List<Event> events) {}
 
   private final Members members;
+  private final OwnSessions sessions;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           new DefaultThreadFactory("conclave-console-sampler", true));
@@ -62,8 +64,9 @@ public final class Sampler implements AutoCloseable {
   /** The last answer of each member, which stays while the member is down. */
   private final Map<String, Answer> eventsByMember = new HashMap<>();
 
-  public Sampler(Members members) {
+  public Sampler(Members members, OwnSessions sessions) {
     this.members = members;
+    this.sessions = sessions;
   }
 
   public void start() {
@@ -113,6 +116,7 @@ public final class Sampler implements AutoCloseable {
     try {
       long nowMs = System.currentTimeMillis();
       EnsembleReport report = members.report();
+      sessions.add(report.probe().sessionId());
       timeline.add(nowMs, report);
       Sample sample =
           new Sample(nowMs, report, timeline.points(), timeline.elections(), events(report));

@@ -7,7 +7,7 @@ import { linkWith, navigateOnSubmit } from "../lib/route.js";
 import { Card, code, dataLink, empty, leaseLink, meter, table } from "../parts/basics.js";
 import { Failure, notice, whenLoaded } from "../parts/states.js";
 import { MOST_RECIPES, search } from "./coordination/load.js";
-import { KINDS, RecipeLine, REFRESH } from "./coordination/recipe.js";
+import { headings, KINDS, RecipeLine, REFRESH } from "./coordination/recipe.js";
 import { countAll, storeOf, znodes } from "./data/stores.js";
 
 /** @typedef {import("./coordination/load.js").Found} Found */
@@ -81,7 +81,7 @@ export function Coordination({ view }) {
           key=${title}
           title=${title}
           aside=${lines.length > 3 && html`<small>${counted(lines.length, "path")}</small>`}
-          >${lines.map((recipe) => html`<${RecipeLine} key=${path + recipe.path + Boolean(recipe.entries[0]?.lease)} recipe=${recipe} startsOpen=${recipe.path === view.path || Boolean(view.lease) || view.path?.startsWith(`${recipe.path}/`)} />`)}<//
+          >${headings(lines)}${lines.map((recipe) => html`<${RecipeLine} key=${path + recipe.path + Boolean(recipe.entries[0]?.lease)} recipe=${recipe} startsOpen=${recipe.path === view.path || Boolean(view.lease) || view.path?.startsWith(`${recipe.path}/`)} />`)}<//
         >`,
     )}
     ${listed.data?.next && notice("", "There are more", "Enter a path above to see only its subtree.", html`<a class="button" href=${linkWith({ after: listed.data.next })}>Next</a>`)}

@@ -31,7 +31,11 @@ const KINDS = {
 /** Loads the lists for a view's time range. @param {View} view @param {number} everyMs @returns {Loaded<Api["Activity"]>} */
 export function useActivity(view, everyMs) {
   const range = rangeParameters(view);
-  return useLoad([range], (signal) => get("activity", rangeOf(view, consoleTimeMs()), signal), {
+  const withoutConsole = !view.console;
+  /** @param {AbortSignal} signal */
+  const load = (signal) =>
+    get("activity", { ...rangeOf(view, consoleTimeMs()), withoutConsole }, signal);
+  return useLoad([range, withoutConsole], load, {
     // The members sum up the whole range for each request.
     everyMs: range.last || range.since ? 3 * everyMs : everyMs,
   });

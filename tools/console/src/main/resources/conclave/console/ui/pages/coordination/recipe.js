@@ -26,6 +26,15 @@ export const KINDS = {
   queue: { title: "Queues", noun: "item", first: "", other: "queued" },
   group: { title: "Other ephemeral znodes", noun: "znode", first: "", other: "present" },
 };
+/** What a line names, by its kind. */
+const HEADINGS = {
+  lock: "Holder",
+  election: "Leader",
+  semaphore: "Holders",
+  service: "Instances",
+  queue: "Items",
+  group: "Members",
+};
 const MOST_ENTRIES = 100;
 const QUEUE_ENTRIES = 10;
 
@@ -64,13 +73,26 @@ function amount(recipe) {
   );
 }
 
+/** @param {Api["Recipe"]} recipe */
+const heldSinceMs = ({ entries }) => entries.find(({ holds }) => holds)?.sinceMs;
+
+/** @param {Api["Recipe"][]} recipes @returns the headings of the columns of their lines */
+export function headings(recipes) {
+  const names = new Set(recipes.map((recipe) => HEADINGS[recipe.kind]));
+  return html`<div class="recipe-headings">
+    <small>Path</small><small>${names.size === 1 ? [...names] : "Leader or members"}</small>
+    <small class="number">Status</small
+    ><small class="number">${recipes.some(heldSinceMs) && "Held for"}</small>
+  </div>`;
+}
+
 /**
  * One line, which reads all entries only while it is open.
  * @param {{recipe: Api["Recipe"], startsOpen: boolean}} props
  */
 export function RecipeLine({ recipe, startsOpen }) {
   const [isOpen, setOpen] = useState(startsOpen);
-  const sinceMs = recipe.entries.find(({ holds }) => holds)?.sinceMs;
+  const sinceMs = heldSinceMs(recipe);
   const source = storeOf(recipe) ? "etcd" : recipe.application === "kazoo" && "kazoo";
   return html`<details
     class="recipe"

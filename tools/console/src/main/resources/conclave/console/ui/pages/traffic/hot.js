@@ -58,8 +58,17 @@ export function hotPaths({ hotPaths: all, sinceMs }, view, limit) {
   return html`<${Card}
     title="Hot paths in ${sinceMs ? "this range" : "the last half minute"}"
     aside=${sorting}
-    >${paths.length ? rows : empty("No such traffic.")}<//
+    >${paths.length ? rows : empty("No such traffic.")}${ownReads(Boolean(view.console))}<//
   >`;
+}
+
+/** @param {boolean} areShown */
+function ownReads(areShown) {
+  const [state, action] = areShown ? ["Includes", "Hide them"] : ["Leaves out", "Show them"];
+  return html`<footer class="row">
+    <small class="grow">${state} this console's reads of znodes, and all four-letter words.</small>
+    <a class="button" href=${linkWith({ console: !areShown })}>${action}</a>
+  </footer>`;
 }
 
 /** @param {Api["HotPath"]} hot */
