@@ -182,16 +182,22 @@ public record SecurityReport(List<SecurityFinding> findings) {
     return Json.object(
         "level", level().word(),
         "summary", summary(),
+        "verdict", verdict(),
         "findings", findings.stream().map(SecurityFinding::fields).toList());
   }
 
   private String summary() {
     return switch (level()) {
-      case EXPOSED -> "Data is exposed " + audience() + ".";
+      case EXPOSED -> "Data is exposed.";
       case UNKNOWN -> "No exposed data was found, but the check is incomplete.";
       case WARNING -> "No data is exposed, but see the warnings.";
       case OK -> "No data is exposed.";
     };
+  }
+
+  /** The summary, and to whom data is exposed. Scripts may compare the summary itself. */
+  private String verdict() {
+    return level() == Level.EXPOSED ? "Data is exposed " + audience() + "." : summary();
   }
 
   private String audience() {
@@ -228,7 +234,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
                 Collectors.toList()))
         .values()
         .forEach(same -> text.append(advice(same)));
-    return text + summary();
+    return text + verdict();
   }
 
   private static String table(String server, List<SecurityFinding> own) {

@@ -39,14 +39,16 @@ class SecurityReportTest {
           exposed clientPort 127.example.com:1 | to clients on the network
           exposed; ok secureClientPort 10.0.0.1:1 | to clients on the network
           """)
-  void theSummarySaysToWhomDataIsExposed(String lines, String audience) {
+  void theVerdictSaysToWhomDataIsExposed(String lines, String audience) {
     SecurityReport report =
         new SecurityReport(
             Stream.of(lines.split("; "))
                 .map(line -> SecurityFinding.parse("a:1", line.replace(' ', '\t') + "\t".repeat(5)))
                 .toList());
     assertThat(report.text()).contains("Data is exposed " + audience);
-    assertThat(report.fields()).containsEntry("level", "exposed");
+    assertThat(report.fields())
+        .containsEntry("level", "exposed")
+        .containsEntry("summary", "Data is exposed.");
   }
 
   @Test

@@ -19,7 +19,7 @@ export function Security() {
 }
 
 /** @param {Api["Security"]} report */
-function verdict({ level, summary, findings }) {
+function verdict({ level, verdict: sentence, findings }) {
   const general = findings.filter(({ port }) => !port);
   const members = new Set(findings.flatMap(({ server }) => server ?? [])).size;
   const items = groups(general, content).map((equal) => {
@@ -33,7 +33,7 @@ function verdict({ level, summary, findings }) {
   });
   return html`<section class="card">
     <div class="verdict row ${STATES[level]}" role="status">
-      <h1 class="row"><span class="dot" />${summary}</h1>
+      <h1 class="row"><span class="dot" />${sentence}</h1>
     </div>
     <ul class="list">
       ${items}
