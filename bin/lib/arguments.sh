@@ -2,7 +2,7 @@
 # Finds the command and a server's configuration file among the arguments, by the rules of conclave.cli.Invocation.
 # CommandOrderTest compares the two.
 
-commands=' server etcd container ensemble init cert status health top du report console member failover simulate'
+commands=' demo server etcd container ensemble init cert status health top du report console member failover simulate'
 commands+=' get cat set create ls stat delete rm rmr copy key shell lock elect barrier nameservice backup restore'
 commands+=' recover history undo log snapshot purge reset-member completion generate-pages bench '
 

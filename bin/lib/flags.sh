@@ -238,6 +238,8 @@ add_client_flags() {
   case $work in
     # These may process whole trees, so they need the JVM's default heap size and both compilers.
     log | snapshot | purge | backup | history | undo | console | simulate) ;;
+    # Its console replays logs, but its servers need the CPU that the optimising compiler would take.
+    demo) by_default -XX:TieredStopAtLevel=1 'TieredCompilation|CompilationMode' ;;
     restore | recover) [ -n "${ZK_CLIENT_HEAP:-}" ] || add_heap_of_server ;;
     *)
       by_default -XX:TieredStopAtLevel=1 'TieredCompilation|CompilationMode'

@@ -10,6 +10,7 @@ import picocli.CommandLine.Help;
 enum CommandGroups {
   SERVERS(
       "Run servers",
+      "demo",
       "server",
       "etcd",
       "container",

@@ -38,6 +38,7 @@ final class CommandList {
 
   private static Map<String, Supplier<Object>> commands() {
     Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+    commands.put("demo", DemoCommand::new);
     commands.put("server", ServerCommand::new);
     commands.put("etcd", EtcdCommand::new);
     commands.put("container", ContainerCommand::new);

@@ -9,11 +9,7 @@ import conclave.launch.LaunchException;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.RunningEnsemble;
 import conclave.server.host.Signals;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -42,6 +38,7 @@ import picocli.CommandLine.Option;
       "  stop N    stop server N",
       "  start N   start server N again",
       "  lead N    make server N the leader",
+      "  drain N   move the clients and the leadership away from server N",
       "  quit      stop all servers, as Ctrl-C does; a second Ctrl-C kills them",
       "",
       "@|bold Files:|@",
@@ -61,7 +58,8 @@ import picocli.CommandLine.Option;
       "  conclave ensemble",
       "  conclave ensemble --secure --dir secure",
       "  conclave ensemble --size 5 --observers 1 --dir /tmp/five",
-      "  conclave status localhost:2181,localhost:2182,localhost:2183   # in another terminal"
+      "  export CONCLAVE_SERVER=localhost:2181,localhost:2182,localhost:2183   # in another terminal",
+      "  conclave status"
     })
 final class EnsembleCommand implements Callable<Integer> {
   private static final int MOST_SERVERS = 31;
@@ -138,7 +136,7 @@ final class EnsembleCommand implements Callable<Integer> {
     }
     try {
       dialog.start();
-      listen(orders);
+      EnsembleDialog.listen(orders, () -> {});
       dialog.run();
       return ExitCode.DONE;
     } catch (InterruptedException e) {
@@ -164,26 +162,5 @@ final class EnsembleCommand implements Callable<Integer> {
               + " Use an odd number.%n",
           size, size / 2 + 1, size + 1);
     }
-  }
-
-  /** Reads commands from standard input until end of file. */
-  private static void listen(LinkedBlockingQueue<String> orders) {
-    Thread thread =
-        new Thread(
-            () -> {
-              try {
-                BufferedReader in =
-                    new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-                for (String line = in.readLine(); line != null; line = in.readLine()) {
-                  orders.add(line.strip());
-                }
-              } catch (IOException e) {
-                // The terminal was closed. Signals still work.
-                return;
-              }
-            },
-            "conclave-orders");
-    thread.setDaemon(true);
-    thread.start();
   }
 }

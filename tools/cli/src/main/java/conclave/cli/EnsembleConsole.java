@@ -1,15 +1,17 @@
 package conclave.cli;
 
 import conclave.admin.connection.Target;
+import conclave.console.Console;
 import conclave.console.ConsoleOptions;
 import conclave.console.ensemble.Member;
-import conclave.console.history.BoundedArchive;
 import conclave.launch.ensemble.EnsembleLayout;
+import conclave.launch.ensemble.RunningEnsemble;
 import conclave.server.config.ConfigException;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +20,14 @@ import java.util.Map;
 final class EnsembleConsole {
   private EnsembleConsole() {}
 
-  /** Starts the console, and returns its URL or the reason why it can't start. */
-  static String start(EnsembleLayout layout, Target ensemble) {
+  /**
+   * Starts the console, and returns its URL or the reason why it can't start.
+   *
+   * @param monitorsAtOnce whether the charts begin before the first visit
+   */
+  static String start(RunningEnsemble running, boolean monitorsAtOnce) {
+    EnsembleLayout layout = running.layout();
+    Target ensemble = running.target();
     try {
       List<Member> members = new ArrayList<>();
       for (EnsembleLayout.Member member : layout.members()) {
@@ -32,21 +40,23 @@ final class EnsembleConsole {
                         member.host(), admin.port(), admin.commandUrl(), ensemble.options().tls())
                     : null));
       }
-      return open(layout, ensemble, members);
+      return open(running, members, monitorsAtOnce);
     } catch (IOException | ConfigException e) {
       return "not started: " + Consoles.reason(e);
     }
   }
 
-  /** The history comes from the first server. */
-  private static String open(EnsembleLayout layout, Target ensemble, List<Member> members)
+  private static String open(RunningEnsemble running, List<Member> members, boolean monitorsAtOnce)
       throws IOException, ConfigException {
+    EnsembleLayout layout = running.layout();
+    Target ensemble = running.target();
     ServerConfig first = ZooCfg.load(layout.members().get(0).config(), Map.of());
     ServerConfig.Listener own = first.ports().console().port();
     if (own != null) {
       return "in the first server, on port " + own.port();
     }
-    return Consoles.open(
+    Console console =
+        Consoles.open(
             first,
             tls -> {},
             port ->
@@ -55,8 +65,10 @@ final class EnsembleConsole {
                     Consoles.backend(layout.connectString(), ensemble.options(), first),
                     () -> members,
                     ensemble.etcd().isEmpty() ? null : ensemble,
-                    new BoundedArchive(
-                        first.directories().dataDir(), first.directories().dataLogDir())))
-        .url();
+                    new EnsembleArchive(running)));
+    if (monitorsAtOnce) {
+      console.startMonitoring(Duration.ZERO);
+    }
+    return console.url();
   }
 }

@@ -1,5 +1,8 @@
 package conclave.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import conclave.admin.EnsembleReport;
 import conclave.admin.member.QueriedServer;
 import conclave.cli.common.CommandFailure;
@@ -10,7 +13,10 @@ import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.MemberProcess;
 import conclave.launch.ensemble.RunningEnsemble;
 import conclave.protocol.status.Role;
+import conclave.server.admin.DaemonThreads;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Path;
@@ -20,6 +26,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Reports the state of {@code conclave ensemble}, and executes what its user types. */
 final class EnsembleDialog {
   static final String QUIT = "quit";
+  static final String WORDS = "status, kill N, stop N, start N, lead N, drain N, quit";
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
@@ -42,10 +50,23 @@ final class EnsembleDialog {
   private final BlockingQueue<String> orders;
   private final PrintStream out;
   private final List<MemberProcess> processes;
+  private final String allWords;
   private String seen = "";
   private String told = "";
 
   EnsembleDialog(RunningEnsemble ensemble, BlockingQueue<String> orders, PrintStream out) {
+    this(ensemble, orders, out, List.of());
+  }
+
+  /**
+   * @param ownWords what the caller executes itself, for the answer to an unknown word
+   */
+  EnsembleDialog(
+      RunningEnsemble ensemble,
+      BlockingQueue<String> orders,
+      PrintStream out,
+      List<String> ownWords) {
+    this.allWords = ownWords.stream().map(word -> word + ", ").collect(joining()) + WORDS;
     this.ensemble = ensemble;
     this.layout = ensemble.layout();
     this.processes = ensemble.processes();
@@ -58,29 +79,34 @@ final class EnsembleDialog {
   /** Starts all servers and waits until all of them serve clients. */
   void start() throws CommandFailure, LaunchException, InterruptedException {
     ensemble.start();
-    if (awaitServing()) {
+    if (awaitServing(true).isPresent()) {
       showAll();
     }
   }
 
-  /** Waits until all servers serve clients. Returns false if the ensemble was stopped meanwhile. */
-  private boolean awaitServing() throws CommandFailure, LaunchException, InterruptedException {
+  /**
+   * Waits until all servers serve clients, and returns the leader.
+   *
+   * @param isAttended whether to print progress, and to return nothing if the user quits meanwhile
+   */
+  Optional<MemberProcess> awaitServing(boolean isAttended)
+      throws CommandFailure, LaunchException, InterruptedException {
     long beganNanos = System.nanoTime();
     long shown = -1;
     while (true) {
-      String order = orders.poll(POLL_MS / 3, TimeUnit.MILLISECONDS);
-      if (QUIT.equals(order)) {
-        orders.add(QUIT);
-        return false;
+      Thread.sleep(POLL_MS / 3);
+      if (isAttended && orders.contains(QUIT)) {
+        return Optional.empty();
       }
       ensemble.requireAllAlive();
       EnsembleReport report = ensemble.ask();
       long serving = report.servers().stream().filter(QueriedServer::isServing).count();
-      if (serving == processes.size() && report.leader() != null) {
-        return true;
+      QueriedServer leader = report.leader();
+      if (serving == processes.size() && leader != null) {
+        return Optional.of(processes.get(report.servers().indexOf(leader)));
       }
       long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
-      if (elapsedMs > QUIET_MS && serving != shown) {
+      if (isAttended && elapsedMs > QUIET_MS && serving != shown) {
         System.err.printf("Starting: %s of %s servers are ready.%n", serving, processes.size());
         shown = serving;
       }
@@ -96,6 +122,10 @@ final class EnsembleDialog {
                 + ".");
       }
     }
+  }
+
+  boolean areAllServing() {
+    return ensemble.ask().servers().stream().allMatch(QueriedServer::isServing);
   }
 
   private void showAll() {
@@ -125,7 +155,7 @@ final class EnsembleDialog {
     }
     out.println();
     line("connect", layout.connectString());
-    line("etcd", etcdEndpoints());
+    showAddresses();
     Path profile = layout.profile();
     if (profile == null) {
       line("look", "bin/conclave status " + layout.connectString());
@@ -138,11 +168,22 @@ final class EnsembleDialog {
           "at the console as super, with the password in " + directory + "/admin/password");
     }
     line("logs", layout.logs());
-    line("type", "status, kill N, stop N, start N, lead N, quit");
+    line("type", WORDS);
     line("stop", "Ctrl-C, or kill " + ProcessHandle.current().pid());
-    line("console", EnsembleConsole.start(layout, ensemble.target()));
+    line("console", EnsembleConsole.start(ensemble, false));
     out.println();
-    tell(report);
+    change(report).ifPresent(this::say);
+  }
+
+  /** Prints the ports for etcd, and the variable with which commands find all servers. */
+  void showAddresses() {
+    line("etcd", etcdEndpoints());
+    Path profile = layout.profile();
+    line(
+        "commands",
+        profile == null
+            ? "export CONCLAVE_SERVER=" + layout.connectString()
+            : "export CONCLAVE_PROFILE=" + profile.toAbsolutePath().normalize());
   }
 
   private String etcdEndpoints() {
@@ -154,32 +195,55 @@ final class EnsembleDialog {
     return rows.stream().mapToInt(row -> row[3].length()).max().orElse(1);
   }
 
-  private void line(String name, String value) {
+  void line(String name, String value) {
     out.println("  " + name + " ".repeat(10 - name.length()) + value);
   }
 
   // --- commands and events
+
+  /** Adds the lines of standard input to the orders, in a thread of its own. */
+  static void listen(BlockingQueue<String> orders, Runnable atEnd) {
+    Runnable reader =
+        () -> {
+          try {
+            BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+              orders.add(line.strip().replaceAll("\\s+", " "));
+            }
+          } catch (IOException e) {
+            // The terminal was closed. Signals still work.
+            return;
+          }
+          atEnd.run();
+        };
+    DaemonThreads.named("conclave-orders").newThread(reader).start();
+  }
+
+  static boolean isQuit(String order) {
+    return order.equals(QUIT) || order.equals("exit");
+  }
 
   /** Runs until {@code quit} or a signal. */
   void run() throws InterruptedException {
     while (true) {
       String order = orders.poll(POLL_MS, TimeUnit.MILLISECONDS);
       if (order != null) {
-        if (order.equals(QUIT) || order.equals("exit")) {
+        if (isQuit(order)) {
           return;
         }
         obey(order);
       }
-      reportCrashes();
-      tell(ensemble.ask());
+      news().forEach(this::say);
     }
   }
 
-  private void reportCrashes() {
+  /** Returns the crashes and the changes of roles since the last call. */
+  List<String> news() {
+    List<String> news = new ArrayList<>();
     for (MemberProcess process : processes) {
       if (process.hasDied()) {
         int id = process.member().id();
-        say(
+        news.add(
             "Server "
                 + id
                 + " "
@@ -190,20 +254,23 @@ final class EnsembleDialog {
                 + EnsembleLayout.shown(process.member().log()));
       }
     }
+    change(ensemble.ask()).ifPresent(news::add);
+    return news;
   }
 
   /**
-   * Prints a line when roles have changed. A state is printed only if two consecutive reports
+   * Returns a line when roles have changed. A state counts only if two consecutive reports
    * agree, which skips transitional states.
    */
-  private void tell(EnsembleReport report) {
+  private Optional<String> change(EnsembleReport report) {
     String now = summary(report);
     boolean stays = now.equals(seen) || told.isEmpty();
     seen = now;
     if (stays && !now.equals(told)) {
       told = now;
-      say(now);
+      return Optional.of(now);
     }
+    return Optional.empty();
   }
 
   private String summary(EnsembleReport report) {
@@ -246,11 +313,11 @@ final class EnsembleDialog {
     }
   }
 
-  private void say(String sentence) {
+  void say(String sentence) {
     out.println(LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + sentence);
   }
 
-  private void obey(String order) throws InterruptedException {
+  void obey(String order) throws InterruptedException {
     if (order.isEmpty()) {
       return;
     }
@@ -261,8 +328,7 @@ final class EnsembleDialog {
     String[] words = order.split("\\s+", -1);
     MemberProcess process = words.length == 2 ? find(words[1]) : null;
     if (process == null) {
-      out.println(
-          "Type status, kill N, stop N, start N, lead N (N is the number of a server), or quit.");
+      out.println("Type " + allWords + ". N is the number of a server.");
       return;
     }
     switch (words[0]) {
@@ -273,9 +339,16 @@ final class EnsembleDialog {
       }
       case "lead" -> ensemble.lead(process.member().id()).ifPresent(why -> out.println(why + "."));
       case "start" -> restart(process);
-      default ->
-          out.println("Unknown: " + words[0] + ". Type status, kill, stop, start, lead or quit.");
+      case "drain" -> drain(words[1]);
+      default -> out.println("Unknown: " + words[0] + ". Type " + allWords + ".");
     }
+  }
+
+  /** The command runs in this process, so no other process sees the password. */
+  private void drain(String id) {
+    List<String> command = new ArrayList<>(List.of("member", "drain", id));
+    command.addAll(ensemble.administratorOptions());
+    Main.execute(command.toArray(String[]::new));
   }
 
   private @Nullable MemberProcess find(String id) {

@@ -465,7 +465,7 @@ final class ServerCommand implements Callable<Integer> {
    * Returns how the user called this command, as bin/conclave reports it; just the name if it is on
    * the PATH.
    */
-  private static String commandName() {
+  static String commandName() {
     String called = System.getenv("CONCLAVE_COMMAND");
     if (called == null) {
       return "conclave";

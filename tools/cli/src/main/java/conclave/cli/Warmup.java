@@ -5,9 +5,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Records the classes that a start loads. {@code bin/conclave} runs this program once, to create a
@@ -41,7 +39,7 @@ final class Warmup {
         run(directory);
       }
     } finally {
-      delete(directory);
+      Folders.delete(directory);
     }
   }
 
@@ -95,13 +93,5 @@ final class Warmup {
         + "\nclientPort="
         + port
         + "\nclientPortAddress=127.0.0.1\ntickTime=2000\n";
-  }
-
-  private static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    }
   }
 }

@@ -22,7 +22,7 @@ final class CommandTable {
   static final Map<String, Set<Trait>> ROWS = new LinkedHashMap<>();
 
   static {
-    add("server, etcd, container, ensemble, simulate, bench, completion, generate-pages");
+    add("demo, server, etcd, container, ensemble, simulate, bench, completion, generate-pages");
     add("log chop, log recover, backup reindex");
     add("report", CONNECTS);
     add("top, du, history", CONNECTS, REPORTS);

@@ -30,7 +30,9 @@ public final class MemberProcess {
   private final List<String> ownFlags;
   private ServerConfig.@Nullable Listener etcd;
   private volatile @Nullable Process process;
-  private boolean wanted;
+  private volatile long startedNanos;
+  private volatile boolean wanted;
+  private boolean isRetired;
 
   /**
    * @param mainClass takes the arguments {@code server FILE}
@@ -68,6 +70,10 @@ public final class MemberProcess {
     return running == null ? -1 : running.pid();
   }
 
+  long startedNanos() {
+    return startedNanos;
+  }
+
   int exitCode() {
     Process ended = process;
     return ended == null ? 0 : ended.exitValue();
@@ -94,17 +100,21 @@ public final class MemberProcess {
     etcd = port;
   }
 
-  public void start() throws IOException {
+  /** Starts the server. Its standard input is a pipe that stays open as long as this process. */
+  public synchronized void start() throws IOException {
+    if (isRetired) {
+      throw new IOException("the command is ending");
+    }
     ProcessBuilder builder = withoutSettings(new ProcessBuilder(command()));
     if (etcd != null && !etcd.equals(member.etcd())) {
       builder.environment().put("CONCLAVE_ETCD_CLIENT_PORT", Integer.toString(etcd.port()));
     }
     Process started =
         builder
-            .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(member.log().toFile()))
             .start();
+    startedNanos = System.nanoTime();
     process = started;
     wanted = true;
     Files.writeString(member.pidFile(), started.pid() + "\n");
@@ -195,7 +205,8 @@ public final class MemberProcess {
     wanted = false;
     Process running = process;
     if (running != null) {
-      running.destroy();
+      // Process.destroy would also close the pipe.
+      running.toHandle().destroy();
     }
   }
 
@@ -205,6 +216,19 @@ public final class MemberProcess {
     if (running != null) {
       running.destroyForcibly();
     }
+  }
+
+  /** Kills the server and waits for its end, which {@link #hasDied} doesn't report. */
+  public void killAndWait() throws InterruptedException {
+    wanted = false;
+    kill();
+    awaitEnd();
+  }
+
+  /** Kills the server, and refuses to start it again. */
+  synchronized void retire() {
+    isRetired = true;
+    kill();
   }
 
   /** Waits until a stopping server has ended, and kills it after a time limit. */

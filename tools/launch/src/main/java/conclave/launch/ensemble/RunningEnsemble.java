@@ -17,8 +17,10 @@ import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +45,23 @@ public final class RunningEnsemble {
    */
   public RunningEnsemble(EnsembleLayout layout, String mainClass, ClientOptions options)
       throws LaunchException {
+    this(layout, mainClass, options, List.of());
+  }
+
+  /**
+   * @param jvmFlags for all servers; the user's flags take precedence
+   */
+  public RunningEnsemble(
+      EnsembleLayout layout, String mainClass, ClientOptions options, List<String> jvmFlags)
+      throws LaunchException {
     this.options = options;
     this.layout = layout;
     for (EnsembleLayout.Member member : layout.members()) {
       try {
         ServerConfig config = ZooCfg.load(member.config(), Map.of());
-        processes.add(new MemberProcess(member, mainClass, superUser.flags(config)));
+        List<String> flags = new ArrayList<>(jvmFlags);
+        flags.addAll(superUser.flags(config));
+        processes.add(new MemberProcess(member, mainClass, flags));
       } catch (ConfigException e) {
         throw new LaunchException(ExitCode.BAD_INVOCATION, String.valueOf(e.getMessage()), e);
       }
@@ -192,6 +205,25 @@ public final class RunningEnsemble {
                     null)));
   }
 
+  /**
+   * Returns the server whose log is the most complete, because a restart can leave a gap. If all
+   * are down, that is the first one.
+   */
+  public MemberProcess longestRunning() {
+    return processes.stream()
+        .filter(MemberProcess::isAlive)
+        .min(Comparator.comparingLong(MemberProcess::startedNanos))
+        .orElse(processes.get(0));
+  }
+
+  /** Returns the options with which a command in this process acts as an administrator. */
+  public List<String> administratorOptions() {
+    Path profile = layout.profile();
+    return profile == null
+        ? List.of("--server", layout.connectString(), "--auth", superUser.credentials())
+        : List.of("--server", layout.connectString(), "--profile", profile.toString());
+  }
+
   /** Makes a voter the leader; returns the reason if that fails. */
   public Optional<String> lead(int id) throws InterruptedException {
     Target ensemble = target().with(each -> each.withFirstConnectWithinMs(0));
@@ -219,8 +251,8 @@ public final class RunningEnsemble {
     return any;
   }
 
-  /** Kills all servers. Thread-safe. */
+  /** Kills all servers for good. Thread-safe. */
   public void killAll() {
-    processes.forEach(MemberProcess::kill);
+    processes.forEach(MemberProcess::retire);
   }
 }

@@ -15,14 +15,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 
 /**
- * A super user that exists for one run, and whose password is only in memory. It lets every client
- * move the leader, which needs permission to write {@code /zookeeper/config}.
+ * A super user that exists for one run, and whose password is only in memory. It drains members,
+ * and lets every client move the leader, which needs permission to write {@code /zookeeper/config}.
  */
 final class TemporarySuperUser {
   /** The ACL version of {@code /zookeeper/config} until a client sets its ACL. */
   private static final int INITIAL_AVERSION = -1;
 
   private final String login = "super:" + UUID.randomUUID();
+
+  /** Returns the credentials as {@code --auth} takes them. */
+  String credentials() {
+    return "digest:" + login;
+  }
 
   /** Returns the flags for a server's JVM; none if its configuration has a super user. */
   List<String> flags(ServerConfig config) {
