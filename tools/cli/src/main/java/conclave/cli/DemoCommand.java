@@ -33,7 +33,7 @@ import picocli.CommandLine.Command;
     footer = {
       "@|bold While it runs, type:|@",
       "  kill leader  kill the leader, count the writes, and start it again",
-      "  flood        let a noisy client write as fast as it can, for five seconds",
+      "  flood        let a noisy client write as fast as it can, for up to 5 s",
       "  oops         delete the configuration, and show how to bring it back",
       "  quit         end the demo, as Ctrl-C does",
       "It also takes the words of \"conclave ensemble\", such as status and drain N.",
@@ -63,8 +63,14 @@ final class DemoCommand implements Callable<Integer> {
       Demo demo = new Demo(open(), out);
       if (Tty.isInteractive()) {
         // Not by the prompt's queue, because a step may take a while.
-        Signals.handle("INT", name -> System.exit(demo.exitCode()));
-        Signals.handle("TERM", name -> System.exit(demo.exitCode()));
+        for (String signal : List.of("INT", "TERM")) {
+          Signals.handle(
+              signal,
+              name -> {
+                out.println();
+                System.exit(demo.exitCode());
+              });
+        }
         demo.converse();
       } else {
         demo.play();

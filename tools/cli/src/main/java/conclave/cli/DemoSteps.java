@@ -19,16 +19,19 @@ import conclave.launch.demo.Shop;
 import conclave.launch.demo.Waits;
 import conclave.launch.ensemble.MemberProcess;
 import conclave.launch.ensemble.RunningEnsemble;
+import conclave.server.admin.DaemonThreads;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 
 /** The demo's steps. Each prints what it has measured, and fails if its check does. */
 final class DemoSteps {
@@ -74,7 +77,7 @@ final class DemoSteps {
     }
   }
 
-  static CommandFailure failure(String what, Exception e) {
+  static CommandFailure failure(String what, Throwable e) {
     String reason = String.valueOf(ConclaveException.causeOf(e).getMessage());
     return new CommandFailure(ExitCode.REFUSED, what + ": " + reason.replaceAll("\\.?$", "") + ".", e);
   }
@@ -89,9 +92,9 @@ final class DemoSteps {
     out.printf("Killed the leader, server %s, with signal 9.%n", id);
     Count count = count();
     out.printf(
-        "The other servers' clients waited at most %s; its own reconnected and waited %s.%n",
-        duration(shop.waitsSince(killedNanos, other -> other != id).longestMs()),
-        duration(shop.waitsSince(killedNanos, own -> own == id).longestMs()));
+        "Its clients reconnected and waited at most %s; the others waited at most %s.%n",
+        duration(shop.waitsSince(killedNanos, own -> own == id).longestMs()),
+        duration(shop.waitsSince(killedNanos, other -> other != id).longestMs()));
     out.printf(
         "%s acknowledged, %s read back from znodes and keys: %s lost, %s doubled.%n",
         counted(count.acknowledged(), "write"),
@@ -109,18 +112,18 @@ final class DemoSteps {
   /** The writers wait for a quorum without a limit. */
   private Count count() throws CommandFailure, InterruptedException {
     FutureTask<Count> count = new FutureTask<>(shop::count);
-    new Thread(count, "conclave-demo-count").start();
+    DaemonThreads.named("conclave-demo-count").newThread(count).start();
     try {
       return count.get(LONGEST_WAIT.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
-      throw failure("The count can't be read back", e);
+      throw failure("The count can't be read back", Objects.requireNonNullElse(e.getCause(), e));
     } catch (TimeoutException e) {
       throw new CommandFailure(ExitCode.REFUSED, "Check failed: writes haven't resumed.", e);
     }
   }
 
   private void flood() throws CommandFailure, InterruptedException {
-    out.printf("A noisy client writes as fast as it can for %s s.%n", FLOOD.toSeconds());
+    out.printf("A noisy client writes as fast as it can, for up to %s s.%n", FLOOD.toSeconds());
     long calmNanos = System.nanoTime();
     Thread.sleep(CALM.toMillis());
     Waits before = shop.waitsSince(calmNanos, id -> true);
@@ -153,17 +156,22 @@ final class DemoSteps {
           "Deleted %s with its %s. This brings it back:%n",
           Shop.CONFIG, counted(settings.size(), "setting"));
     }
-    List<String> words =
-        undoCommand().stream().map(word -> word.contains(" ") ? "'" + word + "'" : word).toList();
-    out.printf("  %s %s%n", ServerCommand.commandName(), String.join(" ", words));
+    out.printf("  %s %s%n", ServerCommand.commandName(), forShell(undoCommand()));
     look("the deletion, and undo it,", "#/history?path=" + Shop.CONFIG);
+  }
+
+  private static String forShell(List<String> words) {
+    return words.stream()
+        .map(word -> word.matches("[\\w/.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .collect(Collectors.joining(" "))
+        .replace(" --from ", " \\\n    --from ");
   }
 
   private List<String> undoCommand() {
     var member = ensemble.longestRunning().member();
+    String data = member.data().toString();
     return List.of(
-        "undo", Shop.CONFIG, "--to", "before last", "--yes",
-        "--from", member.data().toString(), member.address());
+        "undo", Shop.CONFIG, member.address(), "--yes", "--to", "before last", "--from", data);
   }
 
   /** Runs the command that {@code oops} has printed, and compares the settings. */

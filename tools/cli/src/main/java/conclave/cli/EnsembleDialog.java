@@ -328,7 +328,7 @@ final class EnsembleDialog {
     String[] words = order.split("\\s+", -1);
     MemberProcess process = words.length == 2 ? find(words[1]) : null;
     if (process == null) {
-      out.println("Type " + allWords + ". N is the number of a server.");
+      out.printf("Type %s.%nN is the number of a server.%n", allWords);
       return;
     }
     switch (words[0]) {

@@ -3,6 +3,7 @@ package conclave.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.cli.common.Captured;
 import conclave.client.ClientOptions;
 import conclave.harness.ChildProcess;
 import conclave.harness.Command;
@@ -24,11 +25,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests an ensemble of two server processes, the minimum for an election. */
 class EnsembleDialogTest {
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
+
+  @RegisterExtension final Captured captured = new Captured();
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final LinkedBlockingQueue<String> orders = new LinkedBlockingQueue<>();
@@ -88,6 +92,7 @@ class EnsembleDialogTest {
       running.start();
       assertThat(text()).contains("ROLE", "leader", "follower", layout.connectString());
       assertThat(text()).containsPattern("Server [12] leads, epoch 1; following: [12]\\.");
+      assertThat(text()).contains("export CONCLAVE_SERVER=" + layout.connectString() + "\n");
       thread.start();
 
       orders.add("kill 1");
@@ -112,6 +117,12 @@ class EnsembleDialogTest {
       new Etcdctl(URI.create(etcd.get(2 - follower)).getPort())
           .run("move-leader", String.valueOf(follower));
       await("Server " + follower + " leads, epoch 5");
+
+      assertThat(Main.execute("member", "drain", servers, String.valueOf(follower))).isOne();
+      assertThat(captured.err()).contains("needs an administrator");
+      orders.add("drain " + follower);
+      await("Server " + (3 - follower) + " leads, epoch 6");
+      assertThat(captured.out()).containsPattern("(?m)^" + follower + " .* drained for");
 
       orders.add(EnsembleDialog.QUIT);
       thread.join(TimeUnit.NANOSECONDS.toMillis(LIMIT_NANOS));

@@ -26,6 +26,7 @@ class MainTest {
     assertThat(Main.execute("--help")).isZero();
     assertThat(captured.out())
         .contains(
+            "demo",
             "server",
             "ensemble",
             "status",
@@ -51,6 +52,7 @@ class MainTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "demo",
         "server",
         "ensemble",
         "status",

@@ -2,8 +2,6 @@ package conclave.launch.demo;
 
 /** The writes that clients have had acknowledged, beside the numbers that they read back. */
 public record Count(long acknowledged, long stored, long lost, long doubled) {
-  static final Count NONE = of(0, 0);
-
   static Count of(long acknowledged, long stored) {
     long surplus = stored - acknowledged;
     return new Count(acknowledged, stored, Math.max(0, -surplus), Math.max(0, surplus));

@@ -28,7 +28,11 @@ public record Flood(long writesPerSecond, Waits waits) {
 
   private static final String TENANT = "/import";
   private static final String PATH = TENANT + "/prices";
-  private static final int IN_FLIGHT = 2_000;
+  private static final int IN_FLIGHT = 5_000;
+
+  /** Bounds the logs, which an undo reads, on a fast machine. */
+  private static final int MOST_WRITES = 200_000;
+
   private static final int VALUE_BYTES = 100;
   private static final int ANSWER_MS = 10_000;
 
@@ -43,7 +47,7 @@ public record Flood(long writesPerSecond, Waits waits) {
       LongStream.Builder waits = LongStream.builder();
       long writes = 0;
       long beganNanos = System.nanoTime();
-      for (; System.nanoTime() - beganNanos < time.toNanos(); writes++) {
+      for (; writes < MOST_WRITES && System.nanoTime() - beganNanos < time.toNanos(); writes++) {
         long sentNanos = System.nanoTime();
         inFlight.add(
             client

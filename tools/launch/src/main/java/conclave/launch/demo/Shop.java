@@ -144,14 +144,13 @@ public final class Shop {
   public Waits waitsSince(long sinceNanos, IntPredicate serverIds) {
     return Waits.of(
         writers.stream()
-            .filter(writer -> serverIds.test(writer.serverId()))
-            .flatMap(writer -> writer.waitsSince(sinceNanos).stream())
-            .mapToLong(Long::longValue));
+            .filter(writer -> serverIds.test(writer.serverId))
+            .flatMapToLong(writer -> writer.waitsSince(sinceNanos)));
   }
 
   /** Lets every writer complete a write, and read its number back. Waits for a quorum. */
   public Count count() throws InterruptedException {
-    Count sum = Count.NONE;
+    Count sum = Count.of(0, 0);
     for (Writer writer : writers) {
       sum = sum.plus(writer.count());
     }
@@ -161,9 +160,8 @@ public final class Shop {
   /** Brings a server's writers back to it, because clients don't return by themselves. */
   public void returnTo(int serverId) throws InterruptedException {
     for (Writer writer : writers) {
-      if (writer.serverId() == serverId) {
+      if (writer.serverId == serverId) {
         writer.reconnect();
-        writer.write();
       }
     }
   }

@@ -1,29 +1,33 @@
 package conclave.launch.demo;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
-/** Increases a tally, and records the acknowledged writes and their waits. Thread-safe. */
+/**
+ * Increases a tally, and records the acknowledged writes and their waits. Its monitor keeps writes
+ * out of a count. The figures can be read while a write waits.
+ */
 final class Writer {
   private static final int KEPT_WAITS = 2_000;
 
-  private record Wait(long endNanos, long nanos) {}
+  /** A write's times; it has no end while it is in flight. */
+  private static final class Wait {
+    final long beganNanos = System.nanoTime();
+    volatile long nanos = -1;
 
-  private final int serverId;
+    long nanosAt(long nowNanos) {
+      return nanos < 0 ? nowNanos - beganNanos : nanos;
+    }
+  }
+
+  final int serverId;
   private final Supplier<Tally> connector;
-
-  /** Held while the tally is used, so that no write is in flight during a count. */
-  private final ReentrantLock turn = new ReentrantLock(true);
-
-  private final Deque<Wait> waits = new ArrayDeque<>();
+  private final Queue<Wait> waits = new ConcurrentLinkedQueue<>();
+  private final AtomicLong acknowledged = new AtomicLong();
   private Tally tally;
-  private long acknowledged;
-  private long beganNanos;
-  private boolean isWaiting;
 
   /**
    * @param connector returns a tally whose client begins at that server
@@ -34,75 +38,43 @@ final class Writer {
     this.tally = connector.get();
   }
 
-  int serverId() {
-    return serverId;
-  }
-
-  void write() throws InterruptedException {
-    turn.lockInterruptibly();
-    try {
-      begin();
-      tally.increment();
-      acknowledge();
-    } finally {
-      synchronized (this) {
-        isWaiting = false;
-      }
-      turn.unlock();
-    }
-  }
-
-  private synchronized void begin() {
-    beganNanos = System.nanoTime();
-    isWaiting = true;
-  }
-
-  private synchronized void acknowledge() {
-    acknowledged++;
-    waits.add(currentWait());
-    if (waits.size() > KEPT_WAITS) {
+  synchronized void write() throws InterruptedException {
+    if (waits.size() == KEPT_WAITS) {
       waits.remove();
     }
+    Wait wait = new Wait();
+    waits.add(wait);
+    try {
+      tally.increment();
+      acknowledged.incrementAndGet();
+    } finally {
+      wait.nanos = System.nanoTime() - wait.beganNanos;
+    }
   }
 
-  private Wait currentWait() {
-    long nowNanos = System.nanoTime();
-    return new Wait(nowNanos, nowNanos - beganNanos);
-  }
-
-  synchronized long acknowledged() {
-    return acknowledged;
+  long acknowledged() {
+    return acknowledged.get();
   }
 
   /** Returns the waits that have ended since a time or still last, in nanoseconds. */
-  synchronized List<Long> waitsSince(long sinceNanos) {
-    List<Wait> all = new ArrayList<>(waits);
-    if (isWaiting) {
-      all.add(currentWait());
-    }
-    return all.stream().filter(wait -> wait.endNanos - sinceNanos >= 0).map(Wait::nanos).toList();
+  LongStream waitsSince(long sinceNanos) {
+    long nowNanos = System.nanoTime();
+    return waits.stream()
+        .filter(wait -> wait.nanosAt(nowNanos) >= sinceNanos - wait.beganNanos)
+        .mapToLong(wait -> wait.nanosAt(nowNanos));
   }
 
   /** Completes one more write, and compares the acknowledged writes with the stored number. */
-  Count count() throws InterruptedException {
-    turn.lockInterruptibly();
-    try {
-      write();
-      return Count.of(acknowledged(), tally.read());
-    } finally {
-      turn.unlock();
-    }
+  synchronized Count count() throws InterruptedException {
+    write();
+    return Count.of(acknowledged(), tally.read());
   }
 
-  /** Replaces the client by one at the writer's own server. */
-  void reconnect() throws InterruptedException {
-    Tally next = connector.get();
-    turn.lockInterruptibly();
-    try {
-      tally.close();
-      tally = next;
-    } finally {
-      turn.unlock();
-    }
+  /** Replaces the client by one at the writer's own server, and writes with it. */
+  synchronized void reconnect() throws InterruptedException {
+    Tally former = tally;
+    tally = connector.get();
+    former.close();
+    write();
   }
 }

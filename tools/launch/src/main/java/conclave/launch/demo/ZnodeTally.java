@@ -40,6 +40,7 @@ final class ZnodeTally implements Tally {
 
   @Override
   public void close() {
+    var unused = value.close();
     client.close();
   }
 }
