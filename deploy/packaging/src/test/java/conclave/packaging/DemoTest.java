@@ -6,6 +6,7 @@ import conclave.harness.Await;
 import conclave.harness.ChildProcess;
 import conclave.harness.Command;
 import conclave.harness.Http;
+import conclave.launch.ensemble.EnsembleLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,8 @@ class DemoTest {
   private static final Path UNPACKED = Path.of(System.getProperty("conclave.unpacked"));
   private static final Duration LIMIT = Duration.ofMinutes(4);
   private static final int END_OF_SERVERS_MS = 5_000;
+  private static final EnsembleLayout.Wish ANY_LAYOUT =
+      new EnsembleLayout.Wish(null, null, null, false);
   private static final String COUNT =
       "([\\d,]+) writes acknowledged, ([\\d,]+) read back .*: (\\S+) lost, (\\S+) doubled";
 
@@ -53,6 +56,7 @@ class DemoTest {
     assertThat(number(count.group(2))).isPositive().isEqualTo(number(count.group(1)));
     assertThat(demo.log())
         .contains("11 of 11 changes written.", " 0 failures;")
+        .doesNotContain("WARN")
         .endsWith("All checks have passed.\n");
     assertThat(shownInReadme().matches(0, demo.log())).as(demo::log).isTrue();
     assertThat(servers).noneMatch(DemoTest::isRunning);
@@ -62,10 +66,10 @@ class DemoTest {
   @Test
   void aWrongCountEndsItWithExitCode1() throws Exception {
     start("bin/conclave", "demo");
-    String hosts = await("CONCLAVE_SERVER=(\\S+)").group(1);
     demo.pause();
+    String hosts = EnsembleLayout.open(folders().get(0), ANY_LAYOUT).connectString();
     // This fails if the shop has already written.
-    conclave("create", "-p", "--server", hosts, "/shop/orders/till-1");
+    conclave("create", "-p", "--wait", "120", "--server", hosts, "/shop/orders/till-1");
     conclave("set", "--server", hosts, "/shop/orders/till-1", "5000").orFail();
     conclave("key", "put", "--server", hosts, "parcels/depot-2", "--", "-5000").orFail();
     demo.resume();
@@ -123,17 +127,21 @@ class DemoTest {
 
   private List<String> pids() throws IOException {
     List<String> pids = new ArrayList<>();
-    try (Stream<Path> folders = Files.list(temporary)) {
-      for (Path folder : folders.toList()) {
-        for (String id : List.of("1", "2", "3")) {
-          Path file = folder.resolve(id).resolve("server.pid");
-          if (file.toFile().length() > 0) {
-            pids.add(Files.readString(file).strip());
-          }
+    for (Path folder : folders()) {
+      for (String id : List.of("1", "2", "3")) {
+        Path file = folder.resolve(id).resolve("server.pid");
+        if (file.toFile().length() > 0) {
+          pids.add(Files.readString(file).strip());
         }
       }
     }
     return pids;
+  }
+
+  private List<Path> folders() throws IOException {
+    try (Stream<Path> folders = Files.list(temporary)) {
+      return folders.toList();
+    }
   }
 
   private void awaitEndOfServers() throws Exception {

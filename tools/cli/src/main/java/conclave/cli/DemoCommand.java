@@ -28,7 +28,7 @@ import picocli.CommandLine.Command;
           + "application that uses znodes and etcd's keys. All figures are measured in this run. "
           + "At the end, it removes the servers and the folder.",
       "",
-      "Without a terminal, it plays the first three steps below once, and ends."
+      "Without a terminal, it plays kill leader, flood and oops once, undoes the deletion, and ends."
     },
     footer = {
       "@|bold While it runs, type:|@",
@@ -94,7 +94,9 @@ final class DemoCommand implements Callable<Integer> {
     }
     EnsembleLayout layout =
         EnsembleLayout.open(folder, new EnsembleLayout.Wish(3, null, null, false));
-    ensemble = new RunningEnsemble(layout, DemoServer.class.getName(), ClientOptions.defaults(), JVM_FLAGS);
+    ensemble =
+        new RunningEnsemble(
+            layout, DemoServer.class.getName(), ClientOptions.defaults(), JVM_FLAGS);
     return ensemble;
   }
 

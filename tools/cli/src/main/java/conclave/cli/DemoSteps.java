@@ -79,7 +79,8 @@ final class DemoSteps {
 
   static CommandFailure failure(String what, Throwable e) {
     String reason = String.valueOf(ConclaveException.causeOf(e).getMessage());
-    return new CommandFailure(ExitCode.REFUSED, what + ": " + reason.replaceAll("\\.?$", "") + ".", e);
+    return new CommandFailure(
+        ExitCode.REFUSED, what + ": " + reason.replaceAll("\\.?$", "") + ".", e);
   }
 
   private void killLeader()
@@ -92,7 +93,7 @@ final class DemoSteps {
     out.printf("Killed the leader, server %s, with signal 9.%n", id);
     Count count = count();
     out.printf(
-        "Its clients reconnected and waited at most %s; the others waited at most %s.%n",
+        "Its clients reconnected and waited at most %s; the other clients at most %s.%n",
         duration(shop.waitsSince(killedNanos, own -> own == id).longestMs()),
         duration(shop.waitsSince(killedNanos, other -> other != id).longestMs()));
     out.printf(

@@ -259,8 +259,8 @@ final class EnsembleDialog {
   }
 
   /**
-   * Returns a line when roles have changed. A state counts only if two consecutive reports
-   * agree, which skips transitional states.
+   * Returns a line when roles have changed. A state counts only if two consecutive reports agree,
+   * which skips transitional states.
    */
   private Optional<String> change(EnsembleReport report) {
     String now = summary(report);

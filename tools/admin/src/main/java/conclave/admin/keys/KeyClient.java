@@ -1,5 +1,6 @@
 package conclave.admin.keys;
 
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.admin.keys.KeyException.Kind;
 import conclave.keyspace.ImportStep;
@@ -50,6 +51,15 @@ public final class KeyClient {
   public static KeyClient of(Target target) {
     return new KeyClient(
         new KeyPorts(target), KeyLogin.of(target.options().credentials()), AnswerMemory.UNLIMITED);
+  }
+
+  /** Like {@link #of}, but tries the target's ports for etcd in order, and looks for no others. */
+  public static KeyClient atNamedPorts(Target target) {
+    List<HttpEndpoint> ports = target.etcd().stream().map(target::endpoint).toList();
+    return new KeyClient(
+        new KeyPorts(() -> ports, target.options()),
+        KeyLogin.of(target.options().credentials()),
+        AnswerMemory.UNLIMITED);
   }
 
   /** Returns a client whose reads and writes of keys are authorised by one of these members. */

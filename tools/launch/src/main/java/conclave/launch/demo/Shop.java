@@ -12,7 +12,9 @@ import conclave.recipes.Held;
 import conclave.recipes.LeaderLatch;
 import conclave.recipes.Lock;
 import conclave.server.admin.DaemonThreads;
+import java.net.URI;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -103,9 +105,12 @@ public final class Shop {
 
   private void startWriters(Target ensemble, int id) {
     Target checkout = named(ensemble, "checkout-" + id);
-    Target etcd = ensemble.withEtcd(List.of(ensemble.etcd().get(id - 1)));
+    List<URI> ownFirst = new ArrayList<>(ensemble.etcd());
+    Collections.rotate(ownFirst, 1 - id);
+    Target etcd = ensemble.withEtcd(ownFirst);
     Writer orders = new Writer(id, () -> new ZnodeTally(checkout, id, "/shop/orders/till-" + id));
-    Writer parcels = new Writer(id, () -> new KeyTally(KeyClient.of(etcd), "parcels/depot-" + id));
+    Writer parcels =
+        new Writer(id, () -> new KeyTally(KeyClient.atNamedPorts(etcd), "parcels/depot-" + id));
     writers.addAll(List.of(orders, parcels));
     repeat(ORDER_PAUSE_MS, orders::write);
     repeat(PARCEL_PAUSE_MS, parcels::write);
