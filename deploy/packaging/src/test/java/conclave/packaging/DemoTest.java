@@ -93,7 +93,7 @@ class DemoTest {
     demo.writeLine("kill 1");
     await("leads.*down: 1");
     demo.writeLine("kill leader");
-    await("This step needs all three servers");
+    await("Too few servers are up");
     demo.writeLine("oops");
     String undo = await("(?s)(bin/conclave undo .*?/[23]/data)").group(1).replace("\r", "");
     Await.until(
@@ -102,6 +102,7 @@ class DemoTest {
     command("sh", "-c", undo).run().orFail();
     assertThat(conclave("get", "--server", hosts, "/shop/config/currency").orFail())
         .startsWith("EUR");
+    assertThat(demo.log()).doesNotContainPattern("[1-9][\\d,]* failure");
 
     demo.writeLine("\003");
     awaitEndOfServers();

@@ -3,6 +3,8 @@ package conclave.cli;
 import static conclave.admin.text.Amounts.counted;
 import static conclave.admin.text.Amounts.duration;
 
+import conclave.admin.keys.KeyException;
+import conclave.admin.member.QueriedServer;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.client.ConclaveException;
@@ -82,10 +84,11 @@ final class Demo {
     try {
       if (!DemoSteps.WORDS.contains(order)) {
         dialog.obey(order);
-      } else if (dialog.areAllServing()) {
+      } else if (ensemble.ask().servers().stream().filter(QueriedServer::isServing).count()
+          >= DemoSteps.serversFor(order)) {
         steps.run(order);
       } else {
-        out.println("This step needs all three servers. See status, and type start N.");
+        out.println("Too few servers are up for this step. See status, and type start N.");
       }
     } catch (CommandFailure e) {
       hasFailed = true;
@@ -103,7 +106,7 @@ final class Demo {
     Shop shop;
     try {
       shop = new Shop(ensemble.target());
-    } catch (ConclaveException | CompletionException e) {
+    } catch (ConclaveException | KeyException | CompletionException e) {
       throw DemoSteps.failure("The shop can't start", e);
     }
     String console = EnsembleConsole.start(ensemble, true);

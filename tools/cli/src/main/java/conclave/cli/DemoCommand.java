@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 /** Runs an ensemble with an application, in a folder that lasts as long as this process. */
 @Command(
     name = "demo",
-    header = "Watch a small application survive a crash, a flood and a mistake",
+    header = "Watch an application survive a crash, a flood and a mistake",
     description = {
       "Starts three servers on 127.0.0.1 in a temporary folder, the web console, and an "
           + "application that uses znodes and etcd's keys. All figures are measured in this run. "

@@ -62,7 +62,12 @@ final class DemoSteps {
     return shop;
   }
 
-  /** Runs one of {@link #WORDS}. All servers must serve. */
+  /** Returns how many servers must serve, so that a quorum remains during a step. */
+  static int serversFor(String word) {
+    return word.equals("kill leader") ? 3 : 2;
+  }
+
+  /** Runs one of {@link #WORDS}. */
   void run(String word) throws CommandFailure, InterruptedException {
     try {
       switch (word) {

@@ -124,10 +124,6 @@ final class EnsembleDialog {
     }
   }
 
-  boolean areAllServing() {
-    return ensemble.ask().servers().stream().allMatch(QueriedServer::isServing);
-  }
-
   private void showAll() {
     if (!ensemble.permitMovingTheLeader()) {
       System.err.println("With these settings, moving the leader needs the super user's login.");

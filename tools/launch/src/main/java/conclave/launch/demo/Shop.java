@@ -62,7 +62,7 @@ public final class Shop {
   /**
    * @param ensemble has the servers 1, 2 and so on, with their ports for etcd in that order
    */
-  public Shop(Target ensemble) {
+  public Shop(Target ensemble) throws InterruptedException {
     deploy = named(ensemble, "deploy").connect().join().blocking();
     SETTINGS.forEach(
         (name, value) ->
@@ -103,7 +103,7 @@ public final class Shop {
     client.getData(CONFIG + "/features").handle((outcome, interrupted) -> true).join();
   }
 
-  private void startWriters(Target ensemble, int id) {
+  private void startWriters(Target ensemble, int id) throws InterruptedException {
     Target checkout = named(ensemble, "checkout-" + id);
     List<URI> ownFirst = new ArrayList<>(ensemble.etcd());
     Collections.rotate(ownFirst, 1 - id);
@@ -112,6 +112,8 @@ public final class Shop {
     Writer parcels =
         new Writer(id, () -> new KeyTally(KeyClient.atNamedPorts(etcd), "parcels/depot-" + id));
     writers.addAll(List.of(orders, parcels));
+    // The first write of keys needs all voters, so it must precede any kill.
+    parcels.write();
     repeat(ORDER_PAUSE_MS, orders::write);
     repeat(PARCEL_PAUSE_MS, parcels::write);
   }
