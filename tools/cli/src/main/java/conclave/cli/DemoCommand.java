@@ -28,7 +28,8 @@ import picocli.CommandLine.Command;
           + "application that uses znodes and etcd's keys. All figures are measured in this run. "
           + "At the end, it removes the servers and the folder.",
       "",
-      "Without a terminal, it plays kill leader, flood and oops once, undoes the deletion, and ends."
+      "Without a terminal, it plays kill leader, flood and oops once, undoes the deletion, "
+          + "and ends."
     },
     footer = {
       "@|bold While it runs, type:|@",

@@ -58,8 +58,8 @@ import picocli.CommandLine.Option;
       "  conclave ensemble",
       "  conclave ensemble --secure --dir secure",
       "  conclave ensemble --size 5 --observers 1 --dir /tmp/five",
-      "  export CONCLAVE_SERVER=localhost:2181,localhost:2182,localhost:2183   # in another terminal",
-      "  conclave status"
+      "  export CONCLAVE_SERVER=localhost:2181,localhost:2182,localhost:2183",
+      "  conclave status   # in another terminal, after that export"
     })
 final class EnsembleCommand implements Callable<Integer> {
   private static final int MOST_SERVERS = 31;
