@@ -52,7 +52,7 @@ const CHARTS = [
     needs: "keyCallsPerS",
   },
   {
-    sources: [["Keys: memory with history", "keyBytes"]],
+    sources: [["Keys: memory", "keyBytes"]],
     format: size,
     total: Math.max,
     needs: "keyBytes",
