@@ -39,6 +39,9 @@ public interface PeerListener {
 
   void learnerClosed(long link);
 
+  /** A process has accepted a connection of {@link Peers#connect}. TLS or SASL may follow. */
+  default void leaderReached(long link) {}
+
   /** {@link Peers#connect} has succeeded. */
   void leaderConnected(long link);
 

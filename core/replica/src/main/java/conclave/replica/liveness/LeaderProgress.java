@@ -4,7 +4,6 @@ import static conclave.replica.liveness.ProgressTimer.NEVER;
 
 import conclave.consensus.Election;
 import conclave.consensus.Following;
-import conclave.consensus.LearnerPhase;
 import conclave.consensus.LearnerPort;
 import conclave.consensus.VoterState;
 import conclave.replica.ReplicaState;
@@ -28,8 +27,8 @@ public final class LeaderProgress {
   /** For how long the leader may show no progress until this member serves; 0 for initLimit. */
   private long candidateMs;
 
-  /** The same until the first connection to the leader is open. */
-  private long connectMs;
+  /** The same once the leader's quorum port has accepted a connection. */
+  private long reachedMs;
 
   /** When this member has last kept the leader waiting, or has begun to follow it. */
   private long readyMs;
@@ -66,9 +65,14 @@ public final class LeaderProgress {
     // Other versions may load their data before they answer.
     if (replica.hasHeartbeats() && !election.voters().lacksHeartbeats(leader)) {
       long applyingMs = ApplyingTime.ofTailMs(replica.history, replica.state());
-      candidateMs = timeout.candidateMs() + applyingMs;
-      connectMs = timeout.connectMs(leader) + applyingMs;
+      candidateMs = timeout.connectMs(leader) + applyingMs;
+      reachedMs = timeout.candidateMs() + applyingMs;
     }
+  }
+
+  /** The leader's quorum port has accepted a connection, so the leader may only be slow. */
+  public void reached() {
+    candidateMs = reachedMs;
   }
 
   /** Ends a batch of inputs. A member that waits for its own disk must not blame the leader. */
@@ -84,8 +88,7 @@ public final class LeaderProgress {
   }
 
   private long limitMs() {
-    long joinMs = following.phase() == LearnerPhase.NEW ? connectMs : candidateMs;
-    return wasBusy ? 0 : following.isServing() ? watch.timeoutMs() : joinMs;
+    return wasBusy ? 0 : following.isServing() ? watch.timeoutMs() : candidateMs;
   }
 
   /** Until this member serves, a PING shows only that the leader runs. */

@@ -131,8 +131,8 @@ public final class LeaderTimeout {
   }
 
   /**
-   * For how long an elected server may be unreachable. Slow data delays all candidates alike, but
-   * the failures of other servers are no reason to wait longer for a connection to this one.
+   * For how long an elected server may be unreachable. Slow data or handshakes delay all candidates
+   * alike, but the failures of others don't explain a port that accepts no connection.
    */
   long connectMs(long candidate) {
     return Math.min(candidateMs(), afterFailures(candidate, firstCandidateMs()));

@@ -290,8 +290,15 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   // --- the link to the leader
 
+  void leaderReached(long reached) {
+    if (reached == link.id()) {
+      progress.reached();
+    }
+  }
+
   @Override
   void leaderConnected(long opened) {
+    leaderReached(opened);
     link.opened(opened);
   }
 

@@ -411,6 +411,13 @@ public final class Replica implements PeerListener {
   // --- the link to the leader
 
   @Override
+  public void leaderReached(long link) {
+    if (roles.current() instanceof LearnerRole learner) {
+      learner.leaderReached(link);
+    }
+  }
+
+  @Override
   public void leaderConnected(long link) {
     roles.current().leaderConnected(link);
     roles.inputProcessed();

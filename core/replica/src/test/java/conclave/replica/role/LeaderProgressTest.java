@@ -102,13 +102,16 @@ class LeaderProgressTest extends OneMember {
 
   /** Server 3 has failed, so a slow candidate would get twice the time. */
   @ParameterizedTest
-  @CsvSource({"true, true", "false, false"})
-  void failureOfAnotherCandidateGivesNoMoreTimeToConnect(boolean isConnected, boolean stays) {
+  @CsvSource({"open, true", "handshake, true", "none, false", "earlier, false"})
+  void failureOfAnotherCandidateGivesMoreTimeOnlyWithAConnection(String connection, boolean stays) {
     failServer3();
     voter.notified(2, said(LOOKING, 2, 2));
     pass(300);
-    if (isConnected) {
-      voter.leaderConnected(-2);
+    switch (connection) {
+      case "open" -> voter.leaderConnected(-2);
+      case "handshake" -> voter.leaderReached(-2);
+      case "earlier" -> voter.leaderReached(-1);
+      default -> {}
     }
     pass(DEADLINE_MS);
     voter.notified(2, said(LEADING, 2, 2));
@@ -116,7 +119,7 @@ class LeaderProgressTest extends OneMember {
     assertThat(isFollowing()).isEqualTo(stays);
   }
 
-  /** A TLS handshake may take seconds on a machine that lacks CPU. */
+  /** The look-up of its name may be slow. */
   @Test
   void secondAttemptOfACandidateGivesTwiceTheTimeToConnect() {
     failServer3();

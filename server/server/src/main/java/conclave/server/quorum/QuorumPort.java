@@ -212,7 +212,13 @@ final class QuorumPort {
     }
 
     @Override
+    public void handshakeBegun(Channel channel) {
+      context.report(listener -> listener.leaderReached(link.id()));
+    }
+
+    @Override
     public void connected(Channel channel) {
+      handshakeBegun(channel);
       context
           .security()
           .prove(
