@@ -20,6 +20,8 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
 
   private final BlockingQueue<QuorumInput> inputs = new LinkedBlockingQueue<>();
 
+  volatile long reachedLink;
+
   /** The packets of the event that is being recorded, and their input. */
   private List<QuorumPacket> packets = List.of();
 
@@ -69,6 +71,11 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
   @Override
   public void learnerClosed(long link) {
     inputs.add(new QuorumInput.LearnerClosed(link));
+  }
+
+  @Override
+  public void leaderReached(long link) {
+    reachedLink = link;
   }
 
   @Override

@@ -118,6 +118,15 @@ class SlowHandshakesTest {
   }
 
   @Test
+  void leaderCountsAsReachedBeforeItsHandshakeEnds() throws Exception {
+    try (ServerSocket busy = Members.listen()) {
+      start(members().with(1, busy.getLocalPort(), 0), 2).connect(-1, 1);
+
+      Await.until("the report", () -> second.reachedLink == -1);
+    }
+  }
+
+  @Test
   void outgoingHandshakeOutlastsCnxTimeout() throws Exception {
     try (ServerSocket busy = Members.listen()) {
       start(members().with(1, 0, busy.getLocalPort()).cnxTimeoutMs(TIMEOUT_MS), 2);
