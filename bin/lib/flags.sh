@@ -233,6 +233,8 @@ add_client_flags() {
   [ "$command" = failover ] || [ "$command $subcommand" = "backup follow" ] || by_default -Dconclave.log.level=WARN
   read_heap ZK_CLIENT_HEAP "${ZK_CLIENT_HEAP:-}"
   flags+=(${heap[@]+"${heap[@]}"})
+  # The demo runs commands on its own servers, which a profile's TLS and login don't fit.
+  [ "$command" != demo ] || unset CONCLAVE_PROFILE
   local work=$command
   [[ ! " $*" =~ ^\ (get|cat|console)(\ .*)?\ --from[\ =] ]] || work=history
   case $work in

@@ -94,11 +94,15 @@ class DemoTest {
     await("leads.*down: 1");
     demo.writeLine("kill leader");
     await("Too few servers are up");
+    demo.writeLine("drain 1");
+    await("Server 1 is down");
     demo.writeLine("oops");
     String undo = await("(?s)(bin/conclave undo .*?/[23]/data)").group(1).replace("\r", "");
     Await.until(
         "the console shows the deletion",
         () -> console.get("/api/v1/history/shop/config").body().contains("\"delete\""));
+    command("sh", "-c", undo).run().orFail();
+    // A second run must not revert the first.
     command("sh", "-c", undo).run().orFail();
     assertThat(conclave("get", "--server", hosts, "/shop/config/currency").orFail())
         .startsWith("EUR");
@@ -121,7 +125,10 @@ class DemoTest {
   }
 
   private void start(String... words) throws Exception {
-    demo = command(words).start(dir.resolve("demo.log"));
+    demo =
+        command(words)
+            .variable("CONCLAVE_PROFILE", "missing.profile")
+            .start(dir.resolve("demo.log"));
     Await.until("three servers run", (int) LIMIT.toMillis(), () -> pids().size() == 3);
     pids().forEach(pid -> servers.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow()));
   }
@@ -191,6 +198,7 @@ class DemoTest {
     List<String> variables =
         List.of(
             "127\\.0\\.0\\.1(:\\d+)?",
+            "0x[0-9a-f]+",
             "/\\S*conclave-demo-\\S+",
             "(?<=[Ss]erver )\\d",
             "[\\d,]+(?= writes| read back)");

@@ -13,7 +13,6 @@ import conclave.launch.demo.Shop;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.RunningEnsemble;
 import java.io.PrintStream;
-import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,7 +58,12 @@ final class Demo {
   void converse() throws CommandFailure, LaunchException, InterruptedException {
     DemoSteps steps = start(true);
     DemoPrompt prompt = new DemoPrompt(System.out, !"dumb".equals(System.getenv("TERM")));
-    EnsembleDialog.listen(orders, () -> orders.add(EnsembleDialog.QUIT));
+    EnsembleDialog.listen(
+        orders,
+        () -> {
+          out.println();
+          orders.add(EnsembleDialog.QUIT);
+        });
     while (true) {
       if (orders.isEmpty()) {
         prompt.show(status(steps.shop()));
@@ -72,10 +76,11 @@ final class Demo {
         }
         obey(order, steps);
       }
-      List<String> news = dialog.news();
-      if (!news.isEmpty()) {
-        prompt.hide();
-        news.forEach(dialog::say);
+      for (String sentence : dialog.news()) {
+        if (!orders.isEmpty()) {
+          prompt.leave();
+        }
+        prompt.report(EnsembleDialog.withTime(sentence));
       }
     }
   }

@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -95,10 +96,23 @@ final class DemoCommand implements Callable<Integer> {
     }
     EnsembleLayout layout =
         EnsembleLayout.open(folder, new EnsembleLayout.Wish(3, null, null, false));
+    for (EnsembleLayout.Member member : layout.members()) {
+      enablePurging(member.config());
+    }
     ensemble =
         new RunningEnsemble(
             layout, DemoServer.class.getName(), ClientOptions.defaults(), JVM_FLAGS);
     return ensemble;
+  }
+
+  /** The application logs a few megabytes a minute, for as long as the demo is left running. */
+  private static void enablePurging(Path config) throws CommandFailure {
+    try {
+      Files.writeString(config, "autopurge.purgeInterval=1\n", StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new CommandFailure(
+          ExitCode.DATA_DIRECTORY, config + " can't be written: " + e + ".", e);
+    }
   }
 
   private synchronized void remove() {

@@ -6,6 +6,11 @@ import java.io.PrintStream;
 final class DemoPrompt {
   private static final String ERASE = "\r\033[2K";
   private static final String UP = "\033[A";
+  private static final String INSERT_ROW = "\033[L\r";
+  private static final int COLUMNS = 80;
+
+  /** Unlike a line feed, it keeps the column. It scrolls at the bottom. */
+  private static final String DOWN = "\033D";
 
   private final PrintStream terminal;
   private final boolean movesCursor;
@@ -35,12 +40,16 @@ final class DemoPrompt {
     isShown = false;
   }
 
-  /** Makes room for a message. */
-  void hide() {
-    if (isShown) {
-      print(movesCursor ? ERASE + UP + ERASE + UP : "\n");
+  /** Prints a message above the line, so that what the user has typed stays visible. */
+  void report(String message) {
+    if (!isShown || !movesCursor) {
+      print((isShown ? "\n" : "") + message + "\n");
+      isShown = false;
+      return;
     }
-    isShown = false;
+    for (String row : message.split("\n|(?<=\\G.{" + COLUMNS + "})", -1)) {
+      print(DOWN + "\0337" + UP + UP + INSERT_ROW + unwrapped(row) + "\0338");
+    }
   }
 
   private void print(String text) {

@@ -19,6 +19,7 @@ import conclave.launch.demo.Shop;
 import conclave.launch.demo.Waits;
 import conclave.launch.ensemble.MemberProcess;
 import conclave.launch.ensemble.RunningEnsemble;
+import conclave.protocol.Zxid;
 import conclave.server.admin.DaemonThreads;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -48,6 +50,7 @@ final class DemoSteps {
   private final String console;
   private final PrintStream out;
   private Map<String, String> deleted = Map.of();
+  private List<String> undoCommand = List.of();
 
   DemoSteps(
       RunningEnsemble ensemble, EnsembleDialog dialog, Shop shop, String console, PrintStream out) {
@@ -96,7 +99,12 @@ final class DemoSteps {
     long killedNanos = System.nanoTime();
     leader.killAndWait();
     out.printf("Killed the leader, server %s, with signal 9.%n", id);
-    Count count = count();
+    Count count;
+    try {
+      count = count();
+    } finally {
+      leader.start();
+    }
     out.printf(
         "Its clients reconnected and waited at most %s; the other clients at most %s.%n",
         duration(shop.waitsSince(killedNanos, own -> own == id).longestMs()),
@@ -107,7 +115,6 @@ final class DemoSteps {
         number(count.stored()),
         number(count.lost()),
         number(count.doubled()));
-    leader.start();
     int successor = dialog.awaitServing(false).orElseThrow().member().id();
     shop.returnTo(id);
     out.printf("Server %s has restarted, and server %s leads.%n", id, successor);
@@ -151,56 +158,62 @@ final class DemoSteps {
     look("the flood", "#/traffic");
   }
 
-  private void oops() {
+  private void oops() throws CommandFailure, InterruptedException {
     Map<String, String> settings = shop.settings();
+    if (settings.isEmpty() && undoCommand.isEmpty()) {
+      out.printf("%s has no settings to delete.%n", Shop.CONFIG);
+      return;
+    }
     if (settings.isEmpty()) {
-      out.printf("%s is already deleted. This brings it back:%n", Shop.CONFIG);
+      out.printf("%s is already deleted.", Shop.CONFIG);
     } else {
       deleted = settings;
-      shop.deleteSettings();
-      out.printf(
-          "Deleted %s with its %s. This brings it back:%n",
-          Shop.CONFIG, counted(settings.size(), "setting"));
+      undoCommand = deleteSettings();
+      out.printf("Deleted %s with its %s.", Shop.CONFIG, counted(settings.size(), "setting"));
     }
-    out.printf("  %s %s%n", ServerCommand.commandName(), forShell(undoCommand()));
+    out.println(" To bring it back, run this in another terminal:");
+    out.printf("  %s %s%n", ServerCommand.commandName(), forShell(undoCommand));
     look("the deletion, and undo it,", "#/history?path=" + Shop.CONFIG);
+  }
+
+  /** Returns the undo. It names a zxid, because a second "before last" would revert the first. */
+  private List<String> deleteSettings() throws CommandFailure, InterruptedException {
+    long createdZxid = shop.deleteSettings();
+    long deadlineNanos = System.nanoTime() + LONGEST_WAIT.toNanos();
+    Optional<Long> zxid;
+    while ((zxid = loggedDeletion(createdZxid)).isEmpty()) {
+      check(System.nanoTime() - deadlineNanos < 0, "the deletion is missing from the log");
+      Thread.sleep(POLL_MS);
+    }
+    String servers = ensemble.layout().connectString();
+    String data = ensemble.longestRunning().member().data().toString();
+    String point = "before " + Zxid.hex(zxid.get());
+    return List.of("undo", Shop.CONFIG, servers, "--yes", "--to", point, "--from", data);
   }
 
   private static String forShell(List<String> words) {
     return words.stream()
-        .map(word -> word.matches("[\\w/.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+        .map(word -> word.matches("[\\w/.,:-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
         .collect(Collectors.joining(" "))
-        .replace(" --from ", " \\\n    --from ");
-  }
-
-  private List<String> undoCommand() {
-    var member = ensemble.longestRunning().member();
-    String data = member.data().toString();
-    return List.of(
-        "undo", Shop.CONFIG, member.address(), "--yes", "--to", "before last", "--from", data);
+        .replace(" --yes ", " \\\n    --yes ");
   }
 
   /** Runs the command that {@code oops} has printed, and compares the settings. */
-  void undo() throws CommandFailure, InterruptedException {
-    long deadlineNanos = System.nanoTime() + LONGEST_WAIT.toNanos();
-    while (!isDeletionLogged()) {
-      check(System.nanoTime() - deadlineNanos < 0, "the deletion is missing from the log");
-      Thread.sleep(POLL_MS);
-    }
+  void undo() throws CommandFailure {
     out.println("\nRunning that command:");
-    int exitCode = Main.execute(undoCommand().toArray(String[]::new));
+    int exitCode = Main.execute(undoCommand.toArray(String[]::new));
     check(exitCode == ExitCode.DONE && shop.settings().equals(deleted), "settings are missing");
     out.printf("All %s are back, with their values.%n", counted(deleted.size(), "setting"));
   }
 
-  /** A member's log may lag behind the quorum's. */
-  private boolean isDeletionLogged() throws CommandFailure {
+  /** Returns the deletion's first zxid. A member's log may lag behind the quorum's. */
+  private Optional<Long> loggedDeletion(long afterZxid) throws CommandFailure {
     try {
       return LastChange.ofSubtree(new EnsembleArchive(ensemble), Shop.CONFIG)
-          .map(LastChange::change)
-          .filter(last -> last.operation() == Changes.Operation.DELETE)
-          .filter(last -> last.path().equals(Shop.CONFIG))
-          .isPresent();
+          .filter(last -> last.header().zxid() > afterZxid)
+          .filter(last -> last.change().path().equals(Shop.CONFIG))
+          .filter(last -> last.change().operation() == Changes.Operation.DELETE)
+          .map(LastChange::firstZxid);
     } catch (HistoryException e) {
       throw failure("The log can't be read", e);
     }

@@ -309,8 +309,12 @@ final class EnsembleDialog {
     }
   }
 
-  void say(String sentence) {
-    out.println(LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + sentence);
+  private void say(String sentence) {
+    out.println(withTime(sentence));
+  }
+
+  static String withTime(String sentence) {
+    return LocalTime.now(ZoneId.systemDefault()).format(TIME) + "  " + sentence;
   }
 
   void obey(String order) throws InterruptedException {
@@ -325,6 +329,10 @@ final class EnsembleDialog {
     MemberProcess process = words.length == 2 ? find(words[1]) : null;
     if (process == null) {
       out.printf("Type %s.%nN is the number of a server.%n", allWords);
+      return;
+    }
+    if (words[0].matches("lead|drain") && !process.isAlive()) {
+      out.printf("Server %s is down. Type start %1$s first.%n", words[1]);
       return;
     }
     switch (words[0]) {

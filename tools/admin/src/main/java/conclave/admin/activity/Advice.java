@@ -5,7 +5,7 @@ final class Advice {
   static final String STUCK_WRITES =
       "These writes succeeded before, and no other client wrote meanwhile. Look for stale state in the client.";
 
-  private static final String QUOTA = "A client quota limits its load.";
+  private static final String QUOTA = "A client quota would limit its load.";
 
   private Advice() {}
 

@@ -186,7 +186,10 @@ public final class Shop {
     return stored;
   }
 
-  public void deleteSettings() {
+  /** Returns the zxid at which the deleted parent was created. */
+  public long deleteSettings() {
+    long czxid = deploy.getData(CONFIG).stat().czxid();
     deploy.deleteTree(CONFIG);
+    return czxid;
   }
 }

@@ -82,7 +82,7 @@ export function headings(recipes) {
   return html`<div class="recipe-headings">
     <small>Path</small><small>${names.size === 1 ? [...names] : "Leader or members"}</small>
     <small class="number">Status</small
-    ><small class="number">${recipes.some(heldSinceMs) && "Held for"}</small>
+    ><small class="number">${recipes.some(heldSinceMs) && "Age"}</small>
   </div>`;
 }
 
