@@ -118,8 +118,10 @@ final class Exclusions {
   }
 
   void retryAll() {
+    if (reasons.containsValue(Reason.REFUSED)) {
+      refusedRetryMs = Math.min(LAST_RETRY_AFTER_MS, 2 * refusedRetryMs);
+    }
     reasons.clear();
-    refusedRetryMs = Math.min(LAST_RETRY_AFTER_MS, 2 * refusedRetryMs);
   }
 
   void retryFailed() {

@@ -4,7 +4,9 @@ import conclave.protocol.Notification;
 import conclave.protocol.ServerState;
 import conclave.replica.ReplicaState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** How long this member waits for a silent leader or candidate. It learns from each election. */
 public final class LeaderTimeout {
@@ -30,6 +32,7 @@ public final class LeaderTimeout {
   /** How often each server has failed to lead since it last led. */
   private final Map<Long, Integer> failures = new HashMap<>();
 
+  private final Set<Long> failedInARow = new HashSet<>();
   private int failuresInARow;
   private long grownMs;
   private long grownAtMs;
@@ -135,7 +138,7 @@ public final class LeaderTimeout {
    * alike, but the failures of others don't explain a port that accepts no connection.
    */
   long connectMs(long candidate) {
-    return Math.min(candidateMs(), afterFailures(candidate, firstCandidateMs()));
+    return firstCandidateMs() * (failedInARow.contains(candidate) ? 2 : 1);
   }
 
   private long firstCandidateMs() {
@@ -145,11 +148,13 @@ public final class LeaderTimeout {
   /** An elected server has shown no progress. */
   void failed(long candidate) {
     failuresInARow++;
+    failedInARow.add(candidate);
     failures.merge(candidate, 1, Integer::sum);
   }
 
   public void established(long leader) {
     failuresInARow = 0;
+    failedInARow.clear();
     failures.remove(leader);
   }
 

@@ -29,4 +29,19 @@ class LeaderTimeoutTest extends PermissionsFixture {
     assertThat(afterPause(11_000, 350)).isEqualTo(800);
     assertThat(afterPause(80_000, 700)).isEqualTo(800);
   }
+
+  @Test
+  void timeToConnectDoublesOnceAndOnlyUntilThereIsALeader() {
+    LeaderTimeout connecting = new LeaderTimeout(withoutRole(1, 1));
+    for (int i = 0; i < 5; i++) {
+      connecting.failed(3);
+    }
+    assertThat(connecting.connectMs(3)).isEqualTo(4_000);
+    assertThat(connecting.connectMs(2)).isEqualTo(2_000);
+
+    connecting.established(2);
+    connecting.failed(2);
+
+    assertThat(connecting.connectMs(3)).isEqualTo(2_000);
+  }
 }
