@@ -130,6 +130,21 @@ class ExclusionsTest {
   }
 
   @Test
+  void retryOfAFailedCandidateDoesNotDelayThatOfARefusedOne() {
+    Notification leads = new Notification(ServerState.LEADING, 5, 9, 1, 1, 2, FIVE.text());
+    five.markFailed(5);
+    five.lookForLeader(8, 0, 0);
+    five.received(5, leads, 0);
+    assertThat(retriedAtMs(5)).isEqualTo(1_000);
+
+    five.refuse(5);
+    five.lookForLeader(8, 0, 1_000);
+    five.received(5, leads, 1_000);
+
+    assertThat(retriedAtMs(5)).isEqualTo(2_000);
+  }
+
+  @Test
   void noCandidateIsRetriedWhileAQuorumAgreesOnAnotherOne() {
     five.markFailed(5);
     five.lookForLeader(8, 0, 0);
