@@ -104,17 +104,17 @@ final class Demo {
   private DemoSteps start(boolean isInteractive)
       throws CommandFailure, LaunchException, InterruptedException {
     EnsembleLayout layout = ensemble.layout();
-    out.println("Starting three servers, and a shop that uses znodes and etcd's keys.");
+    out.println("Starting three servers, and a shop with znodes in /shop and keys in parcels/.");
     ensemble.start();
     dialog.awaitServing(false);
     ensemble.permitMovingTheLeader();
+    String console = EnsembleConsole.start(ensemble, true);
     Shop shop;
     try {
       shop = new Shop(ensemble.target());
     } catch (ConclaveException | KeyException | CompletionException e) {
       throw DemoSteps.failure("The shop can't start", e);
     }
-    String console = EnsembleConsole.start(ensemble, true);
     dialog.line("console", console);
     dialog.showAddresses();
     dialog.line("folder", layout.directory() + ", removed at the end");

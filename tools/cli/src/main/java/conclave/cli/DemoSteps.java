@@ -119,7 +119,10 @@ final class DemoSteps {
     shop.returnTo(id);
     out.printf("Server %s has restarted, and server %s leads.%n", id, successor);
     look("the election", "");
-    check(count.isExact(), "the stored numbers differ from the acknowledged writes");
+    check(
+        count.isExact(),
+        "the stored numbers differ from the acknowledged writes. That is expected only if you have"
+            + " changed /shop/orders or parcels/ yourself");
   }
 
   /** The writers wait for a quorum without a limit. */

@@ -29,6 +29,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.BindException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -304,6 +305,10 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   private static ServerConfig configuration(Path file) throws CommandFailure {
+    if (file.toString().matches("start(-dev|-foreground)?") && Files.notExists(file)) {
+      throw new CommandFailure(
+          ExitCode.BAD_INVOCATION, "Leave out \"" + file + "\"; \"conclave server\" starts it.");
+    }
     try {
       return ZooCfg.load(file, systemProperties(), Environment.ofThisProcess());
     } catch (ConfigException e) {
@@ -321,6 +326,11 @@ final class ServerCommand implements Callable<Integer> {
     settings.put(Settings.DATA_DIR.name(), String.valueOf(data == null ? DEFAULT_DATA : data));
     settings.put(Settings.CLIENT_PORT.name(), String.valueOf(port == null ? DEFAULT_PORT : port));
     if (listen != null) {
+      if (listen.matches(":?[1-9]\\d{0,4}")) {
+        throw new CommandFailure(
+            ExitCode.BAD_INVOCATION,
+            "--listen takes an address. Use --port " + listen.replace(":", "") + ".");
+      }
       HostPort withPort = HostPort.parse(listen, -1);
       if (withPort != null && withPort.port() >= 0) {
         throw new CommandFailure(

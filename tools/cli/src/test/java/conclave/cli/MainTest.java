@@ -143,6 +143,9 @@ class MainTest {
           put a b             | There is no command "put". Did you mean "conclave key put"?
           server --listen 127.0.0.1:2181 | --listen takes no port. Use --listen 127.0.0.1 --port 2181.
           server --listen [::1]:2182     | --listen takes no port. Use --listen ::1 --port 2182.
+          server --listen :2181          | --listen takes an address. Use --port 2181.
+          server --listen 2181           | --listen takes an address. Use --port 2181.
+          server start        | Leave out "start"; "conclave server" starts it.
           xyzzy               | There is no command "xyzzy". See "conclave --help".
           get --sever a:1 /   | Unknown option: --sever; did you mean --server?
           get /a /b           | Too many arguments: /b.
