@@ -73,12 +73,16 @@ final class Exclusions {
 
   // --- warnings
 
-  /** Returns whether a notification is a new warning of the candidate that this server proposes. */
+  /**
+   * Returns whether a notification is a new warning of the candidate that this server proposes. An
+   * excluded server can't warn, because that could get itself elected again.
+   */
   boolean acceptWarning(long from, Notification said, long proposed) {
     return said.isQuestion()
         && said.missesLeader()
         && said.leader() == proposed
         && proposed != self
+        && !contains(from)
         && warnings.add(new Warning(from, proposed, false));
   }
 

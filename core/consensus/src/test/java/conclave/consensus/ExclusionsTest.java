@@ -169,6 +169,18 @@ class ExclusionsTest {
     assertThat(warnings).containsExactly("2 of 5", "2 of 5");
   }
 
+  /** Otherwise it could have its rival excluded, and be elected in vain again and again. */
+  @Test
+  void warningOfAFailedCandidateIsIgnored() {
+    five.markFailed(2);
+    five.lookForLeader(8, 0, 0);
+    five.received(5, voteFor(5, 9, FIVE), 0);
+
+    five.received(2, ofConclave(voteFor(5, 9, FIVE), true).asQuestion(1), 0);
+
+    assertThat(five.isExcluded(5)).isFalse();
+  }
+
   @Test
   void warningExcludesTheProposedCandidateOnceAndIsNotPassedOn() {
     Notification warning = ofConclave(voteFor(5, 9, FIVE), true).asQuestion(1);
