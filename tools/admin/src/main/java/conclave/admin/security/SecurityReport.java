@@ -195,7 +195,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
     };
   }
 
-  /** The summary, and to whom data is exposed. Scripts may compare the summary itself. */
+  /** Adds which clients can reach exposed data. Scripts may compare the plain summary. */
   private String verdict() {
     return level() == Level.EXPOSED ? "Data is exposed " + audience() + "." : summary();
   }
