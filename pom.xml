@@ -500,7 +500,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <version>${javadoc-plugin.version}</version>
         <configuration>
-          <doclint>none</doclint>
+          <doclint>reference</doclint>
           <quiet>true</quiet>
           <!-- On the class path: a library's module may hide packages that its jar has. -->
           <legacyMode>true</legacyMode>
