@@ -47,7 +47,7 @@ class FailoverCommandTest {
     assertThat(Main.execute("failover", "--help")).isZero();
     assertThat(said())
         .contains("Usage: conclave failover", "Options:", "Signals:", "Exit status:", "Files:")
-        .contains("conclave failover --to NODE FILE", "configuration.md");
+        .contains("conclave failover --to NODE FILE", "docs/reference/failover.md");
     assertThat(said().lines()).allMatch(line -> line.length() <= 80);
     assertThat(Main.execute("failover", "status", "--help")).isZero();
   }
