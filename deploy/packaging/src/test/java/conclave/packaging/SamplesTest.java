@@ -303,8 +303,6 @@ class SamplesTest {
             "jetcd/src/main/java/example/Visits.java",
             "kazoo/visits.py",
             "recipes/src/main/java/example/Visits.java",
-            "recipes/src/main/java/module-info.java",
-            "recipes/src/main/java/example/Report.java",
             "testkit/src/test/java/example/GreetingTest.java")) {
       assertThat(page).contains("\n" + Files.readString(SAMPLES.resolve(shown)) + "```");
     }

@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Reads need no request and come from any thread. Listeners run on the client's thread. Znodes
  * that the client may not read are missing.
+ *
+ * <p>A znode whose reply exceeds {@code maxReplyBytes}, or that is unreadable for another reason,
+ * is logged once and missing until it changes.
  */
 public final class Cache implements AutoCloseable {
   /** The part of the tree that is copied. */

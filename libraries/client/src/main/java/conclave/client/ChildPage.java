@@ -13,6 +13,9 @@ import java.util.function.Supplier;
  *
  * <p>The pages of a list don't show one moment. Every child that exists throughout is in exactly
  * one of them; a child that is created or deleted meanwhile is in at most one.
+ *
+ * <p>A page has at most 10,000 children and about 256 KiB. Its cost doesn't grow with the parent.
+ * The last name of a page is a valid cursor even if that child was deleted.
  */
 public final class ChildPage {
   private final Reply.OfPage content;

@@ -53,6 +53,30 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Futures complete and listeners run on the client's one thread. A callback that
  * blocks it delays all requests and other callbacks, but another thread keeps the session alive.
  * {@link #blocking} is for all other threads.
+ *
+ * <p><b>While a callback blocks,</b> the session keeps its locks, and these rules apply:
+ *
+ * <ul>
+ *   <li>{@code certainFor()} and {@code currentState()} are current on every thread.
+ *   <li>{@code isHeld()} of a lock is false as soon as the session is suspended. Its {@code lost()}
+ *       is done when the session is lost, but callbacks and derived futures wait.
+ *   <li>A request of {@code blocking()} throws a {@code DeadlineException} 5 s after its time
+ *       limit.
+ *   <li>{@code stop(limit)} of a recipe and {@code close()} of a lock wait for the client's thread,
+ *       also beyond the limit.
+ *   <li>A holder doesn't notice that another client has deleted its znode.
+ * </ul>
+ *
+ * <p>Up to 16 MiB of replies and events wait for the client's thread. Then the client stops
+ * reading, and continues when there is room. If that takes so long that the session is at risk, the
+ * client keeps the session on a new connection. That has the effects of every reconnect: reads are
+ * repeated, unanswered writes fail, streams and caches read again, and a {@code WatchListener} gets
+ * {@code mayHaveMissed}.
+ *
+ * <p>A write that the server refuses because the session has ended was not done. It is sent in the
+ * next session, unless it is bound to its session by {@code inThisSession()}. A server closes the
+ * connection on a request that exceeds its {@code jute.maxbuffer}, 1 MB by default. The client
+ * therefore sends larger requests alone, so that no other request fails with them.
  */
 public final class ConclaveClient implements AutoCloseable {
   /** Matches any version in {@link #setData}, {@link #delete} and {@link #setAcl}. */
@@ -246,6 +270,10 @@ public final class ConclaveClient implements AutoCloseable {
    * Returns how long the session is certain to stay valid, by this machine's clock: no server
    * expires it earlier. Returns 0 when it may have expired, and for a client {@linkplain
    * #inThisSession bound to its session} when that session has been replaced.
+   *
+   * <p>While an ensemble uses {@code syncLimit} to detect a silent leader, as with ZooKeeper's
+   * servers, a server that is cut off answers for that long, while the leader may already expire
+   * the session. If the clock alone decides there, leave that much of the result unused.
    */
   public Duration certainFor() {
     return Duration.ofNanos(session.status().certainForNanos(currentGeneration()));

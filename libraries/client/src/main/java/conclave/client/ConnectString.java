@@ -14,6 +14,10 @@ import org.slf4j.LoggerFactory;
  * addresses are in brackets. {@code srv:NAME/chroot} gets the servers from DNS, as in {@code
  * srv:_zookeeper._tcp.example.org}.
  *
+ * <p>The client tries the servers in random order. If a name's look-up fails or takes more than 100
+ * ms, it uses that name's last addresses. The chroot comes once, at the end: {@code a:1/x,b:2/x}
+ * means one server with the chroot {@code /x,b:2/x}, as in ZooKeeper, and is a warning.
+ *
  * @param servers unresolved, since names are looked up again in every round of attempts
  * @param srvName the name of the SRV records; null without
  * @param chroot the path that the client sees as its root; empty for none

@@ -2,7 +2,13 @@ package conclave.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The SASL login, which comes first on every connection. */
+/**
+ * The SASL login, which comes first on every connection.
+ *
+ * <p>A Kerberos login is repeated if the key distribution centre is unreachable, silent or
+ * unavailable. Refused credentials end the client. So does an outage while the JDK fetches a ticket
+ * for another realm, because the JDK reports it as a refusal.
+ */
 public sealed interface SaslOptions {
 
   /** DIGEST-MD5 with the name and password of a user in the server's JAAS section. */

@@ -22,6 +22,33 @@ import org.slf4j.LoggerFactory;
  * Keeps the session alive, whatever the client's thread does: connects, reconnects, decides that a
  * session is lost, and starts the next one. It queues each change for the {@link Session}, in order
  * with the received frames. Methods run on the network thread unless they say otherwise.
+ *
+ * <p><b>The network thread keeps the session alive, and the client thread does everything else.</b>
+ * The network thread runs no application code, so a slow callback can't make the session expire. It
+ * queues undecoded frames and changes of the session for the client thread. To a client thread that
+ * is behind, the queue looks like a slow network. No event is processed while one of its tasks
+ * runs, and the recipes rely on that.
+ *
+ * <p><b>If the queue is full, the client stops reading, and later reconnects.</b> The replies to
+ * its pings are stuck behind the unread frames, so it could no longer be certain of its session. A
+ * new connection has no watches until the client thread restores them, so it adds no events to the
+ * queue.
+ *
+ * <p><b>The future {@code lost()} is done before its callbacks run</b> ({@code ReadOnlyFuture}). So
+ * a lock holder can see the loss even while the client thread is busy. The callbacks still run on
+ * the client thread. They could block the network thread, and a third thread would run them out of
+ * order.
+ *
+ * <p><b>Streams and caches read their data again after every reconnect,</b> because servers don't
+ * replay missed events for persistent watches. While a path has a persistent watch, the client
+ * derives the events of its other watches from that one. ZooKeeper before 3.9 keeps only one kind
+ * of watch for a path (ZOOKEEPER-4466). One transaction can cause several events, and a connection
+ * can break between them. So after a reconnect, the client asks for events from one zxid before its
+ * last event.
+ *
+ * <p>The client gets its clock, random source, event loops and sockets from {@code ClientPorts}. So
+ * the simulator runs the production client, including Netty's pipeline. The blocking API isn't
+ * simulated, because it needs threads that wait.
  */
 final class SessionKeeper implements ServerSearch.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);

@@ -1,6 +1,21 @@
 package conclave.client;
 
-/** The state of a session. {@link ConclaveClient#onSession} reports every change. */
+/**
+ * The state of a session. {@link ConclaveClient#onSession} reports every change.
+ *
+ * <p>The client pings a silent server after a sixth of the session timeout, or 10 s if that is
+ * less. After a third, it reports {@code SUSPENDED} and leaves, so there is time to try two more
+ * servers. With timeouts below six seconds, it leaves one second after its ping, and after two
+ * thirds at the latest.
+ *
+ * <p>{@code LOST} comes when a server reports the expiry, or continues with another session. It
+ * also comes when nothing that was sent within the last session timeout was answered. So it is
+ * never later than the earliest time at which a server can expire the session.
+ *
+ * <p>A server without a quorum makes up a session of its own. The change from there to a server
+ * with a quorum isn't {@code LOST}: the client gets a new session id, and its watches are set
+ * again.
+ */
 public enum SessionState {
   /** Requests are sent. */
   CONNECTED,

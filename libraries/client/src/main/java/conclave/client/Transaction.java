@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
  * executed first.
  *
  * <p>Not thread-safe. Can be {@linkplain #commit committed} once.
+ *
+ * <p>The emulations of {@code checkStat} and {@code deleteRecursive} read before the transaction,
+ * so put them before its other operations on the same znode or its children. An emulated {@code
+ * deleteRecursive} has at most 768 KiB of paths. It needs READ permission, and so does an emulated
+ * {@code createIfAbsent} of an existing znode.
  */
 public final class Transaction {
   private final ConclaveClient client;

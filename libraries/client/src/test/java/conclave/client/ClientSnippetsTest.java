@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the code that the pages in docs/develop/client show. */
+/** Runs the code that docs/develop/client.md shows. */
 @Timeout(300)
 class ClientSnippetsTest {
   private TestServer server;
@@ -35,21 +35,6 @@ class ClientSnippetsTest {
   void stop() {
     client.close();
     server.close();
-  }
-
-  @Test
-  void connectsWithOptions() {
-    String hosts = server.connectString();
-    // tag::connect
-    ClientOptions options =
-        ClientOptions.defaults()
-            .withSessionTimeoutMs(10_000)
-            .withRequestTimeoutMs(5_000)
-            .withCredentials("digest", "ann:secret".getBytes(UTF_8));
-    try (ConclaveClient client = ConclaveClient.connect(hosts, options).join()) {
-      System.out.println(client.state() + " with session " + client.sessionId());
-    }
-    // end::connect
   }
 
   @Test
@@ -69,17 +54,6 @@ class ClientSnippetsTest {
         .join();
     // end::outcomes
     assertThat(client.blocking().find("/leader")).isPresent();
-  }
-
-  @Test
-  void blockingClientReadsAndWrites() {
-    // tag::blocking
-    BlockingClient blocking = client.blocking();
-    blocking.ensurePath("/config/url");
-    blocking.setData("/config/url", "https://example.org".getBytes(UTF_8), 0);
-    System.out.println(new String(blocking.getData("/config/url").data(), UTF_8));
-    // end::blocking
-    assertThat(blocking.exists("/config/url")).isPresent();
   }
 
   @Test
@@ -162,15 +136,13 @@ class ClientSnippetsTest {
     while (tags.find()) {
       tagged.add(tags.group(2).stripTrailing().stripIndent().strip());
     }
-    List<String> shown = new ArrayList<>();
-    for (String page : List.of("requests.md", "sessions.md")) {
-      Matcher blocks =
-          Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-              .matcher(Files.readString(Path.of("../../docs/develop/client", page)));
-      while (blocks.find()) {
-        shown.add(blocks.group(1).strip());
-      }
-    }
-    assertThat(shown).isNotEmpty().containsExactlyElementsOf(tagged);
+    // SamplesTest compares the complete programs, which begin with their package.
+    List<String> shown =
+        Pattern.compile("```java\n(?!package )(.*?)```", Pattern.DOTALL)
+            .matcher(Files.readString(Path.of("../../docs/develop/client.md")))
+            .results()
+            .map(block -> block.group(1).strip())
+            .toList();
+    assertThat(shown).isNotEmpty().containsExactlyInAnyOrderElementsOf(tagged);
   }
 }

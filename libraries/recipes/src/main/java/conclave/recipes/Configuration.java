@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * creation time. {@code history/NAME/journal} ensures that each change is applied once. A value
  * that another tool has written has no revision. If it isn't allowed, it is logged instead of
  * reported to listeners. Thread-safe. Futures complete, and listeners run, on the client's thread.
+ *
+ * <p>If the znodes of a setting exist, a change needs WRITE on {@code values/NAME} and CREATE on
+ * {@code history/NAME}. READ and DELETE there are needed to look up lost answers and to delete old
+ * revisions.
  */
 public final class Configuration {
   private static final int KEPT_REVISIONS = 100;

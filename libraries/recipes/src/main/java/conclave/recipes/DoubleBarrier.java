@@ -30,6 +30,15 @@ import org.jspecify.annotations.Nullable;
  * <p>More members than required may enter. If a round ends in a crash, the first member of the next
  * round deletes its {@code ready} znode; a Curator client takes that znode for its own round, and
  * passes immediately. Thread-safe.
+ *
+ * <p>A member whose {@code enter(Duration)} returns false was counted for no round, with these
+ * exceptions: the server's answer doesn't come, the call is cancelled, the member gives up just
+ * when Curator's member enters last, or the barrier has more than 1,000 members.
+ *
+ * <p>Curator's {@code DistributedDoubleBarrier} can be a member, with a new object for each round.
+ * Its {@code leave} waits for the next round's members, and can return before the other members
+ * have begun to leave. So use another path for each round, or begin a round only after every {@code
+ * leave} has returned.
  */
 public final class DoubleBarrier {
   static final String READY = "ready";

@@ -8,8 +8,8 @@ import conclave.client.SessionState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reaction of a recipe to a failed request. All recipes classify failures here. {@code
- * docs/develop/recipes.md} describes the effects.
+ * The reaction of a recipe to a failed request. All recipes classify failures here. The package's
+ * Javadoc describes the effects.
  */
 enum Failure {
   /**

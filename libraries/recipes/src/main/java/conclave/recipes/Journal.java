@@ -39,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  * when no change follows for a while ({@link IdleTimer}) or the client is closed. After a killed
  * process or a lost answer it stays, so that the lost transaction can't create it again. Other
  * journals beside it delete it a day later.
+ *
+ * <p>The journal's version is the guard. The end of the session can't serve as the guard, because a
+ * client may give up its session before the servers expire it. An object has only one transaction
+ * in flight. Changes that arrive meanwhile share the next transaction, which is faster than sending
+ * them one by one.
  */
 final class Journal {
   private static final Duration STALE_AFTER = Duration.ofDays(1);

@@ -18,6 +18,10 @@ import java.util.function.Consumer;
  * lost, work {@linkplain #onThread on a thread} is interrupted. The candidate queues up again only
  * when its work has ended, so its work for two terms never overlaps. The token is the term's.
  * Thread-safe.
+ *
+ * <p>{@code close()} waits for the thread of {@code onThread}. It cancels the future of other work,
+ * and releases the leadership without waiting for the task behind that future. To let such work
+ * finish, use {@code stop(limit)}.
  */
 public final class LeaderSelector implements Registration {
   private final ConclaveClient client;

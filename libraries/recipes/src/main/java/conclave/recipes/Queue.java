@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A consumer lists the queue once for each connection, not once for each item. Thread-safe.
  * Futures complete on the client's thread.
+ *
+ * <p>An item is also lost if its consumer closes the client during a take while no server answers.
  */
 public final class Queue extends ItemQueue {
   private static final String PREFIX = "qn-";

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * A standalone server within the test's process, on a free loopback port. Its data is in a
  * temporary directory, which is deleted at the end. Except for the process, everything is real:
  * sockets, files, threads.
+ *
+ * <p>Its ports lie between 16000 and 31999. On Windows, the testkit is untested, and syncs no
+ * directories.
  */
 public final class TestServer implements AutoCloseable {
   private static final int MOST_ATTEMPTS = 50;

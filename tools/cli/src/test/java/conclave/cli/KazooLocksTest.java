@@ -89,7 +89,7 @@ class KazooLocksTest extends CommandsAgainstAServer {
       latch.awaitLeadership();
       assertThat(kazoo("/kazoo/latch", "Lock", "-latch-")).isEqualTo("busy");
     }
-    assertThat(Files.readString(Path.of("../../docs/develop/recipes/locks.md")))
+    assertThat(Files.readString(Path.of("../../docs/develop/recipes.md")))
         .contains(
             "[\"-lock-\"]", "[\"__READ__\", \"__WRIT__\"]", "[\"__WRIT__\"]", "[\"-latch-\"]");
   }

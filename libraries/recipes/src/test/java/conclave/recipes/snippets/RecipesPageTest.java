@@ -18,33 +18,45 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the pages show every recipe, with code from the folder {@code examples}. */
+/** Checks that the manual shows every recipe, with code from the folder {@code examples}. */
 class RecipesPageTest {
   static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final Pattern COMMAND = Pattern.compile("`examples/run (\\w+)`");
-  private static final Path INDEX = Path.of("../../docs/develop/recipes.md");
-  private static final Path PAGES = Path.of("../../docs/develop/recipes");
+  private static final Pattern LINK =
+      Pattern.compile("\\[`examples/run\\s+(\\w+)`]\\([^)]*/example/\\1\\.java\\)");
+  private static final Path PAGE = Path.of("../../docs/develop/recipes.md");
   private static final Path EXAMPLES = Path.of("../../examples/src/main/java/example");
 
-  /** A block of code, and the last example that its page names before it. */
+  /** A block of code, and the last example that the page links before it. */
   private record Quote(String example, String code) {}
 
-  /** A whole method or class has no undefined variables. */
+  /** A quote may leave out lines, but changes none. */
   @Test
-  void pagesQuoteWholeMethodsAndClassesOfTheExamples() throws IOException {
+  void quotesConsistOfLinesOfTheirExamples() throws IOException {
     for (Quote quote : quotes()) {
-      String source = Files.readString(EXAMPLES.resolve(quote.example() + ".java"));
+      List<String> source = stripped(Files.readString(EXAMPLES.resolve(quote.example() + ".java")));
 
-      assertThat(quote.code()).matches("(?s)(public static|static|record) .*\n}\n");
-      assertThat(Stream.of(2, 4).map(depth -> quote.code().indent(depth).replaceAll(" +\n", "\n")))
-          .as("a quote of %s", quote.example())
-          .anyMatch(source::contains);
+      for (String part : quote.code().split(" *// …\n")) {
+        assertThat(source).as(quote.example()).containsSubsequence(stripped(part));
+      }
     }
   }
 
   @Test
+  void quotesCloseTheirBlocks() throws IOException {
+    assertThat(quotes())
+        .allSatisfy(
+            quote ->
+                assertThat(quote.code().replace("{", ""))
+                    .hasSameSizeAs(quote.code().replace("}", "")));
+  }
+
+  private static List<String> stripped(String code) {
+    return code.lines().map(String::strip).toList();
+  }
+
+  @Test
   void indexListsEveryRecipe() throws Exception {
-    String index = Files.readString(INDEX);
+    String index = Files.readString(PAGE).split("\n## ")[0];
     assertThat(recipes())
         .allSatisfy(type -> assertThat(index).contains("`" + type.getSimpleName() + "`"));
   }
@@ -109,16 +121,11 @@ class RecipesPageTest {
 
   private static List<Quote> quotes() throws IOException {
     List<Quote> quotes = new ArrayList<>();
-    try (Stream<Path> pages = Files.list(PAGES)) {
-      for (Path page : pages.toList()) {
-        String text = Files.readString(page);
-        for (MatchResult block : JAVA.matcher(text).results().toList()) {
-          List<MatchResult> named =
-              COMMAND.matcher(text).region(0, block.start()).results().toList();
-          assertThat(named).as("the examples that %s names", page).isNotEmpty();
-          quotes.add(new Quote(named.get(named.size() - 1).group(1), block.group(1)));
-        }
-      }
+    String text = Files.readString(PAGE);
+    for (MatchResult block : JAVA.matcher(text).results().toList()) {
+      List<MatchResult> linked = LINK.matcher(text).region(0, block.start()).results().toList();
+      assertThat(linked).as("the examples that the page links").isNotEmpty();
+      quotes.add(new Quote(linked.get(linked.size() - 1).group(1), block.group(1)));
     }
     return quotes;
   }

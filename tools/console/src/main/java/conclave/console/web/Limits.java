@@ -1,6 +1,6 @@
 package conclave.console.web;
 
-/** The console's limits, which docs/develop/http-api.md states. */
+/** The console's limits, which the description in openapi.json states. */
 public final class Limits {
   public static final int BODY_BYTES = 8 << 20;
 
