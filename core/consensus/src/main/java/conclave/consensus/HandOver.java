@@ -19,6 +19,28 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Learners would wait for a paused successor for initLimit. So the successor and a quorum must
  * answer a PING first.
+ *
+ * <p>If an operator or a priority has chosen the successor, the leader checks more while it still
+ * serves ({@code role.SuccessorProbe}). The successor rewrites {@code acceptedEpoch}, which may be
+ * on another disk than its log, and the leader connects to its quorum port. Heartbeats test
+ * neither.
+ *
+ * <p><b>The leader prefers a successor that the followers can reach.</b> After a pod has moved,
+ * name servers may still return its old address. So each follower reports the voters to which it
+ * has no election connection at an address that it would dial. The leader first prefers voters that
+ * a quorum can reach by this test, and then compares priorities. It doesn't exclude the others,
+ * because a reachable voter behind address translation fails the test, too.
+ *
+ * <p><b>Some ensembles need an election.</b> A stopping leader names no successor if a connected
+ * voter doesn't support the packet HANDOVER. The same holds if a voter has other {@code server.N}
+ * lines, because only an election compares the quorums of different configurations.
+ *
+ * <p><b>A stopping member joins no further election.</b> The next quorum could otherwise depend on
+ * a server that is about to exit.
+ *
+ * <p>The leader discards the requests that arrive during a hand-over, and members submit them again
+ * in the next epoch. So the leader can't cancel a hand-over that has begun. If no successor is
+ * ready after 500 ms, it steps down anyway, and the voters elect a leader.
  */
 public final class HandOver {
   /** Instead of a successor: this server stops, and the most up-to-date voter succeeds it. */

@@ -10,6 +10,19 @@ import java.util.List;
 /**
  * A follower that hosts observers, as ZooKeeper's ObserverMaster does: synchronises them with its
  * own committed history, and forwards what its leader commits. It orders and commits nothing.
+ *
+ * <p>It uses the same classes as a leader, because a second implementation of the synchronisation
+ * would have bugs of its own, such as ZOOKEEPER-5088.
+ *
+ * <p><b>An observer never loses committed transactions.</b> It may come from a faster follower, and
+ * its clients have seen those transactions. So it waits until its new follower has caught up.
+ * ZooKeeper's follower would truncate it instead, so Conclave's observer leaves such a follower.
+ *
+ * <p><b>The follower tracks which server has each session.</b> The leader sees a follower and its
+ * observers as one server, and can't notice that a session has moved between them. The follower
+ * must therefore refuse requests from the session's old connection. Only the leader can order a
+ * refusal among the transactions. So the follower replaces the request by a deletion of {@code /},
+ * which every leader refuses.
  */
 public final class Hosting implements LearnerMaster {
   private final Memberships memberships;

@@ -8,6 +8,21 @@ import java.util.function.LongSupplier;
  *
  * <p>The permission expires syncLimit after it was requested, so a paused server doesn't use an old
  * one.
+ *
+ * <p>An operator who withdraws it therefore knows when it is safe to permit the other server. There
+ * are two more differences from ZooKeeper:
+ *
+ * <ul>
+ *   <li><b>A server follows an existing leader, whatever its oracle says.</b> A ZooKeeper server
+ *       with a permission becomes a second leader.
+ *   <li><b>Two servers that lead alone never use the same epoch.</b> One takes even epochs, and the
+ *       other odd ones. If the oracle permitted both by mistake, they could otherwise give the same
+ *       zxid to different transactions, and diverge unnoticed.
+ * </ul>
+ *
+ * <p>No server can detect that the oracle is wrong. If it permits a server that lacks acknowledged
+ * writes, these writes are lost: the other server's log is truncated to the leader's history when
+ * it returns.
  */
 public final class Oracle {
   private static final long NEVER = Long.MAX_VALUE;

@@ -11,8 +11,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The packets for one learner, in their order. While the link has no room, transactions wait as
- * ranges of zxids, and are read again when their turn comes. See
- * docs/internals/decisions/catching-up.md.
+ * ranges of zxids, and are read again when their turn comes.
+ *
+ * <p>If the leader queued the transactions in memory, it would have to disconnect a learner whose
+ * queue is too large. The learner then needs another snapshot, and may never catch up.
+ *
+ * <p><b>Packets keep their order.</b> Other packets wait between the ranges. So the reply to a sync
+ * still follows all earlier commits, and the learner needs no protocol extension.
+ *
+ * <p><b>Only heartbeats overtake.</b> The leader sends an extra heartbeat ahead of the queue, so
+ * that it doesn't lose its quorum. That heartbeat grants no permission to answer clients, because
+ * the queued transactions may end their sessions.
+ *
+ * <p><b>UPTODATE waits until the learner has caught up.</b> The learner already counts for quorums
+ * before that. ZooKeeper's learners and backups get UPTODATE at once, because they store nothing
+ * before it.
+ *
+ * <p><b>The leader disconnects a learner that can't catch up.</b> That is the case if the learner
+ * acknowledges nothing for {@code syncLimit}, or its backlog exceeds a limit. In an ensemble
+ * without permissions, as beside ZooKeeper, a lagging learner would keep serving stale reads.
+ * There, the leader also disconnects a serving learner that is more than {@code syncLimit} behind.
  */
 final class Outbox {
   /** The limit for waiting packets other than transactions. Heartbeats need hours to reach it. */

@@ -26,6 +26,12 @@ public record Acl(int perms, Id id) {
    * its data or ACL has been set. The entry has the depth of the path, so that it doesn't apply to
    * a child that is created with its parent's ACL.
    *
+   * <p>Such a parent can't be a container, because servers delete a container even if it has data.
+   * A mark in the data would be visible to applications that read the parent. A backup preserves
+   * the mark, and {@code setAcl} removes it. {@code copy}, {@code import} and {@code undo} remove
+   * it, too. They create znodes with version 0, so a parent with an application's data would look
+   * unused.
+   *
    * @param path the znode's path on the server
    */
   public static Acl disposable(String path) {

@@ -6,6 +6,21 @@ package conclave.protocol;
  * <p>A Conclave leader raises the counter to N when a client with ADMIN permission on the parent
  * creates the child {@link #nameThatRaisesTo nameThatRaisesTo(N)}. For other leaders, this is an
  * ordinary name.
+ *
+ * <p>A copy must preserve each parent's counter for sequential names, or new children would sort
+ * before the copied ones. ZooKeeper has no request that sets the counter. Creating and deleting
+ * children raises it by one each time, and counters can reach a billion.
+ *
+ * <p><b>The log's format doesn't change.</b> Every create transaction already contains the parent's
+ * next counter, as {@code parentCVersion}. ZooKeeper and all releases store that number if it is
+ * higher than their own, and include it in the digest. Only the leader's choice of the number is
+ * new.
+ *
+ * <p><b>The request is an ordinary create,</b> so every follower forwards it. A new operation would
+ * need a feature bit, and the support of each member that forwards it.
+ *
+ * <p>The client needs ADMIN because one request could exhaust the counter, after which locks and
+ * queues would sort wrongly.
  */
 public final class SequenceCounter {
   private static final String PREFIX = "conclave-counter-";

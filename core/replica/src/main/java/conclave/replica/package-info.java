@@ -9,6 +9,12 @@
  * <p>This package has what the parts share. {@code role} drives {@code identity}, {@code features},
  * {@code keys}, {@code tracking} and {@code liveness}. {@code session} and {@code admission} also
  * run on the event loops of clients.
+ *
+ * <p>ZooKeeper's worst bugs were in the code between the tree, the sessions and the consensus
+ * protocol. A session was closed while the creation of its ephemeral znode was in flight
+ * (ZOOKEEPER-2926). The tree kept transactions that the log had lost (ZOOKEEPER-2845,
+ * ZOOKEEPER-4882). A simulator can find such bugs only if it runs the server's own version of that
+ * code. So both {@code server} and {@code simulator} drive this module.
  */
 @NullMarked
 package conclave.replica;

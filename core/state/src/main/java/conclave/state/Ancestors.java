@@ -9,6 +9,20 @@ import java.util.List;
  * The rule of {@code protect.subtrees}: a client reaches a path only if it may read each existing
  * ancestor below the root. The result doesn't depend on what is below a closed ancestor, so a
  * refusal reveals nothing about it. Stateless.
+ *
+ * <p>A ZooKeeper ACL protects only one znode, and most applications create znodes that are open to
+ * all clients. This rule changes no format, and one {@code setAcl} revokes access to a subtree. The
+ * alternatives have these drawbacks:
+ *
+ * <ul>
+ *   <li>If new znodes inherited the parent's ACL, existing znodes would stay open, and revoking
+ *       access would rewrite the whole subtree.
+ *   <li>A forced chroot for each identity needs a table beside the ACLs, and prevents shared
+ *       subtrees.
+ *   <li>A permission bit for traversal is missing in existing ACLs, and clients can't print it.
+ *   <li>Plain ACLs on {@code /} and {@code /zookeeper} can't replace {@code protect.root}. These
+ *       znodes are open until an operator sets the ACLs, and a restore may reopen them.
+ * </ul>
  */
 final class Ancestors {
   private final Tree tree;

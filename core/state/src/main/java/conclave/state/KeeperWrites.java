@@ -17,6 +17,23 @@ import java.util.function.Function;
  * Compiles ClickHouse Keeper's writes to ZooKeeper's transactions. An operation becomes at least
  * one, and only the last of them has its path; {@link KeeperReplies} relies on that. An operation
  * that changes nothing becomes a check, which servers apply without looking at the tree.
+ *
+ * <p>The log has no new kind of transaction, so ZooKeeper, older releases and their tools can read
+ * it. Any member can build the reply from the request and the resulting transaction, even after an
+ * election.
+ *
+ * <p><b>A recursive removal is one transaction,</b> because it can be part of a {@code multi},
+ * which must be atomic.
+ *
+ * <p><b>Members offer Keeper's writes only if all voters support them.</b> ClickHouse reads the
+ * feature flags once for each session, and any voter may become the leader during that session. A
+ * voter that is down counts with the features that it has last announced ({@code
+ * features.Announcements}). Otherwise each restart of a voter would withdraw the flags, and end all
+ * of ClickHouse's sessions.
+ *
+ * <p>Clients read the flags from the virtual znode {@code /keeper/feature_flags}. Once a connection
+ * has read the flags, the server encodes a failed part of a multi-read as Keeper does. ClickHouse
+ * needs that, but ZooKeeper's Java client can't decode it.
  */
 final class KeeperWrites {
   /** The default of {@code jute.maxbuffer}: other members may not have raised it. */

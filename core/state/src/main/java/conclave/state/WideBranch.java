@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The children of a wide parent, in small hash tables that each hold a range of {@link ChildOrder}.
  * So a page reads only the tables of its range, and no create or delete rebuilds a large table.
+ *
+ * <p>With an index by name, each create among a million children would compare about twenty names.
  */
 final class WideBranch extends Branch {
   private static final int PART_SLOTS = 2048;

@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * The rule by which a leader is replaced, from its election on: a learner misses a leader that
- * shows no progress, and leaves it when a quorum misses it, too. See
- * docs/internals/decisions/progress.md.
+ * shows no progress, and leaves it when a quorum misses it, too. The package's Javadoc has the
+ * reasons.
  */
 public final class LeaderProgress {
   private final ReplicaState replica;

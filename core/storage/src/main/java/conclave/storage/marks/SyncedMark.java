@@ -28,6 +28,23 @@ import org.jspecify.annotations.Nullable;
  * long, Adler32 of all of that long
  * </pre>
  *
+ * <p>ZooKeeper's log format has no end marker. If the last entries are zeroed or cut off, or the
+ * newest file is lost, the rest looks like a valid, shorter log. A starting server treats the log
+ * as damaged if it is unreadable or ends before the mark. An unreadable entry after the mark is an
+ * interrupted write, and is cut off.
+ *
+ * <p><b>The mark is synced only at a start and with each new log file,</b> so that a write needs no
+ * second sync. After a power cut, the mark may be behind the log, but never ahead of it. The kernel
+ * may take half a minute to write the mark to disk. So damage to an entry from the last half minute
+ * before a power cut can still be mistaken for an interrupted write.
+ *
+ * <p><b>The file isn't memory-mapped.</b> On a hung disk, a write to a mapping would stop the whole
+ * JVM at its next safepoint.
+ *
+ * <p><b>The mark is deleted after ZooKeeper has used the directory,</b> because ZooKeeper may
+ * truncate the log without updating it. Conclave recognises this case by {@code acceptedEpoch},
+ * which ZooKeeper writes without Conclave's checksum.
+ *
  * @param logZxid the zxid in the log file's name
  * @param offset up to which the log file is durable
  * @param zxid the last durable transaction
