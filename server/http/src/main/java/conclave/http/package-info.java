@@ -6,6 +6,24 @@
  * conclave.http.Routes}. Handlers run on event loops; those that block use a {@link
  * conclave.http.PageThread}. A {@link conclave.http.Metric} is declared once, and written by {@link
  * conclave.http.PrometheusText}.
+ *
+ * <p>The module is a thin layer on Netty's codec, because the JDK's HTTP server has no limit for
+ * slow clients.
+ *
+ * <p><b>The idle timeout applies only between requests,</b> so it doesn't end a watch or a wait for
+ * a lock. At the limit for connections, the server closes the connection that has been idle
+ * longest. So slow clients can't lock out health probes.
+ *
+ * <p><b>Each metric is an enum constant,</b> from which both {@code mntr} and Prometheus's format
+ * are produced. Prometheus's Java client would need a second registry of the same metrics.
+ *
+ * <p><b>Only servers use Jackson.</b> ZooKeeper's AdminServer uses it too, so {@code jackson-core}
+ * gives the same layout of JSON. The libraries and commands use {@code conclave.recipes.json.Json},
+ * so they don't impose a version of Jackson on applications.
+ *
+ * <p><b>The jar of {@code failover} contains shaded copies of {@code http} and Netty.</b> An
+ * application may have Netty 4.1 for ZooKeeper's client, and the HTTP codec of Netty 4.2 doesn't
+ * work with that. The module {@code http} is therefore not a public API.
  */
 @NullMarked
 package conclave.http;

@@ -18,6 +18,36 @@ import java.util.function.Function;
  * Moves clients between members. A client chooses its next member itself, so this takes rounds, in
  * which the members that have their share refuse clients. Methods block, and throw {@link
  * ClientControl.ControlException} as soon as a member fails.
+ *
+ * <p>Neither ZooKeeper's nor etcd's protocol can redirect a client to a chosen member. ZooKeeper's
+ * clients also notice every move as a lost connection, so moves shouldn't happen automatically.
+ * Members only release and refuse clients, and don't coordinate with each other. A POST to the
+ * AdminServer's {@code /commands/clients} has these fields:
+ *
+ * <ul>
+ *   <li>{@code drain_ms}: for this time, refuse new sessions and the sessions that this member has
+ *       released.
+ *   <li>{@code steer_ms}: the same, and also refuse gRPC connections and sessions that come from
+ *       other members.
+ *   <li>{@code sessions}, {@code etcd_streams}, {@code etcd_others}: release this many clients of
+ *       each kind, while {@code steer_ms} lasts.
+ *   <li>{@code per_second}: release them at this rate.
+ * </ul>
+ *
+ * <p><b>A drain alone admits sessions from other members.</b> If another member hangs, its clients
+ * arrive with only a third of their session timeout left, and a refusal could make them expire. A
+ * follower notices at once that another follower has exited, but needs up to 8 s to notice a hang.
+ * So only a running command renews {@code steer_ms}, because it polls all members.
+ *
+ * <p><b>A gRPC connection is refused before the server sends its first frame.</b> After that frame,
+ * the client considers the address healthy. The policy {@code pick_first} would then choose it
+ * again, and {@code round_robin} would fail calls. gRPC's C library fails calls for several seconds
+ * after any refusal. So its clients are never released, and a drain alone refuses no gRPC
+ * connection.
+ *
+ * <p><b>Conclave's commands can still reach a drained member.</b> The client marks a handshake that
+ * it won't retry, in the otherwise unused password field of a new session. The mark isn't secret,
+ * because a drain is not access control.
  */
 public final class ClientMoves {
 

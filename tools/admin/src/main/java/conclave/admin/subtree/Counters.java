@@ -12,8 +12,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Raises the counters for sequential names, as docs/internals/decisions/sequence-counters.md
- * describes.
+ * Raises the counters for sequential names, as {@link SequenceCounter} describes.
+ *
+ * <p>A leader that runs ZooKeeper or an older release creates an ordinary child, and raises the
+ * counter by one. So the tools read the counter afterwards, and make any remaining steps in
+ * batches.
+ *
+ * <p><b>The tools raise the counter before they copy the children.</b> For a counter of 1,000 and
+ * 30 children, they raise it to 970, and the 30 creates bring it to exactly 1,000. In this order,
+ * the temporary child also fits into the parent's quota.
  */
 final class Counters {
   private static final String PROBE = "conclave-probe-";

@@ -27,7 +27,14 @@ import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** A prefix in a container of Azure Blob Storage. Its files are block blobs. */
+/**
+ * A prefix in a container of Azure Blob Storage. Its files are block blobs.
+ *
+ * <p>{@code AzureStore} needs six kinds of requests, and sends them with the JDK's HTTP client.
+ * Microsoft's SDK for Blob Storage would add Reactor and Jackson's data binding to every
+ * installation. Tokens come from Microsoft's library MSAL. {@code bin/conclave} adds it to the
+ * class path only if the pod has a workload identity, and the command can read a repository.
+ */
 public final class AzureStore implements MultipartStore {
   public static final String SCHEME = "azure://";
 

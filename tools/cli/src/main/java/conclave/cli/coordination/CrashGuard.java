@@ -16,6 +16,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * A shell that stops the command if this JVM dies, which closes the shell's input. It finds
  * processes in Linux's {@code /proc}, and has no effect on other systems.
+ *
+ * <p>A lock may be released only when its stopped command has no process left. While {@code
+ * conclave} runs, it is a subreaper, so Linux gives it every orphan of the command. If {@code
+ * conclave} is killed, the orphans go to {@code init}, and this shell kills them. It knows the
+ * processes that {@code conclave} has reported once a second, and recognises newer ones by what
+ * they inherit:
+ *
+ * <ul>
+ *   <li>the variable {@code CONCLAVE_CALL}, which a process loses by {@code env -i}, {@code su -}
+ *       or setting its title;
+ *   <li>the soft limit of file locks, which {@code su} and {@code runuser} reset on Debian and
+ *       Ubuntu;
+ *   <li>the timer slack, which the shell can read only with {@code CAP_SYS_NICE}.
+ * </ul>
+ *
+ * <p>The timer slack has 39,999 values. If another command on the host has drawn the same one, the
+ * shell also kills that command's newer processes.
+ *
+ * <p>A subreaper that outlives {@code conclave} would need no marks, but it would have to be the
+ * command's parent. Commands rely on {@code conclave} being their parent: they signal {@code
+ * $PPID}, or ask Linux for a signal at its death. Such a process could also be killed together with
+ * {@code conclave}. So only a fencing token covers every case.
  */
 final class CrashGuard {
   /**

@@ -8,8 +8,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pod of the chart's StatefulSet, with the release's values at the time of its start. See
- * docs/internals/decisions/containers.md.
+ * A pod of the chart's StatefulSet, with the release's values at the time of its start.
  *
  * @param set the StatefulSet's name
  * @param id the pod's ordinal plus one
