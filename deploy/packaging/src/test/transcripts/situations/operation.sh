@@ -50,6 +50,11 @@ application_has_data() {
   eventually on admin 'conclave get --server zk3:2181 /app/config'
 }
 
+# Changes /app/config on zk3.
+application_has_more_data() {
+  on app1 'conclave set --server zk3:2181 /app/config v2'
+}
+
 # Creates /jobs with 2,000 children.
 jobs_have_piled_up() {
   with_kazoo app1 'zk.create("/jobs")

@@ -55,7 +55,7 @@ class ApiTest implements ZnodeContract, PermissionContract, CoordinationContract
   void theManualsProxyOutwaitsTheLongestWaitForALock() throws IOException {
     Matcher timeout =
         Pattern.compile("proxy_read_timeout (\\d+)m;")
-            .matcher(Files.readString(Path.of("../../docs/operate/console/access.md")));
+            .matcher(Files.readString(Path.of("../../docs/operate/console.md")));
     assertThat(timeout.find()).isTrue();
     assertThat(TimeUnit.MINUTES.toMillis(Long.parseLong(timeout.group(1))))
         .isGreaterThan(Limits.WAIT_MS + Limits.REQUEST_MS);
