@@ -49,6 +49,18 @@ secure_members_and_kafka() {
   on admin "conclave cert client kafka --path /kafka $*"
 }
 
+# New hosts, and an ensemble of "conclave init" whose members start after all certificates have expired.
+secure_members_with_expired_certificates() {
+  local host
+  new_hosts
+  on admin 'conclave init zk1.example.com zk2.example.com zk3.example.com --valid 1s'
+  copy_folders_from .
+  for host in zk1 zk2 zk3; do
+    on "$host" "zkServer.sh start $host.example.com/zoo.cfg"
+  done
+  eventually on zk3 'grep -q certificate_unknown /var/log/conclave/*.out'
+}
+
 # Repeats the check of "conclave cert authority" until all members and clients are ready for the next step.
 await_readiness_for_next_step() {
   eventually on admin 'conclave cert authority'
@@ -63,7 +75,7 @@ restart_with() {
 
 # Runs the OpenSSL commands of the page on TLS on the operator's machine, and gives zk1 its files.
 own_certificates() {
-  on admin "$(block_of operate/security/tls.md 'umask 077')"
+  on admin "$(block_of operate/tls.md 'umask 077')"
   copy_between admin ca.pem zk1 /etc/conclave
   copy_between admin zk1.example.com.pem zk1 /etc/conclave
 }
@@ -88,7 +100,7 @@ issue_by_openssl() {
     cat $file.crt issuing.crt $file.key >$file.pem"
 }
 
-# New hosts, a CA with an intermediate, and three members with the settings of the page on a company's CA.
+# New hosts, a CA with an intermediate, and three members with the settings for a company's CA in the page on TLS.
 members_of_company_ca() {
   local id
   new_hosts
@@ -104,7 +116,7 @@ members_of_company_ca() {
     {
       printf '%s\n' dataDir=/var/lib/conclave initLimit=10 syncLimit=5
       printf 'server.%s=zk%s.example.com:2888:3888\n' 1 1 2 2 3 3
-      block_of operate/security/company-ca.md sslQuorum=true
+      block_of operate/tls.md ssl.quorum.allowedNames=cn:
     } | on "zk$id" "cat >/etc/conclave/zoo.cfg && echo $id >/var/lib/conclave/myid"
   done
   start_servers zk1 zk2 zk3

@@ -78,7 +78,7 @@ class CompanyCaTest extends CompanyFixture {
     issuing.issue(home.resolve("admin.pem"), "", FAR_FUTURE, "spiffe://example.com/conclave-admin");
     issuing.issue(home.resolve("solr.pem"), "CN=root", FAR_FUTURE, "spiffe://example.com/solr");
     for (String host : HOSTS) {
-      append(host, block("company-ca.md", "identity=uri"));
+      append(host, block("allowedNames=uri:"));
     }
     startAll();
 

@@ -56,7 +56,7 @@ abstract class CompanyFixture {
           secureClientPortAddress=0.0.0.0
           admin.serverAddress=0.0.0.0
           """
-              + block("company-ca.md", "sslQuorum=true");
+              + block("ssl.quorum.allowedNames=cn:");
       Files.writeString(
           home.resolve(host + "/zoo.cfg"),
           ensemble
@@ -70,7 +70,7 @@ abstract class CompanyFixture {
     Files.writeString(home.resolve("admin.profile"), servers() + "cacert=ca.pem\ncert=admin.pem\n");
     Files.write(
         home.resolve("backup.cfg"),
-        block("company-ca.md", "sslQuorum=true").lines().limit(5).toList());
+        block("ssl.quorum.allowedNames=cn:").lines().limit(5).toList());
   }
 
   /** Returns the line of a profile. */
@@ -80,8 +80,9 @@ abstract class CompanyFixture {
         .collect(Collectors.joining(",", "server=", "\n"));
   }
 
-  String block(String page, String text) throws IOException {
-    return ManualEnsemble.blocks("security/" + page).stream()
+  /** Returns the first block of the page on TLS that contains a text. */
+  String block(String text) throws IOException {
+    return ManualEnsemble.blocks("tls.md").stream()
         .map(block -> String.join("\n", block.lines()) + "\n")
         .filter(block -> block.contains(text))
         .findFirst()

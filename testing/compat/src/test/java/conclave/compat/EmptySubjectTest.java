@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(1800)
 class EmptySubjectTest {
-  private static final String PAGE = "security/tls.md";
   private static final List<Acl> AUTH = List.of(new Acl(Acl.ALL, new Id("auth", "")));
 
   @TempDir private Path home;
@@ -119,8 +118,8 @@ class EmptySubjectTest {
 
   @Test
   void theStepsOfTheManualSeparateExistingAcls() throws Exception {
-    String allow = ManualEnsemble.line(PAGE, "allowEmptyName=");
-    String byUri = ManualEnsemble.line(PAGE, "identity=uri");
+    String allow = lineOfSteps("allowEmptyName=");
+    String byUri = lineOfSteps("identity=uri");
     ReleaseBuild.V0_5_0.ensureBuilt();
     ensemble.release = ReleaseBuild.V0_5_0;
     restart(allow);
@@ -139,12 +138,12 @@ class EmptySubjectTest {
 
     restart(allow, byUri);
     assertThat(readers("/ann/old")).containsExactly("ann", "bob");
-    ensemble.run(0, ManualEnsemble.line(PAGE, "setAcl").strip());
+    ensemble.run(0, lineOfSteps("setAcl").strip());
     assertThat(readers("/ann/old")).containsExactly("ann");
     createAsAnn("/ann/meanwhile");
 
     restart(byUri);
-    ensemble.run(0, ManualEnsemble.line(PAGE, "setAcl").strip());
+    ensemble.run(0, lineOfSteps("setAcl").strip());
     assertThat(readers("/ann/old")).containsExactly("ann");
     assertThat(readers("/ann/meanwhile")).containsExactly("ann");
     assertThat(status(0)).doesNotContain("empty name");
@@ -190,5 +189,10 @@ class EmptySubjectTest {
     } catch (IOException notYet) {
       return false;
     }
+  }
+
+  private static String lineOfSteps(String text) throws Exception {
+    return ManualEnsemble.line(
+        ManualEnsemble.blocks("tls.md", "Certificates with an empty name"), text);
   }
 }

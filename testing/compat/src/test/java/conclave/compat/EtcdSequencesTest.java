@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs random sequences of an operator's steps on etcd and on Conclave. Where a step asks for the
- * program, or avoids a situation, docs/operate/etcd/runbooks.md lists the difference.
+ * program, or avoids a situation, docs/operate/start-as-etcd.md or docs/operate/recovery.md has the
+ * difference.
  */
 @Tag("slow")
 @Timeout(840)

@@ -32,9 +32,9 @@ class FipsTest extends CompanyFixture {
   @BeforeEach
   void useFips() throws Exception {
     Path security =
-        Files.writeString(home.resolve("java.security"), block("fips.md", "security.provider.1"));
+        Files.writeString(home.resolve("java.security"), block("security.provider.1"));
     Path logging =
-        Files.writeString(home.resolve("logging.properties"), block("fips.md", "handlers="));
+        Files.writeString(home.resolve("logging.properties"), block("handlers="));
     // As in bin/conclave, where only init and cert have the ordinary Bouncy Castle.
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(":"))
@@ -61,7 +61,7 @@ class FipsTest extends CompanyFixture {
         convert(name, provider);
       }
     }
-    Files.writeString(home.resolve("bcfks.profile"), servers() + block("fips.md", "cacert="));
+    Files.writeString(home.resolve("bcfks.profile"), servers() + block("cacert=ca.bcfks"));
     // The third member keeps its PEM files.
     for (String host : HOSTS.subList(0, 2)) {
       Path file = home.resolve(host + "/zoo.cfg");

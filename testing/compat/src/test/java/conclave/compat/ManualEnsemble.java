@@ -57,8 +57,25 @@ final class ManualEnsemble implements AutoCloseable {
   }
 
   static List<Block> blocks(String page) throws IOException {
+    return blocksIn(read(page));
+  }
+
+  /** Returns the blocks between a heading and the next one. */
+  static List<Block> blocks(String page, String heading) throws IOException {
+    return blocksIn(
+        Stream.of(read(page).split("(?m)^##+ "))
+            .filter(section -> section.startsWith(heading + "\n"))
+            .findFirst()
+            .orElseThrow());
+  }
+
+  private static String read(String page) throws IOException {
+    return Files.readString(Path.of("../../docs/operate", page));
+  }
+
+  private static List<Block> blocksIn(String text) {
     return Pattern.compile("(?s)```(\\w*)[^\n]*\n(.*?)```")
-        .matcher(Files.readString(Path.of("../../docs/operate", page)))
+        .matcher(text)
         .results()
         .map(each -> new Block(each.group(1), typedLines(each.group(1), each.group(2))))
         .toList();
@@ -87,7 +104,11 @@ final class ManualEnsemble implements AutoCloseable {
 
   /** Returns the line of a page that contains a text. */
   static String line(String page, String text) throws IOException {
-    return blocks(page).stream()
+    return line(blocks(page), text);
+  }
+
+  static String line(List<Block> blocks, String text) {
+    return blocks.stream()
         .flatMap(block -> block.lines().stream())
         .filter(line -> line.contains(text))
         .findFirst()

@@ -31,7 +31,7 @@ final class RunningTools {
     ensemble.writeFailoverFile(controllerPort);
     for (String line :
         List.of(
-            ManualEnsemble.line("security/certificates.md", "backup follow")
+            ManualEnsemble.line("certificates.md", "backup follow")
                 .replace("/mnt/backup", "repository"),
             "conclave failover --profile solr/client.profile --node one failover.yaml",
             "conclave console --profile admin.profile --port " + consolePort)) {

@@ -24,9 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(2400)
 class SecureYearTest {
-  private static final String CERTIFICATES = "security/certificates.md";
-  private static final String FOLDERS = "security/folders.md";
-  private static final String WITHDRAWAL = "security/withdrawal.md";
+  private static final String CERTIFICATES = "certificates.md";
   private static final String STATUS = "conclave status --security --profile admin.profile";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -146,7 +144,7 @@ class SecureYearTest {
     Instant expiry = keys.remember();
     tools.restart();
     tools.check("first certificates");
-    run(line("security/renewal.md", "--within"));
+    run(line(CERTIFICATES, "--within"));
     load.restart();
     Await.until("the old ones expire", 120_000, () -> Instant.now().isAfter(expiry.plusSeconds(5)));
     for (int id = 1; id <= 3; id++) {
@@ -160,9 +158,9 @@ class SecureYearTest {
     String before =
         run("conclave stat --profile admin.profile /kafka/topics")
             .replaceAll("(?s).*cZxid\\W+(0x\\w+).*", "$1");
-    run(line(WITHDRAWAL, "cert client kafka-2"));
+    run(line(CERTIFICATES, "cert client kafka-2"));
     keys.willBeWithdrawn("kafka");
-    run(line(WITHDRAWAL, "--give-to"));
+    run(line(CERTIFICATES, "--give-to"));
     keys.check("withdrawal");
     tools.check("withdrawal");
 
@@ -183,7 +181,7 @@ class SecureYearTest {
     ensemble.servers.remove(host(2)).kill();
     Files.move(home.resolve(host(2)), elsewhere.resolve("old disk"));
     run("conclave cert revoke zk2.example.com --replace");
-    run(line(FOLDERS, "cert member zk2"));
+    run(line(CERTIFICATES, "cert member zk2"));
     ensemble.follow("conclave server zk2.example.com/zoo.cfg");
   }
 
@@ -193,7 +191,7 @@ class SecureYearTest {
     }
     run(line("members.md", "member replace --profile"));
     ChildProcess removed = ensemble.servers.remove(host(1));
-    assertThat(run(line(FOLDERS, "rewrite --all"))).contains("cert revoke " + host(1));
+    assertThat(run(line(CERTIFICATES, "rewrite --all"))).contains("cert revoke " + host(1));
     keys.willBeWithdrawn(host(1));
     run("conclave cert revoke zk1.example.com");
 
@@ -209,7 +207,7 @@ class SecureYearTest {
     String oldPassword = tools.password();
     keys.willBeWithdrawn("admin");
     String setting =
-        run(line(WITHDRAWAL, "admin --replace"))
+        run(line(CERTIFICATES, "admin --replace"))
             .replaceAll("(?s).*(Digest\\S+superDigest=\\S+).*", "$1");
     assertThat(tools.consoleStatus("/solr", oldPassword)).isNotEqualTo(200);
     keys.check("new administrator, old files");
@@ -223,7 +221,7 @@ class SecureYearTest {
       if (!step.equals("trust")) {
         awaitReadiness();
       }
-      run(line("security/new-authority.md", "authority " + step));
+      run(line(CERTIFICATES, "authority " + step));
       if (step.equals("clients")) {
         load.restart();
         tools.restart();
@@ -254,7 +252,7 @@ class SecureYearTest {
     ensemble.servers.values().forEach(ChildProcess::kill);
     ensemble.servers.clear();
 
-    run(line(FOLDERS, "--restore"));
+    run(line(CERTIFICATES, "--restore"));
     String restore = "conclave restore repository --config zk%d.example.com/zoo.cfg";
     String token = run(restore.formatted(5)).replaceAll("(?s).*(--token \\S+).*", "$1");
     for (int id = 6; id <= 7; id++) {
@@ -263,7 +261,7 @@ class SecureYearTest {
     for (int id = 5; id <= 7; id++) {
       ensemble.follow("conclave server " + host(id) + "/zoo.cfg");
     }
-    ensemble.follow(line(FOLDERS, "rewrite --all"));
+    ensemble.follow(line(CERTIFICATES, "rewrite --all"));
     assertThat(ensemble.run(1, STATUS)).contains("a key of web is withdrawn");
     run("conclave cert revoke --apply");
     for (int id = 2; id <= 4; id++) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Timeout(600)
 class SecuredEnsembleTest {
-  private static final String CERTIFICATES = "security/certificates.md";
+  private static final String CERTIFICATES = "certificates.md";
 
   /** The reviewed list of what needs no credentials. */
   private static final Set<String> FOR_ALL =

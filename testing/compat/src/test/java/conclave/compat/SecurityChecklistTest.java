@@ -38,7 +38,8 @@ class SecurityChecklistTest {
     assertThat(ensemble.run(1, "conclave status --security " + plain))
         .contains("joins the ensemble", "made-up password", "all keys", "may change /kafka");
 
-    for (ManualEnsemble.Block block : ManualEnsemble.blocks("security/checklist.md")) {
+    for (ManualEnsemble.Block block :
+        ManualEnsemble.blocks("security.md", "Secure an existing ensemble")) {
       if (block.language().equals("properties")) {
         roll(block.lines());
       } else if (block.language().equals("sh")) {

@@ -137,7 +137,7 @@ class FoldersAreOutputTest {
   @Test
   void theStepsForTheDebianPackagePutTheDataIntoVarLib() throws Exception {
     String page =
-        Files.readString(Path.of("../../docs/operate/security/folders.md"))
+        Files.readString(Path.of("../../docs/operate/security.md"))
             .replaceAll("/var/lib/|/etc/", dir + "$0")
             .replace(" -o conclave -g conclave", "");
     String arguments = linesOf(page, "conclave init ").get(0).substring("conclave init ".length());

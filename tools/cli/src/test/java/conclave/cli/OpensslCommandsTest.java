@@ -15,7 +15,7 @@ class OpensslCommandsTest {
   /** Python 3.13 sets this flag of OpenSSL by default. */
   @Test
   void theCertificatesPassStrictVerification(@TempDir Path dir) throws Exception {
-    String page = Files.readString(Path.of("../../docs/operate/security/tls.md"));
+    String page = Files.readString(Path.of("../../docs/operate/tls.md"));
     int start = page.indexOf("umask 077");
     String script =
         page.substring(start, page.indexOf("```", start))

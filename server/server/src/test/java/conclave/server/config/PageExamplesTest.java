@@ -51,15 +51,15 @@ class PageExamplesTest {
     List<String> examples = new ArrayList<>();
     try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).sorted().toList()) {
-        if (page.endsWith("checklist.md")) {
-          // Its blocks build on each other. SecurityChecklistTest runs them.
-          continue;
-        }
-        String[] parts = Files.readString(page).split("(?m)^ *```.*\\n");
+        // The blocks of this section build on each other. SecurityChecklistTest runs them.
+        String text =
+            Files.readString(page)
+                .replaceFirst("(?s)\n## Secure an existing ensemble\n.*?(?=\n## |\\z)", "");
+        String[] parts = text.split("(?m)^ *```.*\\n");
         for (int i = 1; i < parts.length; i += 2) {
           if (parts[i].matches("([\\w.-]+=.*\\n)+")
               && !parts[i].matches(
-                  "(?s)([A-Z_]+=|zookeeper\\.|session=|ip=|user=|server=|cacert=).*")) {
+                  "(?s)([A-Z_]+=|zookeeper\\.|session=|ip=|user=|server=|cacert=|security\\.provider|handlers=).*")) {
             examples.add(parts[i]);
           }
         }
