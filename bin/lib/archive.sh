@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The archive of classes, which more than halves the startup time; see docs/internals/decisions/fast-starts.md.
+# The archive of classes, which more than halves the startup time; see docs/internals/decisions/jvm.md.
 #   NAME          the archive
 #   NAME.log      the output of a failed rehearsal
 #   NAME.sum      its checksum, because a JVM crashes on a damaged archive

@@ -135,7 +135,7 @@ jmx_flags() {
   fi
 }
 
-# See docs/internals/decisions/compilers.md.
+# See docs/internals/decisions/jvm.md.
 choose_compilers() {
   local millicores=1000
   each_cgroup cpu lower_cpu_limit

@@ -94,7 +94,7 @@ read_max_request() {
   [[ ! ${text/#\#/0x} =~ $number ]] || request_bytes=$((BASH_REMATCH[1]))
 }
 
-# Chooses G1 where it holds as much data as the parallel collector; see docs/internals/decisions/collectors.md.
+# Chooses G1 where it holds as much data as the parallel collector; see docs/internals/decisions/jvm.md.
 choose_collector() {
   local region_mb=8 young='-Xmn|NewSize|NewRatio'
   read_max_heap
@@ -121,7 +121,7 @@ choose_collector() {
   else
     if ((heap_mb >= 512 && region_mb > 8)) && ! [[ $asked =~ $collectors ]]; then
       echo "Using the parallel collector, whose pauses grow with the data: with G1, values of $request_bytes bytes" \
-        "(jute.maxbuffer) could waste too much of this heap. See docs/operate/pauses.md." >&2
+        "(jute.maxbuffer) could waste too much of this heap. See docs/operate/sizing.md." >&2
     fi
     # The server's own objects take a tenth of a small heap. The parallel collector can't fill the rest completely.
     ((heap_mb == 0 || heap_mb >= 256)) || collector=Serial

@@ -1,4 +1,4 @@
-# Rules for Prometheus. docs/operate/key-metrics.md explains them.
+# Rules for Prometheus. docs/operate/monitoring.md explains them.
 # Servers with the same labels namespace, job and ensemble count as one ensemble.
 groups:
   - name: conclave

@@ -1,6 +1,6 @@
 /*
  * Permissions: no session ends while its client is certain of it. See
- * docs/internals/decisions/certainty.md; docs/internals/model-checking.md has the bounds.
+ * docs/internals/decisions/sessions.md; docs/internals/model-checking.md has the bounds.
  *
  * The model has one session, the member that serves it, that member's leader, and any number of
  * later leaders. Each time is an age or a time left, on one machine's clock. Time may pass between

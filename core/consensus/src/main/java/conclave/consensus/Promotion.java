@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 /**
  * Turns an observer into a follower on its connection, while a pending configuration gives it a
  * vote. That configuration may need its acknowledgement, and observers are sent no proposals. See
- * docs/internals/decisions/reconfiguration.md.
+ * docs/internals/decisions/consensus.md.
  */
 record Promotion(Learners learners) {
   /**

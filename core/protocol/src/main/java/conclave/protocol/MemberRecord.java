@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the members of an ensemble durably know of each other, and of recoveries. Copies are
- * combined by {@link #merge}, in any order. See docs/internals/decisions/member-record.md.
+ * combined by {@link #merge}, in any order. See docs/internals/decisions/lost-data.md.
  *
  * @param ensembleId 0 if the tree can have none
  * @param members by their ids; empty until a leader has recorded them

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Zxids don't identify transactions across ensembles: two copies of one ensemble continue with
  * the same epochs. So each leader begins with a transaction that adds a term with a random token.
- * Two histories with the same term are equal up to it. See docs/internals/decisions/ensemble-id.md.
+ * Two histories with the same term are equal up to it. See docs/internals/decisions/lost-data.md.
  *
  * <pre>
  * ensembleId=5d1c0f7a93b2e846

@@ -51,7 +51,7 @@
  * conclave.storage.recovery.Member.Standing incomplete}: it neither votes nor counts towards a
  * quorum until a leader has resynchronised it and {@link
  * conclave.storage.recovery.Storage#complete} is called. {@code
- * docs/internals/decisions/incomplete-members.md} has the reasons.
+ * docs/internals/decisions/lost-data.md} has the reasons.
  *
  * <p>{@link conclave.storage.replay.Replayer} computes a state from the files without changing
  * them. A leader uses {@link conclave.storage.snapshot.SnapshotStreamWriter} and {@link

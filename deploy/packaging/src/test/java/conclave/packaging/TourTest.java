@@ -28,10 +28,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TourTest {
   private static final Path UNPACKED = Path.of(System.getProperty("conclave.unpacked"));
   private static final Path DOCS = UNPACKED.resolve("docs");
+  private static final Path TRANSCRIPTS = Path.of("src/test/transcripts");
   private static final String TOUR = "start/tour.md";
 
   /** The tasks on which an ensemble's data depends. CI has no time for the other pages. */
-  private static final List<String> ESSENTIAL_PAGES = List.of("operate/lost-majority.md");
+  private static final List<String> ESSENTIAL_PAGES = List.of("operate/recovery.md");
 
   private static Path home;
   private static Path installation;
@@ -111,7 +112,7 @@ class TourTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("essentialPages")
   void essentialPageWorksAsPrinted(String page) throws Exception {
-    follow(page);
+    follow(DOCS, page);
   }
 
   static List<String> otherPages() throws IOException {
@@ -132,13 +133,27 @@ class TourTest {
   @MethodSource("otherPages")
   @Tag("slow")
   void pageWorksAsPrinted(String page) throws Exception {
-    follow(page);
+    follow(DOCS, page);
   }
 
-  private static void follow(String page) throws Exception {
+  static List<String> procedures() throws IOException {
+    try (Stream<Path> files = Files.list(TRANSCRIPTS.resolve("procedures"))) {
+      return files.map(file -> TRANSCRIPTS.relativize(file).toString()).sorted().toList();
+    }
+  }
+
+  /** These procedures are too rare for a transcript in the manual. */
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("procedures")
+  @Tag("slow")
+  void rareProcedureWorksAsPrinted(String page) throws Exception {
+    follow(TRANSCRIPTS, page);
+  }
+
+  private static void follow(Path folder, String page) throws Exception {
     assumeTrue(page.matches(".*(" + System.getProperty("conclave.pages", "") + ").*"));
     try (Reader reader = new Reader(installation, "true")) {
-      reader.follow(DOCS.resolve(page), recordingOf(page));
+      reader.follow(folder.resolve(page), recordingOf(page));
     }
   }
 

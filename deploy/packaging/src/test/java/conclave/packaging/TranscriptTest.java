@@ -158,9 +158,11 @@ class TranscriptTest {
 
   private static List<Step> stepsOfAllPages() throws IOException {
     StringBuilder pages = new StringBuilder(Files.readString(Path.of("../../README.md")));
-    try (Stream<Path> files = Files.walk(Path.of("../../docs"))) {
-      for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
-        pages.append(Files.readString(page));
+    for (String folder : List.of("../../docs", "src/test/transcripts/procedures")) {
+      try (Stream<Path> files = Files.walk(Path.of(folder))) {
+        for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
+          pages.append(Files.readString(page));
+        }
       }
     }
     return Transcript.read(pages.toString());

@@ -25,7 +25,7 @@ import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Reads a {@link FailoverConfig} from a YAML file. docs/operate/failover/configuration.md has all
+ * Reads a {@link FailoverConfig} from a YAML file. docs/reference/failover.md has all
  * keys.
  */
 public final class ConfigFile {

@@ -61,7 +61,7 @@ abstract class SimulatedWorkload implements Workload {
    * The session timeout is longer than a member takes to notice that it has lost its leader. Until
    * then, the member answers its clients while the leader may expire their sessions. So a client
    * that reaches another member in time learns of the expiry; for other clients see
-   * docs/internals/decisions/certainty.md.
+   * docs/internals/decisions/sessions.md.
    */
   ClientOptions options(SplittableRandom random) {
     return ClientOptions.defaults()

@@ -77,7 +77,7 @@ enum JmxAttributes {
       boolean PartOfEnsemble
       """);
 
-  /** The settings that docs/reference/jmx.md lists as missing. */
+  /** The settings that docs/reference/other-metrics.md lists as missing. */
   private static final Set<String> ONLY_IN_ZOOKEEPER =
       Set.of(
           "ResponseCachingEnabled",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/operate/security/checklist.md on an open ensemble with data. */
+/** Follows docs/operate/security.md on an open ensemble with data. */
 @Tag("slow")
 @Timeout(900)
 class SecurityChecklistTest {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records the build on the class path as a release; CONTRIBUTING.md has the command. Its name keeps
+ * Records the build on the class path as a release; docs/internals/releasing.md has the command. Its name keeps
  * it out of ordinary test runs.
  */
 final class Recorder {

@@ -73,7 +73,7 @@ final class MixUpChecker {
   /**
    * Whether an older stranger follows one of the ensemble's leaders with the twin's data, because
    * its last zxid exists in both histories. Then it has the ensemble's id; see the limits in
-   * docs/operate/ensemble-id.md.
+   * docs/reference/files.md.
    */
   private boolean isDisguised(SimulatedHost host) {
     if (ownMarker == null

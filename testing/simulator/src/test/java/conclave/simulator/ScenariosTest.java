@@ -525,7 +525,7 @@ class ScenariosTest {
   /**
    * Without heartbeats, an isolated member answers pings until it disconnects from its leader,
    * while the leader expires the session. If the bound changes, correct
-   * docs/internals/decisions/certainty.md.
+   * docs/internals/decisions/sessions.md.
    */
   @Tag("full")
   @ParameterizedTest

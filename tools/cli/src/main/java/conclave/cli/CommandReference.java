@@ -73,7 +73,7 @@ final class CommandReference {
   private String body(CommandLine command) {
     if (command.getCommand() instanceof EtcdCommand) {
       return EtcdCommand.DESCRIPTION
-          + "\n[Start it as etcd](../../operate/etcd/starting.md) has the rules.\n\n"
+          + "\n[Start it as etcd](../../operate/start-as-etcd.md) has the rules.\n\n"
           + FlagPage.text();
     }
     if (command.getCommand() instanceof BenchCommand) {

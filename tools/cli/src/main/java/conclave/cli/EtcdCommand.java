@@ -72,7 +72,7 @@ final class EtcdCommand implements Callable<Integer> {
   static String help() {
     return "Usage: conclave etcd [FLAG...]\n"
         + DESCRIPTION
-        + "\nSee docs/operate/etcd/starting.md.\n\n"
+        + "\nSee docs/operate/start-as-etcd.md.\n\n"
         + FlagPage.text().replace("`", "");
   }
 

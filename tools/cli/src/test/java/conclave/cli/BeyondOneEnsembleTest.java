@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The figures and claims of docs/operate/beyond-one-ensemble.md. */
+/** The figures and claims of docs/operate/ensembles.md. */
 @Timeout(600)
 class BeyondOneEnsembleTest {
   private static final int ROUNDS = Integer.getInteger("conclave.rounds", 1);

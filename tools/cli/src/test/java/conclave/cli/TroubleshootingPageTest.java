@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the page quotes log lines exactly, because operators search for their text. */
+/** Checks that the pages quote log lines exactly, because operators search for their text. */
 class TroubleshootingPageTest {
   private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
@@ -28,7 +28,11 @@ class TroubleshootingPageTest {
     String sources = literals().toLowerCase(Locale.ROOT);
     List<String> unknown = new ArrayList<>();
     int count = 0;
-    for (String line : Files.readAllLines(Path.of("../../docs/operate/troubleshooting.md"))) {
+    List<String> lines = new ArrayList<>();
+    for (String page : List.of("operate/troubleshooting.md", "reference/rare-cases.md")) {
+      lines.addAll(Files.readAllLines(Path.of("../../docs", page)));
+    }
+    for (String line : lines) {
       String cell = line.startsWith("| ") ? line.split("\\|")[1] : "";
       for (MatchResult code : CODE.matcher(cell).results().toList()) {
         String text = code.group(1);

@@ -4,7 +4,7 @@ import conclave.consensus.Memberships;
 import conclave.protocol.QuorumFeatures;
 import java.util.List;
 
-/** Which members are known to have heartbeats. See docs/internals/decisions/certainty.md. */
+/** Which members are known to have heartbeats. See docs/internals/decisions/sessions.md. */
 public enum HeartbeatCoverage {
   ALL,
   /** The other members have announced nothing, and can't serve before the leader knows them. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether the connections of this member's clients stay open while it has no leader, and
  * whether their sessions continue afterwards. The event loops send nothing during the pause. See
- * docs/internals/decisions/election-pause.md.
+ * docs/internals/decisions/sessions.md.
  */
 public final class ElectionPause {
   private static final long NEVER = Long.MAX_VALUE;

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * Permits the learners of a leader, or a follower's observers, to answer their clients, and knows
- * which activity of these clients may be unreported. See docs/internals/decisions/certainty.md.
+ * which activity of these clients may be unreported. See docs/internals/decisions/sessions.md.
  */
 public final class Permissions implements ActivityReports {
   /** When a learner has sent a reply, by its clock, and when this member has received it. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides for which candidates this member may vote, however it was started. It may always follow a
- * leader that a quorum of others has elected. See docs/internals/decisions/member-record.md.
+ * leader that a quorum of others has elected. See docs/internals/decisions/lost-data.md.
  */
 public record VotingRules(
     ReplicaState replica,

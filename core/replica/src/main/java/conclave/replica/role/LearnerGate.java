@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 
 /**
  * Decides when a synchronised learner of a leader begins to serve. An older one waits until a
- * quorum knows that syncLimit applies, see docs/internals/decisions/certainty.md.
+ * quorum knows that syncLimit applies, see docs/internals/decisions/sessions.md.
  */
 final class LearnerGate {
   private final ReplicaState replica;

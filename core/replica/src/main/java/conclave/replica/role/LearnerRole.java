@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member with incomplete data joins as an observer without a number, which counts in no
  * quorum. It rejoins as itself when its data is complete again, see
- * docs/internals/decisions/incomplete-members.md.
+ * docs/internals/decisions/lost-data.md.
  *
  * <p>A member that has promised a later epoch than the leader's also joins like that, and serves
  * clients. A reconfiguration may have removed it, and it learns that only from the leader.

@@ -9,7 +9,7 @@ import conclave.replica.features.FeatureTable;
  * Decides when a synchronised learner has been removed for good. It looks only at the configuration
  * that is in force under its leader, so earlier removals of its id in the log have no effect. A
  * removed leader or observer follows the next leader first. See
- * docs/internals/decisions/reconfiguration.md.
+ * docs/internals/decisions/consensus.md.
  */
 final class RemovalWatch {
   /** The client that has asked this member for the removal gets its reply first. */

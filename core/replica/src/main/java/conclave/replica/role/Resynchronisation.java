@@ -4,7 +4,7 @@ import conclave.consensus.Election;
 
 /**
  * Decides when a learner that had lost data has its vote again, after a leader has sent it its
- * history. See docs/internals/decisions/incomplete-members.md.
+ * history. See docs/internals/decisions/lost-data.md.
  */
 final class Resynchronisation {
   private static final long ASKING_MS = 200;

@@ -72,9 +72,10 @@ final class KeyPairs {
     Date now = new Date();
     if (now.after(certificate.getNotAfter()) || now.before(certificate.getNotBefore())) {
       warnings.accept(
-          "the certificate of %s is valid from %s to %s; clients and other servers will refuse it"
+          "the certificate of %s %s: it is valid from %s to %s; clients and other servers will refuse it"
               .formatted(
                   certificate.getSubjectX500Principal().getName(),
+                  now.after(certificate.getNotAfter()) ? "has expired" : "isn't valid yet",
                   certificate.getNotBefore().toInstant(),
                   certificate.getNotAfter().toInstant()));
     }

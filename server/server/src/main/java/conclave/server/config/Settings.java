@@ -74,7 +74,7 @@ public final class Settings {
           .help("`clientPort` listens at this address.");
   public static final Setting<Integer> SECURE_CLIENT_PORT =
       ALL.inFile("secureClientPort", port())
-          .help("Clients connect here [with TLS](../operate/security/tls.md#tls-for-clients).");
+          .help("Clients connect here [with TLS](../operate/tls.md#tls-for-clients).");
   public static final Setting<String> SECURE_CLIENT_PORT_ADDRESS =
       ALL.inFile("secureClientPortAddress", host("all addresses"))
           .help("`secureClientPort` listens at this address.");
@@ -109,7 +109,7 @@ public final class Settings {
           .help("A client's certificate names its [user](../operate/etcd.md#users).");
   public static final Setting<String> ETCD_NAME =
       ALL.ownInFile("etcdName", optional("name"))
-          .help("[`conclave etcd`](../operate/etcd/starting.md) writes the member's name here.");
+          .help("[`conclave etcd`](../operate/start-as-etcd.md) writes the member's name here.");
   public static final Setting<String> ETCD_CLUSTER_TOKEN =
       ALL.ownInFile("etcdClusterToken", optional("text"))
           .help("This is the member's `--initial-cluster-token`.");
@@ -347,7 +347,7 @@ public final class Settings {
           .family("authProvider.")
           .note("Conclave loads no classes of your own.")
           .help(
-              "The class [adds a scheme](../operate/security/acls.md#authentication): `sasl`, `x509` or `ensemble`.");
+              "The class [adds a scheme](../operate/acls.md#authentication): `sasl`, `x509` or `ensemble`.");
   static final Setting<Boolean> DIGEST_ENABLED =
       ALL.lenient("DigestAuthenticationProvider.enabled", flag(true))
           .help("Clients can use the scheme `digest`.");
@@ -366,11 +366,11 @@ public final class Settings {
               "X509AuthenticationProvider.identity",
               constant(CertificateIdentity.SUBJECT, "use subject, cn, dns or uri"))
           .help(
-              "This selects [the name](../operate/security/tls.md#identities) that a certificate proves.");
+              "This selects [the name](../operate/tls.md#identities) that a certificate proves.");
   public static final Setting<Boolean> X509_ALLOW_EMPTY_NAME =
       ALL.own("X509AuthenticationProvider.allowEmptyName", flag(false))
           .help(
-              "All certificates with [an empty name](../operate/security/tls.md#certificates-with-an-empty-name) share an identity.");
+              "All certificates with [an empty name](../operate/tls.md#certificates-with-an-empty-name) share an identity.");
   static final Setting<String> SUPER_USER =
       ALL.property("superUser", optional("text")).help("This SASL name is a super user.");
   static final Setting<String> SUPER_USER_N =
@@ -410,7 +410,7 @@ public final class Settings {
           .help("`name/host@REALM` is shortened by its realm.");
   static final Setting<String> SECURITY_AUTH_TO_LOCAL =
       ALL.property("security.auth_to_local", text("DEFAULT", "rules"))
-          .help("The rules [rename principals](../operate/security/sasl.md#kerberos-for-clients).");
+          .help("The rules [rename principals](../operate/acls.md#kerberos-for-clients).");
   static final Setting<Boolean> PROTECT_ROOT =
       ALL.ownInFile("protect.root", flag(false))
           .help("Only administrators change `/`, its children and `/zookeeper`.");
@@ -448,7 +448,7 @@ public final class Settings {
   static final Setting<Long> TXN_LOG_SIZE_LIMIT_IN_KB =
       ALL.lenient("txnLogSizeLimitInKb", whole(-1, -1, Long.MAX_VALUE / 1024, "KiB"))
           .help(
-              "A new log file begins at this size. -1 means [automatic](../operate/large-trees.md#snapshots).");
+              "A new log file begins at this size. -1 means [automatic](../operate/sizing.md#snapshots).");
   static final Setting<Integer> MAX_BATCH_SIZE =
       ALL.lenient("maxBatchSize", integer(1000, 0, "transactions"))
           .help("This limits the transactions in one sync. 0 means no limit.");
@@ -468,7 +468,7 @@ public final class Settings {
   public static final Setting<Integer> SNAP_COUNT =
       ALL.lenient("snapCount", atLeast(100_000, 2, "transactions"))
           .help(
-              "A snapshot follows at random after half to all of this many transactions. If this is unset, [large trees have more](../operate/large-trees.md#snapshots).");
+              "A snapshot follows at random after half to all of this many transactions. If this is unset, [large trees have more](../operate/sizing.md#snapshots).");
   static final Setting<Long> SNAP_SIZE_LIMIT_IN_KB =
       ALL.lenient(
               "snapSizeLimitInKb",
@@ -499,7 +499,7 @@ public final class Settings {
   public static final Setting<Long> AUTOPURGE_RESERVE_BYTES =
       ALL.ownInFile("autopurge.reserveBytes", whole(0, 0, "bytes").noDefault("no limit"))
           .help(
-              "With purging, each snapshot [deletes older files](../operate/large-trees.md#disk-space) beyond this total size.");
+              "With purging, each snapshot [deletes older files](../operate/sizing.md#disk-space) beyond this total size.");
   static final Setting<Integer> COMMIT_LOG_COUNT =
       ALL.lenient("commitLogCount", atLeast(500, 500, "transactions"))
           .decimal()
@@ -537,7 +537,7 @@ public final class Settings {
       ALL.inFile("syncLimit", integer(0, 0, "ticks").shownAs("required in an ensemble"))
           .note("ZooKeeper replaces a silent leader only after this time.")
           .help(
-              "A connection between the leader and a follower or observer is closed after this much silence. 5 is usual. A [silent leader](../operate/elections.md#a-silent-leader) is replaced earlier, after `leaderTimeoutMs`.");
+              "A connection between the leader and a follower or observer is closed after this much silence. 5 is usual. A [silent leader](../operate/ensembles.md#a-silent-leader) is replaced earlier, after `leaderTimeoutMs`.");
   static final Setting<Integer> CONNECT_TO_LEARNER_MASTER_LIMIT =
       ALL.inFile("connectToLearnerMasterLimit", integer(0, 0, "ticks"))
           .help(
@@ -545,15 +545,15 @@ public final class Settings {
   public static final Setting<Integer> LEADER_TIMEOUT_MS =
       ALL.own("leaderTimeoutMs", integer(800, 0, "ms"))
           .help(
-              "A [silent leader](../operate/elections.md#a-silent-leader) is replaced after this time. 0 means after `syncLimit`.");
+              "A [silent leader](../operate/ensembles.md#a-silent-leader) is replaced after this time. 0 means after `syncLimit`.");
   static final Setting<Integer> LEADER_PRIORITY =
       ALL.own("leaderPriority", integer(1, 0, ""))
           .help(
-              "The healthy voter with the highest priority [leads](../operate/elections.md#choose-where-the-leader-runs). With 0, a voter leads only as a last resort.");
+              "The healthy voter with the highest priority [leads](../operate/ensembles.md#move-the-leader). With 0, a voter leads only as a last resort.");
   static final Setting<Integer> ELECTION_PAUSE_MS =
       ALL.own("electionPauseMs", integer(3000, 0, "ms"))
           .help(
-              "[Connections stay open](../operate/elections.md) for this long without a leader. 0 is ZooKeeper's behaviour.");
+              "[Connections stay open](../operate/ensembles.md#elections) for this long without a leader. 0 is ZooKeeper's behaviour.");
   static final Setting<String> ELECTION_ALG =
       ALL.inFile("electionAlg", word("3", "use 3 (fast leader election)"))
           .help("There is only one algorithm.");
@@ -635,7 +635,7 @@ public final class Settings {
   static final Setting<Boolean> QUORUM_AUTH_ENABLE_SASL =
       ALL.inFile("quorum.auth.enableSasl", flag(false))
           .help(
-              "This enables [SASL between servers](../operate/security/sasl.md#sasl-between-servers).");
+              "This enables [SASL between servers](../operate/acls.md#sasl-between-servers).");
   static final Setting<Boolean> QUORUM_AUTH_LEARNER_REQUIRE_SASL =
       ALL.inFile("quorum.auth.learnerRequireSasl", flag(false))
           .help("The server connects only to servers that accept SASL.");
@@ -722,7 +722,7 @@ public final class Settings {
       ALL.ownInFile("slowRequestMs", integer(Metrics.DEFAULT_SLOW_REQUEST_MS, 1, "ms"))
           .etcdFlag(DURATION, "warning-apply-duration", "100ms")
           .help(
-              "A request or sync that takes this long is [listed as slow](../operate/causes.md#slow-requests).");
+              "A request or sync that takes this long is [listed as slow](../operate/troubleshooting.md#writes-are-slow).");
 
   static {
     ALL.section("Console");
@@ -849,7 +849,7 @@ public final class Settings {
               list("`cn:NAME`, `dns:NAME`, `uri:URI`, `host:HOST`").noDefault("all"))
           .twin()
           .help(
-              "A trusted certificate also needs [one of these names](../operate/security/company-ca.md#the-lists-of-names).");
+              "A trusted certificate also needs [one of these names](../operate/tls.md#the-lists-of-names).");
   static final Setting<Boolean> SSL_HOSTNAME_VERIFICATION =
       ALL.property("ssl.hostnameVerification", flag(true))
           .twin()
@@ -876,14 +876,14 @@ public final class Settings {
   public static final Setting<Boolean> CLIENT_CERT_RELOAD =
       ALL.lenient("client.certReload", flag(false))
           .help(
-              "The client ports [load their stores again](../operate/security/renewal.md) when these change.");
+              "The client ports [load their stores again](../operate/certificates.md#renew) when these change.");
   public static final Setting<Boolean> SSL_QUORUM_RELOAD_CERT_FILES =
       ALL.inFile("sslQuorumReloadCertFiles", flag(false))
           .help("The ports between servers load their stores again when these change.");
   public static final Setting<Boolean> SSL_QUORUM =
       ALL.inFile("sslQuorum", flag(false))
           .help(
-              "This enables [TLS between servers](../operate/security/tls.md#tls-between-servers).");
+              "This enables [TLS between servers](../operate/tls.md#tls-between-servers).");
   public static final Setting<Boolean> PORT_UNIFICATION =
       ALL.inFile("portUnification", flag(false))
           .help(

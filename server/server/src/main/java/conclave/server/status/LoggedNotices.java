@@ -67,7 +67,7 @@ public final class LoggedNotices implements Notices {
           "A part of the client quota for "
               + name
               + " is ignored: its key is unknown, or its value is no whole number";
-      LOG.warn("{}. See docs/operate/client-quotas.md.{}", text, LogRate.andMore(others));
+      LOG.warn("{}. See docs/operate/sizing.md.{}", text, LogRate.andMore(others));
       list(others, text);
     }
   }

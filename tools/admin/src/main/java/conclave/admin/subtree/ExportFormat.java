@@ -15,7 +15,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of exported subtrees, which docs/operate/copy.md describes. Each znode has its own line,
+ * The JSON of exported subtrees, which docs/reference/files.md describes. Each znode has its own line,
  * parents first, with a path relative to the top.
  */
 public final class ExportFormat {

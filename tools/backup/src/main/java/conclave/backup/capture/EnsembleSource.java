@@ -107,7 +107,7 @@ public final class EnsembleSource implements Source {
         "No leader accepts the backup ("
             + String.join("; ", failures)
             + "). The ensemble needs a quorum. If its members use TLS or SASL between them, check --config"
-            + " (docs/operate/security/certificates.md#backups); the leader logs why it refuses");
+            + " (docs/operate/certificates.md#backups); the leader logs why it refuses");
   }
 
   /**

@@ -1,5 +1,5 @@
 /**
- * The files of a repository, as docs/reference/backup-format.md describes them. {@link
+ * The files of a repository, as docs/reference/files.md describes them. {@link
  * conclave.backup.repository.Repository} reads and writes them; {@link
  * conclave.backup.repository.RepositoryArchive} computes past states.
  */

@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Curator's InterProcessMutex uses the same lock; with -s or -x, its "
           + "InterProcessReadWriteLock does. The command waits for kazoo's locks, but kazoo waits "
-          + "only with extra_lock_patterns: see docs/develop/recipes/locks.md."
+          + "only with extra_lock_patterns: see docs/develop/recipes.md."
     },
     footer = {
       "@|bold Environment of the command:|@",

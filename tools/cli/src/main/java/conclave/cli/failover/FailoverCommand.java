@@ -64,7 +64,7 @@ import picocli.CommandLine.Spec;
           + " them has stopped the old service.",
       "",
       "With --to, the active node hands over to the given one. No node is fenced, and the outage lasts"
-          + " only as long as the two hooks. docs/operate/failover/configuration.md describes FILE, the environment of hooks,"
+          + " only as long as the two hooks. docs/reference/failover.md describes FILE, the environment of hooks,"
           + " and the rules for safe fencing."
     },
     parameterListHeading = "%n@|bold Arguments:|@%n",

@@ -47,7 +47,7 @@ final class PodSupervisor implements Supervisor {
   private static final Duration CHANGE_LIMIT = Duration.ofSeconds(10);
 
   private static final String ADVICE =
-      "Start the pods that don't answer. If all answer and a majority of the volumes is lost, `conclave status` and the pods' logs print the chart's value recover; see docs/operate/kubernetes/recovery.md.";
+      "Start the pods that don't answer. If all answer and a majority of the volumes is lost, `conclave status` and the pods' logs print the chart's value recover; see docs/operate/recovery.md.";
 
   private final Pod pod;
   private final PodVolume volume;

@@ -41,7 +41,7 @@ record MemberDirectory(Path path, Path home, Path logPath) {
   private static final String GUARD =
       """
       This folder has the data of Conclave. Don't delete this file: it keeps etcd and Conclave 0.4.0
-      from starting empty here. See docs/operate/etcd/directory.md.
+      from starting empty here. See docs/operate/start-as-etcd.md.
       """;
 
   static MemberDirectory of(Arguments arguments) {

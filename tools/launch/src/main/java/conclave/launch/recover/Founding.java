@@ -398,7 +398,7 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
         token.members().config().members().keySet().stream().filter(id -> id != local.id).toList();
     if (others.isEmpty()) {
       dialog.print(
-          "Recovered. Start this server. It is the only voter, so add members soon (docs/operate/lost-majority.md).");
+          "Recovered. Start this server. It is the only voter, so add members soon (docs/operate/members.md).");
       return;
     }
     dialog.print(
