@@ -24,10 +24,7 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
-/**
- * Reads a {@link FailoverConfig} from a YAML file. docs/reference/failover.md has all
- * keys.
- */
+/** Reads a {@link FailoverConfig} from a YAML file. docs/reference/failover.md has all keys. */
 public final class ConfigFile {
   /** The node name for {@link #load} if the configuration is only used to query controllers. */
   public static final String ANY_NODE = "*";

@@ -69,8 +69,7 @@ abstract class CompanyFixture {
     }
     Files.writeString(home.resolve("admin.profile"), servers() + "cacert=ca.pem\ncert=admin.pem\n");
     Files.write(
-        home.resolve("backup.cfg"),
-        block("ssl.quorum.allowedNames=cn:").lines().limit(5).toList());
+        home.resolve("backup.cfg"), block("ssl.quorum.allowedNames=cn:").lines().limit(5).toList());
   }
 
   /** Returns the line of a profile. */

@@ -31,10 +31,8 @@ class FipsTest extends CompanyFixture {
 
   @BeforeEach
   void useFips() throws Exception {
-    Path security =
-        Files.writeString(home.resolve("java.security"), block("security.provider.1"));
-    Path logging =
-        Files.writeString(home.resolve("logging.properties"), block("handlers="));
+    Path security = Files.writeString(home.resolve("java.security"), block("security.provider.1"));
+    Path logging = Files.writeString(home.resolve("logging.properties"), block("handlers="));
     // As in bin/conclave, where only init and cert have the ordinary Bouncy Castle.
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(":"))

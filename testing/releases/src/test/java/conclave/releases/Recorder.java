@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Records the build on the class path as a release; docs/internals/releasing.md has the command. Its name keeps
- * it out of ordinary test runs.
+ * Records the build on the class path as a release; docs/internals/releasing.md has the command.
+ * Its name keeps it out of ordinary test runs.
  */
 final class Recorder {
   @Test

@@ -365,8 +365,7 @@ public final class Settings {
       ALL.own(
               "X509AuthenticationProvider.identity",
               constant(CertificateIdentity.SUBJECT, "use subject, cn, dns or uri"))
-          .help(
-              "This selects [the name](../operate/tls.md#identities) that a certificate proves.");
+          .help("This selects [the name](../operate/tls.md#identities) that a certificate proves.");
   public static final Setting<Boolean> X509_ALLOW_EMPTY_NAME =
       ALL.own("X509AuthenticationProvider.allowEmptyName", flag(false))
           .help(
@@ -634,8 +633,7 @@ public final class Settings {
           .help("A `server.N` line may have several addresses, separated by a vertical bar.");
   static final Setting<Boolean> QUORUM_AUTH_ENABLE_SASL =
       ALL.inFile("quorum.auth.enableSasl", flag(false))
-          .help(
-              "This enables [SASL between servers](../operate/acls.md#sasl-between-servers).");
+          .help("This enables [SASL between servers](../operate/acls.md#sasl-between-servers).");
   static final Setting<Boolean> QUORUM_AUTH_LEARNER_REQUIRE_SASL =
       ALL.inFile("quorum.auth.learnerRequireSasl", flag(false))
           .help("The server connects only to servers that accept SASL.");
@@ -882,8 +880,7 @@ public final class Settings {
           .help("The ports between servers load their stores again when these change.");
   public static final Setting<Boolean> SSL_QUORUM =
       ALL.inFile("sslQuorum", flag(false))
-          .help(
-              "This enables [TLS between servers](../operate/tls.md#tls-between-servers).");
+          .help("This enables [TLS between servers](../operate/tls.md#tls-between-servers).");
   public static final Setting<Boolean> PORT_UNIFICATION =
       ALL.inFile("portUnification", flag(false))
           .help(

@@ -13,6 +13,9 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,5 +45,24 @@ class KeyPairsTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     store.getKey("key", password);
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "2001-01-01T00:00:00Z, 2002-01-01T00:00:00Z, has expired",
+    "2047-01-01T00:00:00Z, 2048-01-01T00:00:00Z, isn't valid yet"
+  })
+  void warningSaysWhyACertificateIsNotValid(Instant begin, Instant expiry, String reason, @TempDir Path dir) throws Exception {
+    char[] password = {};
+    Path pem = Issuer.root("CN=ca", Issuer.FAR_FUTURE).issue(dir.resolve("key"), "CN=a", begin, expiry);
+    KeyStore store = KeyStore.getInstance("JKS");
+    store.load(null, null);
+    PrivateKey key = PemKeys.read(Files.readString(pem), password);
+    store.setKeyEntry("key", key, password, new Certificate[] {Issuer.read(pem)});
+    List<String> warnings = new ArrayList<>();
+
+    KeyPairs.usable(store, password, warnings::add);
+
+    assertThat(warnings).singleElement().asString().contains("CN=a " + reason);
   }
 }

@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON of exported subtrees, which docs/reference/files.md describes. Each znode has its own line,
- * parents first, with a path relative to the top.
+ * The JSON of exported subtrees, which docs/reference/files.md describes. Each znode has its own
+ * line, parents first, with a path relative to the top.
  */
 public final class ExportFormat {
   public static final String NAME = "conclave-export-1";
