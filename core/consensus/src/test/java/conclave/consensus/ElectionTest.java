@@ -1165,6 +1165,45 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(result);
   }
 
+  /** ZooKeeper doesn't report the end of its log. */
+  @Test
+  void serverThatHasFailedToLeadJoinsAZooKeeperLeader() {
+    Election election = election(1, THREE);
+    election.markOwnFailure();
+    election.lookForLeader(5, 1, 0);
+    election.received(2, said(FOLLOWING, 3, 4, 7, 1), 10);
+    election.received(3, said(LEADING, 3, 4, 7, 1), 10);
+    assertThat(did()).contains("decided FOLLOWING 3");
+  }
+
+  /** ZooKeeper before 3.4.6 sends no version, and reports the epoch of the election. */
+  @ParameterizedTest
+  @CsvSource({"2, FOLLOWING", "0, LOOKING"})
+  void epochOfAnOldFollowerIsIgnoredOnlyBesideANewerLeader(int leadersVersion, ServerState result) {
+    Election election = looking(1, THREE);
+    election.received(3, new Notification(LEADING, 3, 5, 7, 2, leadersVersion, null), 10);
+    election.received(2, new Notification(FOLLOWING, 3, 5, 7, 1, 0, null), 10);
+    assertThat(election.state()).isEqualTo(result);
+  }
+
+  @Test
+  void abstainingVoterAdoptsNoEarlierVoteForAServerWithoutWeight() {
+    Election election = looking(1, THREE + "group.1=1:2:3\nweight.1=1\nweight.2=0\nweight.3=1\n");
+    election.requireAtLeast(new HistoryEnd(1, 9), 0);
+    election.lookForLeader(5, 1, 0);
+    election.received(2, said(LOOKING, 2, 9, 1, 1), 10);
+    assertThat(election.vote().leader()).isEqualTo(1);
+  }
+
+  /** The question would name the former leader. */
+  @Test
+  void pausedServerAsksNoQuestions() {
+    Election election = looking(1, THREE);
+    election.pause();
+    election.sender().ask(List.of(2L, 3L));
+    assertThat(did()).isEmpty();
+  }
+
   @ParameterizedTest
   @CsvSource({"-1, 200, 200", "200, 0, 200", "200, 200, 199"})
   void impossibleIntervalsAreRefused(int finalizeMs, int minMs, int maxMs) {

@@ -35,6 +35,15 @@ class EligibilityTest {
     assertThat(eligibility.standsBackUntilMs()).isEqualTo(7_500);
   }
 
+  @Test
+  void onlyVoterDoesNotStandBack() {
+    ReportedConfigurations one = new ReportedConfigurations(Membership.parse("server.1=a:1:2"));
+    Eligibility alone = new Eligibility(1, one, new Oracle(2000, 5, () -> 0));
+    alone.beLastResort();
+    alone.electionBegins(new Vote(1, 8, 0));
+    assertThat(alone.ownVote().leader()).isEqualTo(1);
+  }
+
   private long firstProposal() {
     eligibility.electionBegins(new Vote(1, 8, 0));
     return eligibility.ownVote().leader();

@@ -334,6 +334,25 @@ class LearnerSyncTest extends LeaderFixture {
         .containsSubsequence("4 SNAP 1.5", "9 SNAP 1.5", "9 NEWLEADER 2.0 config");
   }
 
+  /** The files of server 2 name a zxid that this leader proposes only later. */
+  @Test
+  void followerThatGetsADiffAfterAllDelaysNoSnapshot() {
+    options = new LeaderSettings.Options(-1, 100, true);
+    leading = leader();
+    lead(ALL);
+    port.snapshotsLater = true;
+    connect(2, followerInfo(2, 2, ALL));
+    receive(2, ackEpoch(z(2, 1), 2));
+    propose(z(2, 1));
+    pass(TICK / 2);
+    assertThat(port.take()).anyMatch(line -> line.startsWith("2 DIFF"));
+
+    port.snapshotsLater = false;
+    connect(4, observerInfo(4, 0, ALL));
+    receive(4, ackEpoch(0, 0));
+    assertThat(port.take()).contains("4 SNAP 1.5");
+  }
+
   @Test
   void snapshotWithOtherTransactionsThanTheCommittedOnesStopsTheLeader() {
     port = new RecordingLeaderPort(new History(z(1, 4), 1, 1));

@@ -183,6 +183,34 @@ class OracleTest {
   }
 
   @Test
+  void oracleElectsALastResortOnlyAfterItHasStoodBack() {
+    Election election = looking(1, TWO);
+    election.beLastResort();
+    election.lookForLeader(z(1, 5), 1, now);
+    election.linkDown(2, now);
+    long began = now;
+    says(election, true);
+    while (did.isEmpty() && now < began + 2_000) {
+      now = election.nextWakeMs();
+      oracle.said(true, now);
+      election.tick(now);
+    }
+    assertThat(did).containsExactly("LEADING 1");
+    assertThat(now - began).isBetween(500L, 1_000L);
+  }
+
+  /** With two voters, no other server can replace that leader. */
+  @Test
+  void silentLeaderThatReturnsIsFollowedWithoutTheWaitOfASecond() {
+    Election election = looking(1, TWO);
+    election.markSilent(2);
+    says(election, false);
+    election.received(2, said(LEADING, 2, z(1, 5), 7), now);
+    election.received(2, said(LEADING, 2, z(1, 5), 7), now + VoteSender.SAME_ANSWER_MS);
+    assertThat(did).containsExactly("FOLLOWING 2");
+  }
+
+  @Test
   void oracleDoesNotElectAServerWithIncompleteData() {
     Election election = looking(1, TWO);
     election.lookForLeader(-1, 0, now);

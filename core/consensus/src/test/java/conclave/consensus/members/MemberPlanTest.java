@@ -125,4 +125,21 @@ class MemberPlanTest {
         .isEqualTo("server.1=zk1:1:2:participant,server.9=zk9:1:2:observer");
     assertThat(request.configVersion()).isEqualTo(5);
   }
+
+  @Test
+  void serverThatWasRemovedMeanwhileIsNotMoved() {
+    MemberPlan moving = new MemberPlan(server(NEW, true), Set.of(), MemberPlan.Mode.MOVE);
+    assertThat(moving.firstStep(MembershipText.parse("server.1=zk1:1:2"), Set.of(1L, NEW)))
+        .isInstanceOf(MemberStep.Refuse.class);
+  }
+
+  @Test
+  void stepWithoutSchemesWritesPlainLines() {
+    MembershipText one = MembershipText.parse("server.1=zk1:1:1");
+    EnsembleMember joining = MembershipText.parse("server.9=https://zk9:1:1").members().get(NEW);
+    MembershipText two = new MemberStep.Reconfig(joining, Set.of()).withoutSchemes().appliedTo(one);
+    assertThat(two).isEqualTo(MembershipText.parse("server.1=zk1:1:1\nserver.9=zk9:1:1"));
+    assertThat(new MemberStep.Reconfig(null, Set.of(NEW)).withoutSchemes().appliedTo(two))
+        .isEqualTo(one);
+  }
 }

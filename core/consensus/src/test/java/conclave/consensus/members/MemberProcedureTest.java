@@ -247,4 +247,51 @@ class MemberProcedureTest {
     assertThat(procedure.next(promotion.appliedTo(members.config()), Set.of(1L, LEARNER), 5_100))
         .isEqualTo(new Done());
   }
+
+  @Test
+  void promotionThatAnotherCommandHasCompletedSucceeds() {
+    begin(3, 0);
+    up.add(LEARNER);
+    EnsembleMember voter = member("server.9=zk9:1:2;3");
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(voter, Set.of()), 0, 0);
+    Reconfig suspension = new Reconfig(null, Set.of(LEARNER));
+    procedure.answered(suspension, execute(suspension), 0);
+    execute(new Reconfig(voter, Set.of()));
+    assertThat(procedure.next(members.config(), up, 100)).isEqualTo(new Done());
+  }
+
+  @Test
+  void changeOfAnOutdatedVersionIsRepeatedAndOtherErrorsEndTheRun() {
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(null, Set.of(1L)), 1_000, 0);
+    Reconfig removal = new Reconfig(null, Set.of(1L));
+    assertThat(procedure.answered(removal, ErrorCode.BAD_VERSION, 0))
+        .isInstanceOf(MemberStep.Wait.class);
+    assertThat(procedure.answered(removal, ErrorCode.NO_AUTH, 0)).isNull();
+    assertThat(procedure.answered(removal, PromotionRequest.NOT_READY, 0)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"server.8=zk8:1:2;3, AT_ONCE", "server.8=zk8:1:2:observer;3, CATCH_UP"})
+  void onlyAPromotionGetsASecondAttemptWithoutAQuorum(String line, MemberPlan.Mode mode) {
+    MemberPlan plan = new MemberPlan(member(line), Set.of(), mode);
+    Reconfig step = new Reconfig(member(line), Set.of());
+    assertThat(new MemberProcedure(plan, 0, 0).answered(step, ErrorCode.NEW_CONFIG_NO_QUORUM, 0))
+        .isInstanceOf(Refuse.class);
+  }
+
+  @Test
+  void runWithoutALimitIsRefusedAtOnce() {
+    begin(3, 1);
+    MemberProcedure procedure = new MemberProcedure(new MemberPlan(null, Set.of(1L)), 0, 0);
+    assertThat(procedure.next(members.config(), up, 0)).isInstanceOf(Refuse.class);
+  }
+
+  @Test
+  void runEndsIfTheObserverCannotReturnEither() {
+    MemberPlan plan = new MemberPlan(member("server.9=zk9:1:2;3"), Set.of());
+    MemberProcedure procedure = new MemberProcedure(plan, 0, 0);
+    procedure.answered(new Reconfig(null, Set.of(LEARNER)), ErrorCode.OK, 0);
+    assertThat(procedure.unanswered(4_000)).isInstanceOf(MemberStep.Wait.class);
+    assertThat(procedure.unanswered(MemberProcedure.SUSPENSION_MS)).isInstanceOf(Refuse.class);
+  }
 }
