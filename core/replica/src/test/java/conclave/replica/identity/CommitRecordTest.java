@@ -1,6 +1,7 @@
 package conclave.replica.identity;
 
 import static conclave.replica.identity.Histories.OURS;
+import static conclave.replica.identity.Histories.atBeginningOf;
 import static conclave.replica.identity.Histories.commit;
 import static conclave.replica.identity.Histories.ensemble;
 import static conclave.replica.identity.Histories.withoutTerms;
@@ -114,6 +115,16 @@ class CommitRecordTest extends OneMember {
 
     assertThat(record.knowsTail()).isFalse();
     assertThat(start(mark).knowsTail()).as("after a restart").isFalse();
+  }
+
+  @Test
+  void zxidOfASnapshotAtTheBeginningOfAnEpochIsNoCommit() {
+    state = atBeginningOf(2, state);
+    CommitRecord record = start(new CommitMark(z(1, 4), OURS, 0, z(2, 0), 0));
+    record.servesUnconfirmed();
+    assertThat(record.knowsTail()).isTrue();
+    record.update(2);
+    assertThat(record.committed().zxid()).isEqualTo(z(1, 4));
   }
 
   @Test

@@ -11,7 +11,12 @@ import static conclave.replica.identity.Histories.withoutTerms;
 import static conclave.replica.identity.Histories.z;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
+import conclave.protocol.Paths;
 import conclave.protocol.Request;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
 import conclave.state.EventSink;
 import conclave.state.StateMachine;
 import org.junit.jupiter.api.Test;
@@ -29,6 +34,14 @@ class DataWithoutIdTest {
     assertThat(DataWithoutId.in(withRootData())).isEqualTo(OF_ENSEMBLE);
     assertThat(DataWithoutId.in(withoutTerms(1))).isEqualTo(NONE);
     assertThat(DataWithoutId.in(ensemble(OURS, "/a"))).isEqualTo(NONE);
+  }
+
+  @Test
+  void applicationsDataInTheZnodeOfTheEnsemblesIdCounts() {
+    StateMachine state = withoutTerms(1);
+    Txn write = new Txn.SetData(OpCode.SET_DATA, Paths.ZOOKEEPER, new byte[] {'x'}, 1);
+    state.apply(new LoggedTxn(new TxnHeader(0, 0, z(1, 2), 0), write, null), EventSink.NONE);
+    assertThat(DataWithoutId.in(state)).isEqualTo(OF_ENSEMBLE);
   }
 
   @Test

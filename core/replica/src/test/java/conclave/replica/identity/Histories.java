@@ -2,16 +2,22 @@ package conclave.replica.identity;
 
 import conclave.consensus.Proposal;
 import conclave.protocol.Acl;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaState;
+import conclave.state.AuthSchemes;
 import conclave.state.Caller;
 import conclave.state.EventSink;
 import conclave.state.StateConfig;
+import conclave.state.StateLimits;
 import conclave.state.StateMachine;
+import conclave.state.TreeProtection;
 import java.util.List;
 
 /** Builds the states of members, whose histories a test then compares. */
@@ -31,9 +37,36 @@ final class Histories {
     return new StateMachine(StateConfig.DEFAULT);
   }
 
+  /** An empty state with {@code digest.enabled=false}. */
+  static StateMachine withoutDigest() {
+    return new StateMachine(
+        new StateConfig(
+            false,
+            false,
+            false,
+            true,
+            false,
+            false,
+            false,
+            AuthSchemes.DEFAULT,
+            StateLimits.DEFAULT,
+            TreeProtection.NONE));
+  }
+
+  /** Lets a state end at the counter 0 of an epoch, as the snapshot of a new ZooKeeper leader. */
+  static StateMachine atBeginningOf(long epoch, StateMachine state) {
+    TxnHeader header = new TxnHeader(0, 0, z(epoch, 0), 0);
+    state.apply(new LoggedTxn(header, new Txn.Error(ErrorCode.NO_NODE), null), EventSink.NONE);
+    return state;
+  }
+
   /** Epoch 1 of an ensemble: its term at 1.1, a session at 1.2, and these znodes from 1.3. */
   static StateMachine ensemble(long token, String... paths) {
-    return write(openSession(term(empty(), 1, token), z(1, 2)), paths);
+    return ensemble(empty(), token, paths);
+  }
+
+  static StateMachine ensemble(StateMachine empty, long token, String... paths) {
+    return write(openSession(term(empty, 1, token), z(1, 2)), paths);
   }
 
   /** The same without a term, as ZooKeeper writes it. Epoch 0 is that of a standalone server. */

@@ -1,9 +1,11 @@
 package conclave.replica.identity;
 
 import static conclave.replica.identity.Histories.OURS;
+import static conclave.replica.identity.Histories.atBeginningOf;
 import static conclave.replica.identity.Histories.create;
 import static conclave.replica.identity.Histories.ensemble;
 import static conclave.replica.identity.Histories.term;
+import static conclave.replica.identity.Histories.withoutDigest;
 import static conclave.replica.identity.Histories.withoutTerms;
 import static conclave.replica.identity.Histories.write;
 import static conclave.replica.identity.Histories.z;
@@ -13,9 +15,12 @@ import conclave.consensus.Election;
 import conclave.consensus.ElectionPort;
 import conclave.consensus.ElectionSettings;
 import conclave.consensus.Oracle;
+import conclave.consensus.Proposal;
 import conclave.consensus.Vote;
 import conclave.keyspace.Request;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.Invitation;
+import conclave.protocol.JuteWriter;
 import conclave.protocol.LeaderInfo;
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.LoggedTxn;
@@ -23,23 +28,32 @@ import conclave.protocol.Notification;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
+import conclave.protocol.Request.CloseSession;
 import conclave.protocol.ServerState;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaState;
+import conclave.replica.RoleView;
+import conclave.replica.Submission;
 import conclave.replica.features.Announcements;
 import conclave.replica.identity.Admittance.Decision;
 import conclave.replica.members.OwnCondition;
 import conclave.replica.members.OwnRecord;
 import conclave.replica.role.OneMember;
+import conclave.replica.role.Replica;
 import conclave.state.Caller;
 import conclave.state.CommitMark;
 import conclave.state.EventSink;
+import conclave.state.Lineage;
 import conclave.state.Lineage.Relation;
 import conclave.state.StateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server 1 has logged up to 1.4, and has seen 1.3 committed. Server 3 wants to lead it. */
 class LeaderCheckTest extends OneMember {
@@ -90,6 +104,10 @@ class LeaderCheckTest extends OneMember {
   private String meet(Decision decision, Relation committed) {
     HistorySummary leader =
         new HistorySummary(state.lineage().at(z(1, 3)), 0, state.lineage().at(z(1, 3)), 2, true);
+    return meet(decision, committed, leader);
+  }
+
+  private String meet(Decision decision, Relation committed, HistorySummary leader) {
     byte[] answer =
         new Admittance(decision, committed, Relation.MISSING, leader).toAnswer().extension();
     byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, QuorumFeatures.ALL).toBytes(answer);
@@ -327,6 +345,145 @@ class LeaderCheckTest extends OneMember {
 
     assertThat(meetZooKeeper(2)).isNotNull();
     assertThat(meet(Decision.FOLLOW, Relation.CONTAINED)).isNull();
+  }
+
+  private HistorySummary leaderAt(long zxid, long currentEpoch, boolean isEstablished) {
+    Lineage.Position last = state.lineage().at(zxid);
+    return new HistorySummary(last, 0, last, currentEpoch, isEstablished);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, true, DIGEST", "3, false, HISTORY", "2, true, HISTORY"})
+  void waitIsADigestConflictOnlyAfterAMismatchWithThisEstablishedLeader(
+      long differedFrom, boolean isEstablished, Conflict.Kind kind) {
+    conflicts.mismatch(new Introduction.Mismatch(differedFrom, 2, z(1, 3)));
+    meet(Decision.WAIT, Relation.CONTAINED, leaderAt(z(1, 3), 2, isEstablished));
+    assertThat(conflicts.all()).extracting(Conflict::kind).containsExactly(kind);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void serverThatIsBehindIsNoConflictAndIsExcludedOnlyAsLeader(boolean isHosted) {
+    check.hosted(isHosted);
+    assertThat(meet(Decision.REFUSE, Relation.MISSING, leaderAt(z(1, 2), 1, false))).isNotNull();
+    assertThat(conflicts.all()).isEmpty();
+    assertThat(election.isExcluded(3)).isEqualTo(!isHosted);
+  }
+
+  @Test
+  void logWithoutACommitMayBeTruncatedCompletely() {
+    start(new CommitMark(0, 0, 0, z(1, 4), 0));
+    meetZooKeeper(2);
+    assertThat(receive(QuorumPacketType.TRUNC, 0, null)).isNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, false", "false, true, false", "false, false, true"})
+  void truncationOfACommitIsNoConflictIfItsSenderMayNotHaveAppliedIt(
+      boolean isHosted, boolean hasFollowed, boolean isConflict) {
+    check.hosted(isHosted);
+    if (hasFollowed) {
+      record.update(1);
+    }
+    meetZooKeeper(1);
+    assertThat(receive(QuorumPacketType.TRUNC, z(1, 2), null)).isNotNull();
+    assertThat(election.isExcluded(3)).isEqualTo(isConflict);
+  }
+
+  @Test
+  void truncationOfACommitIsReportedWithTheLeadersOwnSummary() {
+    meet(Decision.FOLLOW, Relation.UNKNOWN, leaderAt(z(2, 7), 2, true));
+    assertThat(receive(QuorumPacketType.TRUNC, z(1, 2), null)).isNotNull();
+    assertThat(conflicts.all().get(0).description()).contains(Zxid.hex(z(2, 7)));
+  }
+
+  @Test
+  void snapshotWithoutWritesOfALaterEpochIsNotTakenForAClone() {
+    election.designated(3, z(1, 4), 1);
+    meet(Decision.FOLLOW, Relation.UNKNOWN);
+    assertThat(check.installing(ensemble(OURS, "/a", "/b", "/c"))).isNull();
+
+    start(mark);
+    election.designated(3, z(1, 4), 1);
+    meet(Decision.FOLLOW, Relation.UNKNOWN);
+    assertThat(check.installing(atBeginningOf(2, ensemble(OURS, "/a")))).isNull();
+  }
+
+  /** A standalone server has written the last transaction, which is a term. */
+  @Test
+  void noFilesAreKeptIfTheTermsProveTheWholeLog() {
+    state.apply(state.prepareTerm(0xb, z(1, 5), 0), EventSink.NONE);
+    start(CommitMark.NONE);
+    meet(Decision.FOLLOW, Relation.CONTAINED);
+    assertThat(check.installing(state)).isNull();
+    assertThat(called).doesNotContain(KEEPS_FILES);
+  }
+
+  @Test
+  void firstTransactionIsCheckedBehindUnappliedRefusals() {
+    TxnHeader header = new TxnHeader(0, 0, z(1, 5), 0);
+    LoggedTxn refusal = new LoggedTxn(header, new Txn.Error(ErrorCode.NO_NODE), null);
+    replica.history.append(new Proposal(z(1, 5), new byte[0], refusal));
+    meetZooKeeper(2);
+    assertThat(check.preview(foreignTxn())).isNotNull();
+  }
+
+  /** The tree lacks that write. A former leader has it as its client's submission. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void firstTransactionIsNotCheckedBehindAnUnappliedWrite(boolean hasLed) {
+    Object payload =
+        hasLed
+            ? new Submission(null, new Caller(7, 1, List.of()), new CloseSession(), 0)
+            : create(state, "/d", z(1, 5));
+    replica.history.append(new Proposal(z(1, 5), new byte[0], payload));
+    meetZooKeeper(2);
+    assertThat(check.preview(foreignTxn())).isNull();
+  }
+
+  @Test
+  void followerDoesNotLogAFirstTransactionThatDoesNotFit() {
+    Replica follower = start(1, OPTIONS, PAUSES);
+    follower.notified(2, new Notification(ServerState.FOLLOWING, 3, 0, 1, 2, 2, MEMBERS.text()));
+    follower.notified(3, new Notification(ServerState.LEADING, 3, 0, 1, 2, 2, MEMBERS.text()));
+    follower.leaderConnected(-1);
+    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, 0).toBytes();
+    JuteWriter txn = new JuteWriter();
+    foreignTxn().write(txn);
+    follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.LEADERINFO, z(2, 0), info));
+    follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.DIFF, z(2, 1)));
+    follower.leaderPacket(
+        -1, new QuorumPacket(QuorumPacketType.PROPOSAL, z(2, 1), txn.toByteArray()));
+    assertThat(follower.conflicts()).extracting(Conflict::kind).contains(Conflict.Kind.DIGEST);
+    assertThat(follower.history().lastZxid()).isEqualTo(z(1, 4));
+    assertThat(follower.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+  }
+
+  @Test
+  void treesAreNotComparedIfTheLeaderHasNoDigest() {
+    assertThat(synchroniseWith(ensemble(withoutDigest(), OURS, "/a", "/other"))).isNull();
+  }
+
+  @Test
+  void memberWithoutADigestFollowsButConfirmsNoLeadersDigest() {
+    state = ensemble(withoutDigest(), OURS, "/a", "/b");
+    start(mark);
+    assertThat(synchroniseWith(ensemble(OURS, "/a", "/other"))).isNull();
+    assertThat(check.verifiedZxid()).isZero();
+  }
+
+  @Test
+  void memberWithoutADigestConfirmsASnapshotOrALeaderWithoutADigest() {
+    state = ensemble(withoutDigest(), OURS, "/a", "/b");
+    start(mark);
+    assertThat(synchroniseWith(state)).isNull();
+    assertThat(check.verifiedZxid()).isEqualTo(z(1, 4));
+
+    start(mark);
+    meet(Decision.FOLLOW, Relation.CONTAINED);
+    receive(QuorumPacketType.SNAP, z(1, 4), null);
+    receive(QuorumPacketType.NEWLEADER, Zxid.beginOf(2), null);
+    assertThat(check.verifiedZxid()).isEqualTo(z(1, 4));
   }
 
   private static final class NoPort implements ElectionPort {

@@ -11,6 +11,7 @@ import static conclave.replica.identity.Histories.z;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.consensus.DiskLog;
+import conclave.consensus.Proposal;
 import conclave.protocol.QuorumFeatures;
 import conclave.replica.ReplicaState;
 import conclave.replica.features.FeatureTable;
@@ -20,6 +21,7 @@ import conclave.replica.role.OneMember;
 import conclave.state.CommitMark;
 import conclave.state.Lineage.Relation;
 import conclave.state.StateMachine;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 /** Server 3 leads in epoch 2. Its first epoch has ended at 1.4, and its log ends at 2.1. */
@@ -173,6 +175,32 @@ class LearnerCheckTest extends OneMember {
 
     lead(empty(), 2);
     assertThat(answer(standalone, 0).decision()).isEqualTo(Decision.BEGAN_EMPTY);
+  }
+
+  @Test
+  void zxidAtTheBeginningOfAnEpochIsNotSearchedInTheLog() {
+    lead(term(withoutTerms(2, "/a"), 3, 0xb), 3);
+    diskLog = logWith(DiskLog.NotFound.SKIPPED);
+    assertThat(answer(withoutTerms(1, "/a"), z(2, 0)).decision()).isEqualTo(Decision.FOLLOW);
+  }
+
+  /** The learner refuses the TRUNC that follows. */
+  @Test
+  void commitThatTheHistoryInMemorySkipsIsUnknown() {
+    lead(withoutTerms(1, "/a"), 3);
+    leader.history.append(new Proposal(z(3, 1), new byte[0], null));
+    fingerprint = 77;
+    assertThat(answer(withoutTerms(2, "/a")).committed()).isEqualTo(Relation.UNKNOWN);
+  }
+
+  @Test
+  void introductionOfTheFirstVersionEndsAfterTheMismatch() {
+    Introduction plain =
+        new Introduction(
+            record.summary(false), Mismatch.NONE, DataWithoutId.NONE, FeatureTable.EMPTY, null);
+    byte[] bytes = plain.toBytes();
+    int added = Integer.BYTES + FeatureTable.EMPTY.toBytes().length;
+    assertThat(Introduction.read(Arrays.copyOf(bytes, bytes.length - added))).isEqualTo(plain);
   }
 
   private static DiskLog logWith(DiskLog.Lookup result) {

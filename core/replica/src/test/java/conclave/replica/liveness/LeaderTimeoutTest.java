@@ -2,6 +2,8 @@ package conclave.replica.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.Notification;
+import conclave.protocol.ServerState;
 import org.junit.jupiter.api.Test;
 
 class LeaderTimeoutTest extends PermissionsFixture {
@@ -28,6 +30,26 @@ class LeaderTimeoutTest extends PermissionsFixture {
     assertThat(afterPause(10_000, 700)).isEqualTo(800);
     assertThat(afterPause(11_000, 350)).isEqualTo(800);
     assertThat(afterPause(80_000, 700)).isEqualTo(800);
+  }
+
+  @Test
+  void shorterPausesDoNotLowerAGrownTimeout() {
+    deposeAndHearAgain(1_200);
+    assertThat(afterPause(10_000, 500)).isEqualTo(2_400);
+    assertThat(afterPause(20_000, 500)).isEqualTo(2_400);
+  }
+
+  @Test
+  void leaderThatReturnsAgainAtSyncLimitIsReportedOnce() {
+    deposeAndHearAgain(2_000);
+    deposeAndHearAgain(2_500);
+    assertThat(timeout.currentMs()).isEqualTo(5 * TICK_MS);
+    assertThat(called).containsOnlyOnce("warn");
+  }
+
+  private void deposeAndHearAgain(long afterMs) {
+    timeout.deposed(2, afterMs);
+    timeout.notified(2, new Notification(ServerState.LOOKING, 2, 0, 1, 0, 2, null));
   }
 
   @Test

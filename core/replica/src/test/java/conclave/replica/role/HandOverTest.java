@@ -3,6 +3,7 @@ package conclave.replica.role;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.consensus.Membership;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.protocol.AckEpoch;
@@ -17,6 +18,7 @@ import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request.CreateSession;
 import conclave.protocol.Request.Reconfig;
+import conclave.protocol.Request.SetData;
 import conclave.protocol.ServerState;
 import conclave.protocol.Zxid;
 import conclave.replica.KeyCall;
@@ -25,6 +27,8 @@ import conclave.replica.ReplicaConfig;
 import conclave.replica.RoleView;
 import conclave.replica.Submission;
 import conclave.state.Caller;
+import conclave.state.StateConfig;
+import conclave.state.StateMachine;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -206,6 +210,7 @@ class HandOverTest extends OneMember {
   void otherLinksSayNothingAboutTheSuccessor() {
     leadership = new ReplicaConfig.Leadership(1_000, 1);
     Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    leader.leaderReached(-7);
     leader.leaderConnected(-7);
     leader.leaderClosed(-7, "refused");
     assertThat(leader.handOver(1)).isNull();
@@ -221,6 +226,63 @@ class HandOverTest extends OneMember {
       answerPing(leader, sid);
     }
     assertThat(named()).isEmpty();
+  }
+
+  @Test
+  void stoppingLeaderOrdersItsQueuedWritesBeforeItNamesASuccessor() {
+    maxBytesInFlight = 1;
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    RecordingClient client = new RecordingClient(7);
+    submit(leader, client, new CreateSession(10_000));
+    commitAll(leader);
+    submit(leader, client, new SetData("/", null, -1));
+    Submission queued = submit(leader, client, new SetData("/", null, -1));
+    leader.beginStop();
+    answerPing(leader, 1);
+    answerPing(leader, 2);
+
+    commitAll(leader);
+    assertThat(named()).isEmpty();
+    commitAll(leader);
+    assertThat(queued.outcome().error()).isEqualTo(ErrorCode.OK);
+    assertThat(named()).isNotEmpty();
+  }
+
+  /** The new configuration names a leader, and a second one would split the voters. */
+  @Test
+  void leaderThatIsRemovedDuringAHandOverNamesNoSuccessor() {
+    members = Membership.parse("server.1=a:1:1\nserver.2=b:1:1\nserver.3=c:1:1\nversion=0");
+    changes = new ReplicaConfig.Changes(null, false, false, false);
+    state = new StateMachine(StateConfig.DEFAULT.withReconfig(true));
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    RecordingClient operator = new RecordingClient(7);
+    submit(leader, operator, new CreateSession(10_000));
+    commitAll(leader);
+    submit(leader, operator, new Reconfig(null, "3", null, -1));
+    assertThat(leader.handOver(2)).isNull();
+    answerPing(leader, 1);
+    answerPing(leader, 2);
+
+    commitAll(leader);
+    assertThat(sent).anyMatch(packet -> packet.is(QuorumPacketType.COMMITANDACTIVATE));
+    assertThat(named()).isEmpty();
+  }
+
+  /** Submits a request that counts as large. */
+  private static Submission submit(
+      Replica leader, RecordingClient client, conclave.protocol.Request request) {
+    Caller caller = new Caller(client.sessionId(), 1, List.of(new Id("super", "")));
+    Submission submission = new Submission(client, caller, request, 0, 100_000);
+    leader.submit(submission);
+    leader.finish();
+    return submission;
+  }
+
+  private static void commitAll(Replica leader) {
+    long zxid = leader.history().lastZxid();
+    leader.durable(zxid);
+    receive(leader, 1, QuorumPacketType.ACK, zxid, null);
+    receive(leader, 2, QuorumPacketType.ACK, zxid, null);
   }
 
   private Replica leader(int featuresOfServer1, int featuresOfServer2) {

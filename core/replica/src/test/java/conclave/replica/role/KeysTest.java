@@ -425,6 +425,17 @@ class KeysTest extends OneMember {
     assertThat(sent).isNotEmpty().allMatch(packet -> packet.is(QuorumPacketType.PING));
   }
 
+  /** A later version may define such a sync. */
+  @Test
+  void syncOfAnUnknownKindNeedsARound() {
+    Replica leader = leader(QuorumFeatures.ALL, QuorumFeatures.ALL);
+    sent.clear();
+
+    sync(leader, new byte[] {-1, -1, -1, -1, 9});
+
+    assertThat(sent).isNotEmpty().allMatch(packet -> packet.is(QuorumPacketType.PING));
+  }
+
   private static List<Request.Import> importOfALease() {
     Keyspace source = Keyspace.of(9, List.of(), List.of(new Lease(7, 2)), Keyspace.EMPTY.auth());
     return ImportStep.of(source, 1_000).stream().map(Request.Import::new).toList();

@@ -24,6 +24,7 @@ import conclave.replica.RoleView;
 import conclave.replica.Serving;
 import conclave.state.EventSink;
 import conclave.state.Lineage;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
@@ -100,6 +101,18 @@ class LeaderFaultsTest extends OneMember {
     leader.notified(2, follows(true));
 
     assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LOOKING);
+  }
+
+  /** Server 1 is connected, and may complete the quorum. */
+  @Test
+  void doesNotStepDownForAnUnconnectedVoterWhileAConnectedOneFollows() {
+    leadership = new ReplicaConfig.Leadership(1_000, 1);
+    Replica leader = elected();
+    introduce(leader, LINK);
+    passTheDeadline(leader);
+    leader.notified(1, follows(false));
+    leader.notified(2, follows(true));
+    assertThat(leader.role().role()).isEqualTo(RoleView.Kind.LEADING);
   }
 
   @Test
@@ -428,5 +441,45 @@ class LeaderFaultsTest extends OneMember {
     pass(leader, 300);
     assertThat(warned).containsExactly(Lineage.PREVENTED);
     assertThat(leader.history().lastZxid()).isOne();
+  }
+
+  @Test
+  void leaderWithoutTheZnodeZookeeperServesWithoutAnEnsembleId() {
+    features = QuorumFeatures.ALL & ~QuorumFeatures.MEMBER_RECORD;
+    members = Membership.parse("server.3=a:1:2");
+    for (String path : List.of(Paths.QUOTA, Paths.CONFIG, Paths.ZOOKEEPER)) {
+      TxnHeader header = new TxnHeader(0, 0, state.lastAppliedZxid() + 1, 0);
+      state.apply(new LoggedTxn(header, new Txn.Delete(OpCode.DELETE, path), null), EventSink.NONE);
+    }
+    Replica leader = start(3, OPTIONS, PAUSES);
+    leader.durable(leader.history().lastZxid());
+    leader.finish();
+    assertThat(leader.role().serving()).isEqualTo(Serving.ALL);
+    assertThat(leader.ensembleId()).isZero();
+  }
+
+  /** ZooKeeper doesn't refuse a leader that began empty. */
+  @Test
+  void replacedDataOfAStandaloneZooKeeperIsReportedOnce() {
+    features = QuorumFeatures.ALL & ~QuorumFeatures.MEMBER_RECORD;
+    Replica leader = leader();
+    leader.finish();
+    for (long sid : new long[] {2, 4}) {
+      byte[] info = new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
+      byte[] ack = new AckEpoch(0).toBytes();
+      leader.learnerConnected(sid);
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACKEPOCH, sid == 2 ? 9 : 0, ack));
+      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+    }
+    assertThat(warned).singleElement().asString().startsWith("Server 2 had the history of a");
+  }
+
+  @Test
+  void repeatedReportOfTheLogBeginsNoNewRound() {
+    Replica member = start(1, OPTIONS, PAUSES);
+    votes.clear();
+    member.durable(0);
+    assertThat(votes).isEmpty();
   }
 }

@@ -5,14 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.consensus.Membership;
 import conclave.consensus.Proposal;
+import conclave.protocol.Activation;
+import conclave.protocol.JuteWriter;
+import conclave.protocol.LeaderInfo;
+import conclave.protocol.LearnerInfo;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.ServerState;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.replica.ReplicaConfig;
+import conclave.replica.RoleView;
+import conclave.replica.Serving;
 import conclave.state.EventSink;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -88,6 +97,33 @@ class LearnerConfigurationTest extends OneMember {
     context.truncate(0);
     context.proposalsDropped(0);
     assertThat(context.memberships.isPending()).isFalse();
+  }
+
+  /** Its connection is that of an observer without a number, whatever the configuration says. */
+  @Test
+  void memberThatHasPromisedALaterEpochReconnectsAfterAReconfiguration() {
+    Replica member = start(1, OPTIONS, PAUSES);
+    member.epochs().accept(2);
+    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, 0).toBytes();
+    for (long link = -1; link >= -2; link--) {
+      member.notified(2, notification(ServerState.FOLLOWING, 3));
+      member.notified(3, notification(ServerState.LEADING, 3));
+      member.leaderConnected(link);
+      member.leaderPacket(
+          link, new QuorumPacket(QuorumPacketType.LEADERINFO, Zxid.beginOf(1), info));
+    }
+    member.leaderPacket(-2, new QuorumPacket(QuorumPacketType.DIFF, 0));
+    member.leaderPacket(-2, new QuorumPacket(QuorumPacketType.NEWLEADER, Zxid.beginOf(1)));
+    member.leaderPacket(-2, new QuorumPacket(QuorumPacketType.UPTODATE, -1));
+    assertThat(member.role().serving()).isEqualTo(Serving.ALL);
+
+    JuteWriter change = new JuteWriter();
+    txn(FIRST, Configurations.toTxn(EARLIER)).write(change);
+    byte[] data = Activation.toBytes(3, change.toByteArray());
+    member.leaderPacket(-2, new QuorumPacket(QuorumPacketType.INFORMANDACTIVATE, FIRST, data));
+    member.finish();
+    assertThat(infos).anyMatch(line -> line.contains("changes this server's role"));
+    assertThat(member.role().role()).isEqualTo(RoleView.Kind.LOOKING);
   }
 
   @Test

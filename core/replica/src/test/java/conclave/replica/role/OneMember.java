@@ -82,7 +82,7 @@ public abstract class OneMember {
   public ReplicaConfig.Leadership leadership = new ReplicaConfig.Leadership(0, 1);
 
   /** Whether a follower hosts observers. */
-  boolean observerMasters;
+  public boolean observerMasters;
 
   /** The first counter that no zxid has. */
   long lastCounter = Zxid.LAST_COUNTER;
@@ -150,7 +150,7 @@ public abstract class OneMember {
                   case "isListening" -> {
                     return isListening;
                   }
-                  case "isLocated" -> {
+                  case "isLocated", "sendSnapshot" -> {
                     return true;
                   }
                   case "randomToken" -> {

@@ -23,6 +23,8 @@ import conclave.state.EventSink;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Local, ended and unknown sessions in an ensemble. */
 class SessionsInEnsembleTest extends OneMember {
@@ -281,6 +283,37 @@ class SessionsInEnsembleTest extends OneMember {
     leader.learnerPacket(LINK, new QuorumPacket(QuorumPacketType.ACK, moveZxid));
     leader.finish();
     assertThat(renewal.session()).isNotNull();
+  }
+
+  /** A later version may define other kinds than 3, which is the claim. */
+  @ParameterizedTest
+  @CsvSource({"3, true", "9, false"})
+  void onlyAClaimGivesASessionToAnotherLearner(int kind, boolean isMoved) {
+    Replica leader = start(3);
+    establish(leader, LINK, 2);
+    forwarded(leader, 0, new Request.CreateSession(TIMEOUT_MS));
+    JuteWriter body = new JuteWriter();
+    body.writeInt(ForwardedRequests.NO_PATH);
+    body.writeByte(kind);
+    body.writeLong(leader.history().lastZxid());
+    body.writeLong(SESSION);
+    byte[] sync =
+        ForwardedRequest.toBytes(0, 0, OpCode.SYNC.code(), body.array(), 0, body.length());
+    leader.learnerPacket(2, packet(QuorumPacketType.REQUEST, ForwardedRequest.NO_ZXID, sync));
+    leader.finish();
+
+    Txn write = forwarded(leader, 1, new Request.SetData("/", null, -1));
+    assertThat(write.equals(new Txn.Error(ErrorCode.SESSION_MOVED))).isEqualTo(isMoved);
+  }
+
+  @Test
+  void stoppedMemberKeepsItsLastRole() {
+    Replica follower = follower();
+    follower.stop();
+    called.clear();
+    follower.leaderClosed(-1, "closed");
+    follower.finish();
+    assertThat(called).doesNotContain("roleEnded");
   }
 
   private Submission submit(Replica member, int cxid, Request request) {

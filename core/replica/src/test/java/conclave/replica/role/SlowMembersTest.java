@@ -170,6 +170,15 @@ class SlowMembersTest extends OneMember {
     assertThat(leader.history().tailSize()).isZero();
   }
 
+  @Test
+  void leaderThatHandsOverCommitsBeyondThatLimit() {
+    Replica leader = leaderWithSessionAtSlowFollower();
+    outrunDisk(leader);
+    leader.beginStop();
+    leader.finish();
+    assertThat(leader.history().tailSize()).isZero();
+  }
+
   /** Lets time pass while both followers answer. */
   private void passTicks(Replica leader, int ticks) {
     for (int i = 0; i < 2 * ticks; i++) {

@@ -31,6 +31,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientSessionTest {
   private static final Request READ = new Request.Exists("/", false);
@@ -686,5 +688,38 @@ class ClientSessionTest {
     answer(2);
     assertThat(link.closed).isFalse();
     assertThat(session.acceptsFrames()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void turnIsInterruptedOnlyIfDeliveriesAreLeft(int beyondTheTurn, boolean isInterrupted) {
+    open();
+    for (int i = 0; i < server.eventsPerTurn() + beyondTheTurn; i++) {
+      session.deliver(event(2));
+    }
+    assertThat(server.drain()).isEqualTo(!isInterrupted);
+  }
+
+  @Test
+  void deliveriesThatAnElectionHoldsBackNeedNoFurtherTurn() {
+    open();
+    server.offer(Delivery.Pause.BEGIN);
+    session.deliver(event(2));
+    for (int i = 0; i <= server.eventsPerTurn(); i++) {
+      session.deliver(new Delivery.Close(session));
+    }
+    assertThat(server.drain()).isTrue();
+  }
+
+  @Test
+  void eventsThatAnElectionHasHeldBackTakeSeveralTurns() {
+    open();
+    server.offer(Delivery.Pause.BEGIN);
+    for (int i = 0; i < server.eventsPerTurn() + 2; i++) {
+      session.deliver(event(2));
+    }
+    server.offer(Delivery.Pause.RESUME);
+    assertThat(server.drain()).isFalse();
+    assertThat(server.drain()).isTrue();
   }
 }
