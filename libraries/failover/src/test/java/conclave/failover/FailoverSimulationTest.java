@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Simulates failovers with random faults. A failure reports its seed, which reproduces it. {@code
  * -Dfailover.seeds=N} sets the number of seeds.
+ *
+ * <p>Messages are late or lost, and processes freeze, fail and restart in any step. Hooks are slow,
+ * fail, or report success wrongly, and nodes may have the same names.
  */
 class FailoverSimulationTest {
   private static final int SEEDS = Integer.getInteger("failover.seeds", 50);
