@@ -52,9 +52,11 @@ class KeyPairsTest {
     "2001-01-01T00:00:00Z, 2002-01-01T00:00:00Z, has expired",
     "2047-01-01T00:00:00Z, 2048-01-01T00:00:00Z, isn't valid yet"
   })
-  void warningSaysWhyACertificateIsNotValid(Instant begin, Instant expiry, String reason, @TempDir Path dir) throws Exception {
+  void warningSaysWhyACertificateIsNotValid(
+      Instant begin, Instant expiry, String reason, @TempDir Path dir) throws Exception {
     char[] password = {};
-    Path pem = Issuer.root("CN=ca", Issuer.FAR_FUTURE).issue(dir.resolve("key"), "CN=a", begin, expiry);
+    Path pem =
+        Issuer.root("CN=ca", Issuer.FAR_FUTURE).issue(dir.resolve("key"), "CN=a", begin, expiry);
     KeyStore store = KeyStore.getInstance("JKS");
     store.load(null, null);
     PrivateKey key = PemKeys.read(Files.readString(pem), password);
