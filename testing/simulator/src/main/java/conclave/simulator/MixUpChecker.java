@@ -32,6 +32,14 @@ final class MixUpChecker {
     return strangers.contains(sid);
   }
 
+  /**
+   * Whether a stranger's record may say that this member has joined. A member that has never had
+   * data knows no ensemble id, so it believes that record, and gives up its vote.
+   */
+  boolean mayTakeForeignRecord(Member member) {
+    return !strangers.isEmpty() && member.log().everAcknowledged() == 0;
+  }
+
   /** From now on, members of this version must serve the tree with that znode. */
   void expect(String marker) {
     ownMarker = marker;

@@ -434,6 +434,9 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   public void emptied() {
     effect();
     storage().markEmptied();
+    if (ensemble.mixUps().mayTakeForeignRecord(member)) {
+      memberState.isComplete = false;
+    }
     effect();
   }
 
