@@ -107,8 +107,9 @@ final class Eligibility {
         && (configurations.electorate().isObserver(self) || !least.isLaterThan(candidate.end()));
   }
 
-  boolean mayVoteForAnyHistory() {
-    return own.hasData() && least.equals(HistoryEnd.EMPTY);
+  /** Whether this server may vote for every candidate that has data, or for every empty one. */
+  boolean mayVoteForAny(boolean hasData) {
+    return own.hasData() && !least.isLaterThan(new HistoryEnd(0, hasData ? 1 : 0));
   }
 
   // --- this server

@@ -100,7 +100,7 @@ final class ExistingLeader {
   private boolean countLeadersWord(long from, Ballot ballot, long nowMs) {
     boolean hasOracle = oracle.isFor(configurations.electorate());
     // Only a leader with heartbeats can be left soon, if it turns out to have no quorum.
-    boolean mayTrust = !voters.lacksHeartbeats(from) && eligibility.mayVoteForAnyHistory();
+    boolean mayTrust = !voters.lacksHeartbeats(from) && eligibility.mayVoteForAny(hasData(from));
     if (ballot.state() != ServerState.LEADING
         || ballot.vote().leader() != from
         || !hasOracle && !mayTrust) {
@@ -118,6 +118,12 @@ final class ExistingLeader {
     }
     boolean isDoubtful = needsOthers || voters.isSilent(from) && !hasOracle;
     return reportedForMs >= (isDoubtful ? FORMER_LEADER_MS : VoteSender.SAME_ANSWER_MS);
+  }
+
+  private boolean hasData(long voter) {
+    VoterState state = voters.stateOf(voter);
+    Notification.Sender its = state == null ? null : state.said().sender();
+    return its != null && its.lastZxid() > 0;
   }
 
   /** Whether the voters without a leader are too few to elect one, and enough for this one. */

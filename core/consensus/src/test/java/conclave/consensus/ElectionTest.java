@@ -1165,6 +1165,22 @@ class ElectionTest {
     assertThat(election.state()).isEqualTo(result);
   }
 
+  /** A new member beside data votes for every candidate that has some. */
+  @ParameterizedTest
+  @CsvSource({"5, FOLLOWING", "0, LOOKING"})
+  void newVoterCompletesOnlyTheQuorumOfALeaderWithData(long leadersZxid, ServerState result) {
+    Election election = election(1, THREE);
+    election.requireAtLeast(new HistoryEnd(0, 1), 0);
+    election.lookForLeader(0, 0, 0);
+    Notification leads =
+        said(LEADING, 3, 0, 7, 1)
+            .from(new Notification.Sender(leadersZxid, false, QuorumFeatures.ALL, false));
+    election.received(3, leads, 10);
+    election.received(3, leads, 10 + VoteSender.SAME_ANSWER_MS);
+
+    assertThat(election.state()).isEqualTo(result);
+  }
+
   /** ZooKeeper doesn't report the end of its log. */
   @Test
   void serverThatHasFailedToLeadJoinsAZooKeeperLeader() {
