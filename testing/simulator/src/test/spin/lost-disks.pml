@@ -1,5 +1,5 @@
 /*
- * Lost disks: no acknowledged write is lost under the conditions of docs/concepts/guarantees.md.
+ * Lost disks: no acknowledged write is lost under the conditions of docs/reference/guarantees.md.
  * docs/internals/model-checking.md has the bounds and the command.
  *
  * The model follows one write. A history is its currentEpoch and whether it contains that write.

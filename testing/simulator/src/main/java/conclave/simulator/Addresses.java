@@ -48,6 +48,10 @@ final class Addresses {
         || route.named().stream().anyMatch(at -> lookUp(at.host()).equals(actual));
   }
 
+  boolean isOutdated(long sid) {
+    return !address(sid, published).equals(of(sid));
+  }
+
   void mayPlanMove(long sid) {
     if (random.nextInt(3) == 0) {
       planMove(sid, random.nextLong(LONGEST_DELAY_MS));

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The members of a {@link Life}, and the conditions of docs/concepts/guarantees.md for the loss of
+ * The members of a {@link Life}, and the conditions of docs/reference/guarantees.md for the loss of
  * a disk. Derived from what members have served, not from their records.
  */
 final class Census implements ProgressChecker.Roster {

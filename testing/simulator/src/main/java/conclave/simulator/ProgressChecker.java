@@ -41,6 +41,9 @@ final class ProgressChecker {
   private boolean isChecking;
   private int checks;
 
+  /** The members of the checked quorum whose names were outdated when the check began. */
+  private List<Member> moved = List.of();
+
   /** The members of the ensemble at present. */
   interface Roster {
     List<Member> members();
@@ -156,6 +159,7 @@ final class ProgressChecker {
     isChecking = true;
     scheduler.log(() -> "CHECK heals " + names(quorum) + "; all other faults last");
     network.keepFaults();
+    moved = quorum.stream().filter(each -> network.addresses.isOutdated(each.sid())).toList();
     // With proof, one member is found although its name is outdated.
     quorum.stream()
         .skip(ensemble.options().provesMembership ? 1 : 0)
@@ -208,11 +212,20 @@ final class ProgressChecker {
                     simulation.roles()));
       }
       quorum.forEach(member -> submit(member, write));
-      dataUs += step(quorum);
+      boolean isDialling =
+          passedUs < Network.CONNECT_TIMEOUT_US && quorum.stream().anyMatch(this::dialsOldAddress);
+      dataUs += Math.max(step(quorum), isDialling ? STEP_US : 0);
     }
   }
 
-  /** The conditions of docs/concepts/guarantees.md. Without them, only the other checks apply. */
+  /** An attempt at a member's old address must time out before the next one begins. */
+  private boolean dialsOldAddress(Member member) {
+    SimulatedHost host = member.host();
+    return host != null
+        && moved.stream().anyMatch(other -> other != member && !host.isLocated(other.sid()));
+  }
+
+  /** The conditions of docs/reference/guarantees.md. Without them, only the other checks apply. */
   private boolean isPromised(List<Member> quorum) {
     return ensemble.options().leaderTimeoutMs != 0
         && quorum.stream().allMatch(Member::keepsRecord)
