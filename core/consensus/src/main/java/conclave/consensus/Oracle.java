@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * <p>The permission expires syncLimit after it was requested, so a paused server doesn't use an old
  * one.
  *
- * <p>An operator who withdraws it therefore knows when it is safe to permit the other server. There
+ * <p>So after withdrawing it, the operator knows when it is safe to permit the other server. There
  * are two more differences from ZooKeeper:
  *
  * <ul>
