@@ -84,10 +84,10 @@ public final class Hosting implements LearnerMaster {
   }
 
   @Override
-  public void progressed(long link, long nowMs) {
+  public void progressed(long link, boolean isHeard, long nowMs) {
     LearnerLink observer = observers.find(link);
     if (observer != null) {
-      observers.progressed(observer, nowMs);
+      observers.progressed(observer, isHeard, nowMs);
       sync.sendUpToDate(nowMs);
     }
   }

@@ -179,7 +179,7 @@ public final class Leading implements LearnerMaster {
   }
 
   @Override
-  public void progressed(long link, long nowMs) {
+  public void progressed(long link, boolean isHeard, long nowMs) {
     stepDownIfLate(nowMs);
     LearnerLink learner = learners.find(link);
     if (phase != Phase.OVER && learner != null) {
@@ -188,7 +188,7 @@ public final class Leading implements LearnerMaster {
         // The other voters may be a quorum, and would take this leader for one without progress.
         learners.reportWork(other -> other != learner, nowMs);
       }
-      learners.progressed(learner, nowMs);
+      learners.progressed(learner, isHeard, nowMs);
     }
   }
 

@@ -9,8 +9,12 @@ public interface LearnerMaster {
   /** Ignores packets of closed connections. */
   void received(long link, QuorumPacket packet, long nowMs);
 
-  /** A long transfer to or from the learner has moved, or its link has room again. */
-  void progressed(long link, long nowMs);
+  /**
+   * A long transfer to or from the learner has moved, or its link has room again.
+   *
+   * @param isHeard whether that counts as a sign of life
+   */
+  void progressed(long link, boolean isHeard, long nowMs);
 
   void closed(long link);
 }

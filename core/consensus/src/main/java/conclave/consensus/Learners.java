@@ -352,8 +352,8 @@ final class Learners implements Outboxes {
   }
 
   /** See {@link LearnerMaster#progressed}. */
-  void progressed(LearnerLink learner, long nowMs) {
-    learner.heardMs = nowMs;
+  void progressed(LearnerLink learner, boolean isHeard, long nowMs) {
+    learner.heardMs = isHeard ? nowMs : learner.heardMs;
     learner.awaitedSinceMs = mayLag(learner) ? nowMs : learner.awaitedSinceMs;
     resume(learner);
   }

@@ -110,7 +110,7 @@ class CatchingUpTest extends LeaderFixture {
   /** Gives the link room for that many packets, and returns what it is sent. */
   private List<String> drain(int packets) {
     port.room(packets);
-    leading.progressed(2, now);
+    leading.progressed(2, true, now);
     flush();
     return sent();
   }

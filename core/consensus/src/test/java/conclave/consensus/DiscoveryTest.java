@@ -374,7 +374,7 @@ class DiscoveryTest extends LeaderFixture {
     leading.stepDown("stops");
     port.take();
     leading.count(1, now);
-    leading.progressed(1, now);
+    leading.progressed(1, true, now);
     leading.oracleSaid(now);
     assertThat(port.take()).isEmpty();
     assertThat(leading.learners()).noneMatch(LearnerView::synced);
@@ -441,7 +441,7 @@ class DiscoveryTest extends LeaderFixture {
   @Test
   void progressOfALearnerDoesNotReviveACandidateAfterInitLimit() {
     agree(ALL);
-    leading.progressed(1, now + INIT);
+    leading.progressed(1, true, now + INIT);
     assertThat(steppedDown()).contains("initLimit");
   }
 

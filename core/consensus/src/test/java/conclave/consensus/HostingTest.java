@@ -151,7 +151,7 @@ class HostingTest {
   @Test
   void eventsOfARefusedObserversLinkAreIgnored() {
     connect(4, observerInfo(1, 1, CONCLAVE));
-    hosting.progressed(4, now);
+    hosting.progressed(4, true, now);
     hosting.closed(4);
     assertThat(port.take()).containsExactly("4 closed: it has the same myid as this server");
   }
@@ -189,7 +189,7 @@ class HostingTest {
     receive(4, ack(z(2, 0)));
     assertThat(port.take()).doesNotContain("ready 4");
     port.room(9);
-    hosting.progressed(4, now);
+    hosting.progressed(4, true, now);
     assertThat(port.take()).endsWith("4 INFORM 2.2", "4 UPTODATE -1", "ready 4");
   }
 

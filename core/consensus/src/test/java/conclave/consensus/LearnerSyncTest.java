@@ -298,7 +298,7 @@ class LearnerSyncTest extends LeaderFixture {
     assertThat(port.take()).contains("1 SNAP 1.5");
     for (int i = 0; i < 5; i++) {
       pass(INIT - TICK);
-      leading.progressed(1, now);
+      leading.progressed(1, true, now);
     }
     assertThat(leading.phase()).isEqualTo(Leading.Phase.SYNCHRONISATION);
     pass(INIT + TICK);

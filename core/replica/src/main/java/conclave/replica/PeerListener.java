@@ -34,8 +34,10 @@ public interface PeerListener {
 
   /**
    * A part of a snapshot or of a packet has moved, or the link has {@link Peers#roomBytes} again.
+   *
+   * @param isIncoming whether the learner has sent it
    */
-  void learnerProgress(long link);
+  void learnerProgress(long link, boolean isIncoming);
 
   void learnerClosed(long link);
 
@@ -47,7 +49,7 @@ public interface PeerListener {
 
   void leaderPacket(long link, QuorumPacket packet);
 
-  /** A part of a snapshot has arrived. */
+  /** A part of a snapshot or of a packet has arrived. */
   void leaderProgress(long link);
 
   /** The state behind a SNAP packet has arrived completely. The listener closes it. */

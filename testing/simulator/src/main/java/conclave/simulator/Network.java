@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As with TCP, the messages of a connection arrive in order or not at all. While a direction is
  * cut, they are held up; they arrive after that, unless the connection was closed meanwhile. The
- * opposite direction still delivers, but its sender's buffer gets no room.
+ * opposite direction still delivers, but its sender's buffer gets room only from a proxy.
  */
 final class Network {
 
@@ -214,7 +214,7 @@ final class Network {
       }
       arrivedBytes += sent.bytes();
       Direction back = to.out.direction;
-      if (back.cuts > 0) {
+      if (back.cuts > 0 && !hasProxies) {
         back.unacknowledged.add(this);
       } else {
         acknowledge();
@@ -384,6 +384,7 @@ final class Network {
   private final List<PortCut> portCuts = new ArrayList<>();
   private final SplittableRandom random;
   private final long bandwidth;
+  private boolean hasProxies;
 
   /** For each machine: the sum of its times of transmission, and when the last one ends. */
   private final long[] transmissionUs;
@@ -409,6 +410,11 @@ final class Network {
         directions[from][to] = new Direction(own, minDelayUs + own.nextLong(minDelayUs + 1));
       }
     }
+  }
+
+  /** Puts a proxy into each connection. It acknowledges what it delivers, even during a cut. */
+  void addProxies() {
+    hasProxies = true;
   }
 
   /** Adds a machine, and returns its number. */

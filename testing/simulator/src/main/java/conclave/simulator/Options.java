@@ -186,6 +186,9 @@ public final class Options implements Cloneable {
   /** Bytes per second of each connection between members; 0 for no limit. */
   long bandwidth;
 
+  /** See {@link Network#addProxies}. */
+  boolean proxies;
+
   /** What a link to a learner holds before the leader keeps only a position in its log. */
   long windowBytes = 2 << 20;
 
@@ -284,6 +287,7 @@ public final class Options implements Cloneable {
     SplittableRandom links = new Randoms(seed).of(Purpose.PROGRESS, -1);
     options.windowBytes = pick(links, 200, 2_000, 2 << 20);
     options.maxKeptBytes = pick(links, 5_000, 1 << 30, 1 << 30);
+    options.proxies = links.nextBoolean();
     boolean reconfigs = new Randoms(seed).of(Purpose.RECONFIGS, 0).nextInt(4) == 0;
     return reconfigs ? options.withReconfigs() : options;
   }

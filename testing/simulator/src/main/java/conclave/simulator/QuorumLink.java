@@ -167,7 +167,7 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
   private void reportRoom() {
     if (isRoomAwaited && room() > 0) {
       isRoomAwaited = false;
-      host.run(() -> inputIfOpen(() -> host.replica().learnerProgress(number)));
+      host.run(() -> inputIfOpen(() -> host.replica().learnerProgress(number, false)));
     }
   }
 
@@ -225,7 +225,7 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
       JuteWriter piece = new JuteWriter(2 * PIECE_BYTES);
       boolean hasMore = writer.write(piece, PIECE_BYTES);
       transmit(new Chunk(piece.toByteArray(), Map.of()));
-      host.input(() -> host.replica().learnerProgress(number));
+      host.input(() -> host.replica().learnerProgress(number, false));
       if (!hasMore) {
         endSnapshot();
         behindSnapshot.forEach(this::transmit);
@@ -273,6 +273,7 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
 
   private void read(Chunk chunk) {
     byte[] bytes = chunk.bytes();
+    long packetsBefore = packetsRead;
     if (host.ensemble.options().torn && bytes.length > 1) {
       int cut = 1 + random.nextInt(bytes.length - 1);
       host.run(() -> decode(bytes, 0, cut));
@@ -280,8 +281,19 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
     } else {
       host.run(() -> decode(bytes, 0, bytes.length));
     }
+    if (packetsRead == packetsBefore && isAdmitted && incoming == null) {
+      host.run(() -> inputIfOpen(this::reportPartOfPacket));
+    }
     if (!chunk.activity().isEmpty()) {
       host.run(() -> host.input(() -> noteActivity(chunk)));
+    }
+  }
+
+  private void reportPartOfPacket() {
+    if (number > 0) {
+      host.replica().learnerProgress(number, true);
+    } else {
+      host.replica().leaderProgress(number);
     }
   }
 

@@ -85,6 +85,9 @@ public final class Simulation {
     int addresses =
         2 * options.members() + options.clients + SPARE_MACHINES + workload.machines() + 1;
     this.network = new Network(scheduler, randoms, addresses, options.delayUs, options.bandwidth);
+    if (options.proxies) {
+      network.addProxies();
+    }
     InitialConfiguration configuration = new InitialConfiguration(options);
     CommittedLog log = new CommittedLog(options.sessions != Options.Sessions.GLOBAL);
     this.invariants =

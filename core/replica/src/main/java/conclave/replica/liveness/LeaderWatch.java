@@ -60,6 +60,7 @@ public final class LeaderWatch {
     isHosted = byFollower;
     replica.downMembers = List.of();
     permittedUntilMs = replica.nowMs();
+    repliedMs = replica.nowMs();
     reported = new Reported(replica.nowMs(), replica.state().lastAppliedZxid(), 0);
   }
 
@@ -153,10 +154,22 @@ public final class LeaderWatch {
 
   /** Repeats the last reply in the middle of a long batch, so that the leader hears its quorum. */
   public void keepAlive() {
-    if (following.isServing() && hasHeartbeats()) {
+    if (mayReply()) {
       reply();
       replica.peers().flushHeartbeats();
     }
+  }
+
+  /** Ends a batch of inputs. Replies if the leader's bytes arrive, but no heartbeats among them. */
+  public void finish() {
+    if (mayReply()
+        && following.heardMs() - repliedMs >= 2 * LeaderTimeout.beatMs(latest.timeoutMs())) {
+      reply();
+    }
+  }
+
+  private boolean mayReply() {
+    return following.isServing() && hasHeartbeats();
   }
 
   private void reply() {
@@ -196,9 +209,7 @@ public final class LeaderWatch {
   }
 
   public long nextWakeMs() {
-    return !isReading && following.isServing() && hasHeartbeats()
-        ? repliedMs + timeout.beatMs()
-        : NEVER;
+    return !isReading && mayReply() ? repliedMs + timeout.beatMs() : NEVER;
   }
 
   public void tick() {

@@ -73,6 +73,15 @@ public final class Permissions implements ActivityReports {
       return stamp.receivedMs();
     }
 
+    private boolean hasReplied() {
+      return repliedMs() != Heartbeat.LONG_AGO;
+    }
+
+    /** Versions before 0.7.0 lack {@link LeaderWatch#finish}, and don't report their synced log. */
+    private boolean isSilentDuringTransfers() {
+      return !hasHeartbeats || hasReplied() && durableZxid == Heartbeat.Reply.UNREPORTED;
+    }
+
     private boolean mayHaveAnswered(long source, long moveZxid, long dueMs, long sinceMs) {
       return (source == view.link() || moveZxid > reported.appliedZxid())
           && reported.untilMs() < dueMs
@@ -138,6 +147,21 @@ public final class Permissions implements ActivityReports {
       learner.heardMs = replica.nowMs();
       learner.confirmedMs = learner.hasHeartbeats ? learner.confirmedMs : learner.heardMs;
     }
+  }
+
+  /**
+   * A transfer has moved; returns whether that keeps the connection open. A proxy also takes bytes
+   * for a learner whose replies it holds up. So outgoing bytes count only for learners that are
+   * silent during a transfer.
+   */
+  public boolean progressed(long link, boolean isIncoming) {
+    Learner learner = connected.get(link);
+    if (isIncoming || learner == null || learner.isSilentDuringTransfers()) {
+      heard(link);
+      return true;
+    }
+    // UPTODATE may still be on its way.
+    return !learner.hasReplied();
   }
 
   /** Handles a learner's HEARTBEAT. */

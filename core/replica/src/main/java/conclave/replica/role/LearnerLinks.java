@@ -175,10 +175,9 @@ final class LearnerLinks implements LearnerMaster, LeaderPort {
   }
 
   @Override
-  public void progressed(long link, long nowMs) {
-    permissions.heard(link);
+  public void progressed(long link, boolean isHeard, long nowMs) {
     progress.advanced();
-    leading.progressed(link, nowMs);
+    leading.progressed(link, permissions.progressed(link, isHeard), nowMs);
   }
 
   @Override

@@ -611,6 +611,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     context.flushLog();
     link.updateReading();
     progress.update();
+    watch.finish();
     boolean clientsFirst = canAnswerClientsFirst();
     if (endReason() == null) {
       following.flush();

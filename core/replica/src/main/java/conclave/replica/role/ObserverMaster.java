@@ -128,8 +128,8 @@ final class ObserverMaster implements LearnerMaster, LearnerMasterPort {
   }
 
   @Override
-  public void progressed(long link, long nowMs) {
-    hosting.progressed(link, nowMs);
+  public void progressed(long link, boolean isHeard, long nowMs) {
+    hosting.progressed(link, permissions.progressed(link, isHeard), nowMs);
   }
 
   @Override

@@ -397,8 +397,8 @@ public final class Replica implements PeerListener {
   }
 
   @Override
-  public void learnerProgress(long link) {
-    roles.current().learnerProgress(link);
+  public void learnerProgress(long link, boolean isIncoming) {
+    roles.current().learnerProgress(link, isIncoming);
     roles.inputProcessed();
   }
 

@@ -118,10 +118,10 @@ abstract class Role {
     }
   }
 
-  void learnerProgress(long link) {
+  void learnerProgress(long link, boolean isIncoming) {
     LearnerMaster learners = learners();
     if (learners != null) {
-      learners.progressed(link, context.nowMs());
+      learners.progressed(link, isIncoming, context.nowMs());
     }
   }
 

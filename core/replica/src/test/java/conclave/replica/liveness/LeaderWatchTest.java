@@ -2,6 +2,7 @@ package conclave.replica.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.QuorumPacketType;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.role.OneMember;
 import conclave.replica.role.Replica;
@@ -41,6 +42,37 @@ class LeaderWatchTest extends OneMember {
     receive(9000, 60_000, 800);
 
     assertThat(follower.answersUntilMs()).isEqualTo(1000 + Heartbeat.MAX_PERMISSION_MS);
+  }
+
+  @Test
+  void repliesEverySecondBeatWhileALongPacketArrives() {
+    receive(1000, 1500, 800);
+    sent.clear();
+
+    for (int i = 0; i < 10; i++) {
+      pass(follower, 50);
+      follower.leaderProgress(-1);
+      follower.finish();
+    }
+    assertThat(replies()).extracting(Heartbeat.Reply::sentMs).containsExactly(1200L, 1400L);
+    assertThat(replies()).extracting(Heartbeat.Reply::echoMs).containsOnly(70_000L);
+  }
+
+  /** Otherwise a leader whose packets are lost would take itself for heard by a quorum. */
+  @Test
+  void sendsNoReplyToASilentLeader() {
+    receive(1000, 1500, 800);
+    sent.clear();
+
+    pass(follower, 500);
+    assertThat(replies()).isEmpty();
+  }
+
+  private List<Heartbeat.Reply> replies() {
+    return sent.stream()
+        .filter(packet -> packet.is(QuorumPacketType.HEARTBEAT))
+        .map(Heartbeat.Reply::read)
+        .toList();
   }
 
   @Test

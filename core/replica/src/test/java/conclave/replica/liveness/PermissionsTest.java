@@ -155,4 +155,32 @@ class PermissionsTest extends PermissionsFixture {
             new Heartbeat.Reply(
                 1, 2, reply.reported(), 6, List.of(), Heartbeat.Reply.UNREPORTED, false));
   }
+
+  @Test
+  void outgoingBytesCountForOlderLearners() {
+    connect(2, 0);
+    Reported reported = new Reported(SKEW_MS, 0, 0);
+    permissions.received(
+        1,
+        new Heartbeat.Reply(SKEW_MS, 0, reported, 1, List.of(), Heartbeat.Reply.UNREPORTED, false)
+            .toPacket());
+
+    at(2000);
+    assertThat(permissions.progressed(1, false)).isTrue();
+    assertThat(permissions.progressed(2, false)).isTrue();
+    assertThat(permissions.learners()).extracting(it -> it.heardMs).containsExactly(2000L, 2000L);
+  }
+
+  @Test
+  void outgoingBytesOnlyKeepAConnectionUntilTheFirstReply() {
+    at(2000);
+    assertThat(permissions.progressed(2, false)).as("being synchronised").isTrue();
+    assertThat(permissions.progressed(1, false)).isTrue();
+    answer(1, 1000);
+    assertThat(permissions.progressed(1, false)).isFalse();
+    assertThat(permissions.learners()).extracting(it -> it.heardMs).containsExactly(1000L);
+
+    assertThat(permissions.progressed(1, true)).isTrue();
+    assertThat(permissions.learners()).extracting(it -> it.heardMs).containsExactly(2000L);
+  }
 }

@@ -331,7 +331,7 @@ class ElectionPauseTest extends OneMember {
   void followerThatHostsNoObserversIgnoresALearnersLink() {
     called.clear();
     member.learnerPacket(9, new QuorumPacket(QuorumPacketType.ACK, zxid));
-    member.learnerProgress(9);
+    member.learnerProgress(9, false);
     member.learnerClosed(9);
     assertThat(called).isEmpty();
   }

@@ -67,7 +67,10 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
   /** Whether the replica has more for this link than it had room for. */
   private boolean isRoomAwaited;
 
-  private long progressNanos;
+  /** When progress was last reported for each direction. */
+  private long inputReportNanos;
+
+  private long outputReportNanos;
 
   /** Null until the learner has identified itself. */
   private @Nullable LearnerTraffic traffic;
@@ -85,7 +88,8 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
     this.ours = ours;
     this.introduced = ours;
     this.decoder = new QuorumPacketDecoder(context.settings().maxPacketBytes());
-    this.progressNanos = context.nanos();
+    this.inputReportNanos = context.nanos();
+    this.outputReportNanos = inputReportNanos;
   }
 
   long id() {
@@ -257,7 +261,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
     }
     decoder.drain(snapshot::feed);
     if (!snapshot.isDone()) {
-      if (isProgressDue()) {
+      if (isInputReportDue()) {
         passOnPackets();
         context.report(listener -> listener.leaderProgress(id));
       }
@@ -270,23 +274,28 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
     return true;
   }
 
-  private boolean isProgressDue() {
+  private boolean isInputReportDue() {
     long now = context.nanos();
-    if (now - progressNanos < PROGRESS_NANOS) {
-      return false;
-    }
-    progressNanos = now;
-    return true;
+    boolean isDue = now - inputReportNanos >= PROGRESS_NANOS;
+    inputReportNanos = isDue ? now : inputReportNanos;
+    return isDue;
+  }
+
+  private boolean isOutputReportDue() {
+    long now = context.nanos();
+    boolean isDue = now - outputReportNanos >= PROGRESS_NANOS;
+    outputReportNanos = isDue ? now : outputReportNanos;
+    return isDue;
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext handler) {
-    if (received.isEmpty() && introduced && !closed && isProgressDue()) {
+    if (received.isEmpty() && introduced && !closed && isInputReportDue()) {
       // On a slow link, one long packet takes more time than a leader may be silent.
       context.report(
           ours
               ? listener -> listener.leaderProgress(id)
-              : listener -> listener.learnerProgress(id));
+              : listener -> listener.learnerProgress(id, true));
     }
     passOnPackets();
   }
@@ -369,9 +378,9 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
     boolean reportsRoom = isRoomAwaited && output.hasMuchRoom();
     boolean hasBacklogMoved = output.queuedBytes() > 0 && output.queuedBytes() < queuedBytes;
     boolean hasTransferMoved = output.isSendingSnapshot() || hasBacklogMoved && !ours;
-    if (reportsRoom || hasTransferMoved && isProgressDue()) {
+    if (reportsRoom || hasTransferMoved && isOutputReportDue()) {
       isRoomAwaited &= !reportsRoom;
-      context.report(listener -> listener.learnerProgress(id));
+      context.report(listener -> listener.learnerProgress(id, false));
     }
     long maxQueuedBytes = context.settings().maxQueuedBytes();
     if (output.queuedBytes() > maxQueuedBytes) {

@@ -19,7 +19,7 @@ sealed interface QuorumInput {
   /** The packets of one event. */
   record LearnerPackets(long link, List<QuorumPacket> packets) implements QuorumInput {}
 
-  record LearnerProgress(long link) implements QuorumInput {}
+  record LearnerProgress(long link, boolean isIncoming) implements QuorumInput {}
 
   record LearnerClosed(long link) implements QuorumInput {}
 

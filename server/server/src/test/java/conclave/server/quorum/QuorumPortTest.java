@@ -41,6 +41,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -757,7 +758,23 @@ class QuorumPortTest {
           slow.readPacket();
           network.send(link, proposal);
           network.flushLinks();
-          return inbox.has(LearnerProgress.class);
+          return inbox.has(new LearnerProgress(link, false));
+        });
+    assertThat(inbox.has(new LearnerProgress(link, true))).isFalse();
+  }
+
+  @Test
+  void partOfALearnersPacketIsIncomingProgress() throws Exception {
+    RawSocket slow = connect(leader());
+    long link = learner(slow);
+    ByteBuffer request =
+        ByteBuffer.wrap(RawSocket.bytes(packet(QuorumPacketType.REQUEST, 1, 100_000)));
+
+    Await.until(
+        "a report of progress",
+        () -> {
+          slow.send(new byte[] {request.get()});
+          return inbox.has(new LearnerProgress(link, true));
         });
   }
 

@@ -64,8 +64,8 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
   }
 
   @Override
-  public void learnerProgress(long link) {
-    inputs.add(new QuorumInput.LearnerProgress(link));
+  public void learnerProgress(long link, boolean isIncoming) {
+    inputs.add(new QuorumInput.LearnerProgress(link, isIncoming));
   }
 
   @Override
@@ -117,6 +117,10 @@ final class RecordingInbox implements Consumer<Consumer<PeerListener>>, PeerList
 
   boolean has(Class<? extends QuorumInput> kind) {
     return inputs.stream().anyMatch(kind::isInstance);
+  }
+
+  boolean has(QuorumInput input) {
+    return inputs.contains(input);
   }
 
   private static boolean isProgress(QuorumInput input) {
