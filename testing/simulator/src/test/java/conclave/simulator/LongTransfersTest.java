@@ -38,6 +38,23 @@ class LongTransfersTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
+  void heartbeatsInABacklogDoNotHideThatTheLeaderIsIsolated(long seed) {
+    start(seed, OPTIONS);
+    script.now(new Fault.Slow(leader, follower, BYTES_PER_SECOND, FOR_GOOD_MS));
+    for (int beat = 0; beat < 200; beat++) {
+      write(2, 100);
+      script.pass(100);
+    }
+    script.now(new Fault.OneWay(follower, leader, FOR_GOOD_MS));
+    script.now(new Fault.HangingDisk(leader, FOR_GOOD_MS));
+    write(1, 100);
+    script.pass(4_000);
+
+    assertThat(script.leader()).isNotEqualTo(leader);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
   void connectionThatOnlyTakesBytesIsClosedAfterSyncLimit(long seed) {
     start(seed, OPTIONS);
     holdUpAnswers();

@@ -101,7 +101,9 @@ public final class LeaderWatch {
     long permittedMs = Math.min(latest.permittedMs(), Heartbeat.MAX_PERMISSION_MS);
     permittedUntilMs =
         Math.max(permittedUntilMs, Math.min(latest.echoMs(), replica.nowMs()) + permittedMs);
-    isolatedSinceMs = latest.isIsolated() ? Math.min(isolatedSinceMs, replica.nowMs()) : NEVER;
+    if (latest.sentMs() == newestSentMs) {
+      isolatedSinceMs = latest.isIsolated() ? Math.min(isolatedSinceMs, replica.nowMs()) : NEVER;
+    }
     reply();
     if (latest.isSuccessor()) {
       replica.epochs.rewrite();
