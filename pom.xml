@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>conclave</groupId>
   <artifactId>conclave</artifactId>
-  <version>0.7.0-SNAPSHOT</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Conclave</name>
   <description>A coordination service that speaks ZooKeeper's protocols</description>

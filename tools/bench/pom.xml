@@ -4,7 +4,7 @@
   <parent>
     <groupId>conclave</groupId>
     <artifactId>conclave</artifactId>
-    <version>0.7.0-SNAPSHOT</version>
+    <version>0.7.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>conclave-bench</artifactId>

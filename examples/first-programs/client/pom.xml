@@ -12,7 +12,7 @@
       <dependency>
         <groupId>conclave</groupId>
         <artifactId>conclave-bom</artifactId>
-        <version>0.7.0-SNAPSHOT</version>
+        <version>0.7.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -29,7 +29,8 @@ interface Artifact {
         new AzureBackup(),
         new LockParents(),
         new LaterListsAndReaders(),
-        new NameLists());
+        new NameLists(),
+        new AddedWithdrawals());
   }
 
   /** The name of its archive in the directory of a release. */

@@ -129,13 +129,13 @@ record WithdrawalFiles() implements Artifact {
     assertThat(site.read("site/authority/hosts.json")).contains("/elsewhere", ALT_NAME);
   }
 
-  private static void assertRefused(Installation site, String folder) throws Exception {
+  static void assertRefused(Installation site, String folder) throws Exception {
     try (RawClient client = connect(site, folder)) {
       assertThatThrownBy(client::withSession).as(folder).isInstanceOf(IOException.class);
     }
   }
 
-  private static RawClient connect(Installation site, String folder) throws Exception {
+  static RawClient connect(Installation site, String folder) throws Exception {
     SSLContext tls =
         TargetOptions.ofProfile(site.file(folder + "/client.profile"), null)
             .options()
@@ -144,7 +144,7 @@ record WithdrawalFiles() implements Artifact {
     return RawClient.on(tls.getSocketFactory().createSocket("127.0.0.1", site.port("client")));
   }
 
-  private static void cert(Installation site, String line) throws IOException {
+  static void cert(Installation site, String line) throws IOException {
     site.run("cert " + line + InitFolders.DIR);
   }
 
