@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>conclave</groupId>
   <artifactId>conclave</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Conclave</name>
   <description>A coordination service that speaks ZooKeeper's protocols</description>

@@ -5,7 +5,7 @@
   <artifactId>examples</artifactId>
   <version>1</version>
   <properties>
-    <conclave.version>0.7.0</conclave.version>
+    <conclave.version>0.8.0-SNAPSHOT</conclave.version>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The folder of src that is built: main, etcd, hdfs or dubbo. -->

@@ -4,7 +4,7 @@
   <!-- No parent: a project that imports this gets only the versions below. -->
   <groupId>conclave</groupId>
   <artifactId>conclave-bom</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Conclave BOM</name>
   <description>The versions of the libraries that belong together</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>conclave</groupId>
     <artifactId>conclave</artifactId>
-    <version>0.7.0</version>
+    <version>0.8.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>conclave-compat</artifactId>

@@ -12,7 +12,7 @@
       <dependency>
         <groupId>conclave</groupId>
         <artifactId>conclave-bom</artifactId>
-        <version>0.7.0</version>
+        <version>0.8.0-SNAPSHOT</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

@@ -128,7 +128,7 @@ class ChartEnsembleTest {
           release.awaitRollout();
         });
 
-    assertThat(inPod("conclave --version").orFail()).contains("0.6.0");
+    assertThat(inPod("conclave --version").orFail()).contains("0.7.0");
     release.awaitVoters(3);
   }
 

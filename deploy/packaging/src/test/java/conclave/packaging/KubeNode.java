@@ -17,11 +17,11 @@ import org.awaitility.Awaitility;
 
 /**
  * A real Kubernetes cluster of one node, in namespaces without a link to this machine. It has this
- * build's image as {@code localhost/conclave}, and that of 0.6.0 as {@code localhost/previous}. The
+ * build's image as {@code localhost/conclave}, and that of 0.7.0 as {@code localhost/previous}. The
  * scripts in {@code src/test/node} set it up.
  */
 final class KubeNode implements AutoCloseable {
-  private static final String PREVIOUS_COMMIT = "5b170693";
+  private static final String PREVIOUS_COMMIT = "c91b8d75";
   private static final Path PREVIOUS = BuiltImage.folder("test-release-" + PREVIOUS_COMMIT);
   private static final Path SCRIPTS = Path.of("src/test/node").toAbsolutePath();
 

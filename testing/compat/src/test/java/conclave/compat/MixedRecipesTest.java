@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(1_200)
 final class MixedRecipesTest {
   private static final String PATH = "/shared";
-  private static final ReleaseBuild LAST_RELEASE = ReleaseBuild.V0_6_0;
+  private static final ReleaseBuild LAST_RELEASE = ReleaseBuild.V0_7_0;
 
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
   private ServerProcess server;
@@ -128,7 +128,7 @@ final class MixedRecipesTest {
 
   /** Members of 0.1.0 wait for those of the next round when they leave. */
   @ParameterizedTest
-  @EnumSource(names = {"V0_1_0", "V0_6_0"})
+  @EnumSource(names = {"V0_1_0", "V0_7_0"})
   void barrierIsReusedWithMembersOfARelease(ReleaseBuild release) throws Exception {
     List<Member> members = new ArrayList<>();
     for (RecipeUser user : List.of(released(release), current(), current())) {

@@ -23,7 +23,8 @@ enum ReleaseBuild {
   V0_3_0("0.3.0", "e61616da0e2f548fcd80fb2e342e8e2ac0863b57"),
   V0_4_0("0.4.0", "15eb0f0fcedfd59128b14655b18eec34ca18967c"),
   V0_5_0("0.5.0", "2c19e9670caec8190acbc51e9b346831a8ecc85d"),
-  V0_6_0("0.6.0", "5b170693d47ea3c2bbf116308ba955ce31962f87");
+  V0_6_0("0.6.0", "5b170693d47ea3c2bbf116308ba955ce31962f87"),
+  V0_7_0("0.7.0", "c91b8d7592c0739c93f223c6623baa37015a96ff");
 
   private static final String PROPERTY = "conclave.compat.releases";
   private static final int BUILD_MINUTES = 18;

@@ -54,7 +54,7 @@ final class RollingReplacementTest extends EnsembleTests {
 
   /** An upgrade from a release and a downgrade need no interruption. 0.1.0 has no keys. */
   @ParameterizedTest
-  @CsvSource({"V0_1_0, 111", "V0_6_0, LLL"})
+  @CsvSource({"V0_1_0, 111", "V0_7_0, LLL"})
   @Timeout(1_200)
   @Tag("slow")
   void releaseIsReplacedUnderLoad(ReleaseBuild release, String letters) throws Exception {
@@ -67,7 +67,7 @@ final class RollingReplacementTest extends EnsembleTests {
   @Timeout(1_200)
   @Tag("slow")
   void latestReleaseWithKeysIsReplacedUnderLoad() throws Exception {
-    thereAndBackWithKeys(ReleaseBuild.V0_6_0, "LLL", false);
+    thereAndBackWithKeys(ReleaseBuild.V0_7_0, "LLL", false);
   }
 
   /**
@@ -75,7 +75,14 @@ final class RollingReplacementTest extends EnsembleTests {
    * instead of the missing transactions.
    */
   @ParameterizedTest
-  @CsvSource({"V0_2_0, 222", "V0_3_0, 333", "V0_4_0, 444", "V0_5_0, 555", "V0_6_0, LLL"})
+  @CsvSource({
+    "V0_2_0, 222",
+    "V0_3_0, 333",
+    "V0_4_0, 444",
+    "V0_5_0, 555",
+    "V0_6_0, SSS",
+    "V0_7_0, LLL"
+  })
   @Timeout(1_200)
   @Tag("slow")
   void releaseExchangesSnapshotsWithKeysUnderLoad(ReleaseBuild release, String letters)

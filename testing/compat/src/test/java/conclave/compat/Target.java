@@ -181,6 +181,24 @@ public enum Target {
     String classPath() {
       return ReleaseBuild.V0_6_0.classPath();
     }
+  },
+
+  /** Release 0.7.0, which {@link ReleaseBuild} builds. */
+  CONCLAVE_0_7 {
+    @Override
+    List<String> command(Path config) {
+      return CONCLAVE.command(config);
+    }
+
+    @Override
+    boolean takes(String classPathEntry) {
+      return false;
+    }
+
+    @Override
+    String classPath() {
+      return ReleaseBuild.V0_7_0.classPath();
+    }
   };
 
   /** The main class and its arguments. */

@@ -27,7 +27,7 @@ class ProtocolPageTest {
   private static final Map<String, Integer> RELEASED =
       Map.of(
           "0.1.0", 0x3, "0.2.0", 0x7, "0.3.0", 0xf1f, "0.4.0", 0x3f3f, "0.5.0", 0x7ff3f, "0.6.0",
-          0xfff3f);
+          0xfff3f, "0.7.0", 0xfff3f);
 
   private static final String PROTOCOL_CLASS =
       "conclave\\.(consensus|replica\\.(features|identity|liveness|members|peers|role))\\..*";
