@@ -15,9 +15,16 @@ final class Broadcast {
   private final History history;
   private final LeaderPort port;
   private final Memberships memberships;
+  private final SyncReplies syncs;
   private boolean mayCommit;
 
-  Broadcast(Learners learners, FollowerQuorum quorum, History history, LeaderPort port) {
+  Broadcast(
+      Learners learners,
+      FollowerQuorum quorum,
+      History history,
+      SyncReplies syncs,
+      LeaderPort port) {
+    this.syncs = syncs;
     this.learners = learners;
     this.quorum = quorum;
     this.history = history;
@@ -100,6 +107,12 @@ final class Broadcast {
     for (Proposal next = history.nextToCommit();
         next != null && next.zxid() <= upToZxid;
         next = history.nextToCommit()) {
+      if (syncs.precedeNextCommit()) {
+        sendCommitIfAfter(before);
+        before = history.committedZxid();
+        // A quorum has acknowledged a proposal that is later than these syncs.
+        syncs.send(Long.MAX_VALUE);
+      }
       boolean isPending = memberships.isPending();
       if (isPending) {
         sendMissing(next.zxid());
@@ -112,14 +125,16 @@ final class Broadcast {
       }
       learners.sendCommitted(next);
     }
-    if (history.committedZxid() != before) {
-      sendCommit(new QuorumPacket(QuorumPacketType.COMMIT, history.committedZxid()));
-    }
+    sendCommitIfAfter(before);
     return null;
   }
 
   /** One COMMIT for all transactions of a batch. */
-  private void sendCommit(QuorumPacket commit) {
+  private void sendCommitIfAfter(long zxid) {
+    if (history.committedZxid() == zxid) {
+      return;
+    }
+    QuorumPacket commit = new QuorumPacket(QuorumPacketType.COMMIT, history.committedZxid());
     for (LearnerLink follower : learners.all()) {
       if (follower.getsProposals()
           && follower.isCumulative()
@@ -151,10 +166,11 @@ final class Broadcast {
   /**
    * Sends the leader's ACK to a follower that waits for a transaction, if both are a quorum. So the
    * follower doesn't have to wait for COMMIT. A pending configuration needs more than these two.
+   * The follower may host ZooKeeper's observers, so no such commit must overtake their syncs.
    */
   void sendOwnAck() {
     long durable = history.durableZxid();
-    if (durable <= history.committedZxid() || memberships.isPending()) {
+    if (durable <= history.committedZxid() || memberships.isPending() || syncs.areOrdered()) {
       return;
     }
     for (LearnerLink follower : learners.voters()) {

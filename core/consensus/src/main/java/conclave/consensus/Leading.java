@@ -4,6 +4,7 @@ import static conclave.consensus.Invariant.check;
 
 import conclave.consensus.LearnerLink.Stage;
 import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Zxid;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's side of ZAB 1.0: agrees on an epoch with a quorum ({@link Discovery}), synchronises
@@ -47,6 +49,7 @@ public final class Leading implements LearnerMaster {
   private final Broadcast broadcast;
   private final Heartbeats heartbeats;
   private final SyncRounds rounds;
+  private final SyncReplies syncs;
   private final ConfigurationChange change;
 
   private Phase phase = Phase.NEW;
@@ -70,7 +73,8 @@ public final class Leading implements LearnerMaster {
     this.learners = new Learners(settings, memberships, history, disk, port, this::disconnected);
     this.quorum = new FollowerQuorum(learners, oracle);
     this.discovery = new Discovery(this, learners, quorum, epochs, history, port);
-    this.broadcast = new Broadcast(learners, quorum, history, port);
+    this.syncs = new SyncReplies(learners, history);
+    this.broadcast = new Broadcast(learners, quorum, history, syncs, port);
     this.sync = new LearnerSync(learners, history, disk, broadcast::sendUncommitted);
     this.heartbeats = new Heartbeats(learners, this::lastProposed);
     this.change = new ConfigurationChange(learners);
@@ -307,15 +311,32 @@ public final class Leading implements LearnerMaster {
     return phase == Phase.BROADCAST && rounds.isQuorumWith(link);
   }
 
+  /**
+   * Answers a learner's sync, after the commits of all earlier proposals; see {@link SyncReplies}.
+   *
+   * @param round of {@link #confirm}, or 0
+   * @param isViaZooKeeper see {@link conclave.protocol.ForwardedRequest#VIA_ZOOKEEPER}
+   */
+  public void answerSync(long link, byte @Nullable [] data, long round, boolean isViaZooKeeper) {
+    syncs.add(link, new QuorumPacket(QuorumPacketType.SYNC, 0, data), round, isViaZooKeeper);
+    syncs.send(rounds.ended());
+  }
+
+  /** The number of learners' syncs that wait for their answers. */
+  public int pendingSyncs() {
+    return syncs.size();
+  }
+
   /** Ends a batch of events: commits what a quorum has acknowledged. */
   public void flush(long nowMs) {
     while (phase == Phase.BROADCAST) {
       discovery.checkPromise();
       Proposal configuration = broadcast.commit();
       if (configuration == null) {
-        broadcast.sendOwnAck();
         sync.sendUpToDate(nowMs);
         rounds.advance();
+        syncs.send(rounds.ended());
+        broadcast.sendOwnAck();
         return;
       }
       long leader = change.activate(configuration);

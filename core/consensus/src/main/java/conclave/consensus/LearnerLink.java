@@ -2,10 +2,12 @@ package conclave.consensus;
 
 import static conclave.consensus.Invariant.check;
 
+import conclave.protocol.ForwardedRequest;
 import conclave.protocol.LearnerInfo;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
+import conclave.protocol.SessionTouches;
 import conclave.protocol.Zxid;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,6 @@ final class LearnerLink {
   boolean observer;
   int features;
   long acceptedEpoch;
-  long configVersion;
 
   /** FOLLOWERINFO or OBSERVERINFO, while this server searches its log for the answer. */
   @Nullable QuorumPacket unanswered;
@@ -124,7 +125,6 @@ final class LearnerLink {
     observer = packet.is(QuorumPacketType.OBSERVERINFO);
     features = info.features() & ownFeatures;
     acceptedEpoch = Zxid.epoch(packet.zxid());
-    configVersion = info.configVersion();
     stage(Stage.INTRODUCED);
   }
 
@@ -165,12 +165,25 @@ final class LearnerLink {
       case FOLLOWERINFO, OBSERVERINFO -> stage == Stage.CONNECTED;
       case ACKEPOCH -> stage == Stage.EPOCH_SENT;
       case ACK -> isAtLeast(Stage.SYNCHRONISING);
-      case PING -> pingsAnswered < pingsSent;
+      case PING ->
+          packet.zxid() == SessionTouches.UNASKED
+              ? stage == Stage.READY
+              : pingsAnswered < pingsSent;
       case REQUEST, REVALIDATE -> stage == Stage.READY;
       case HEARTBEAT -> stage == Stage.READY && has(QuorumFeatures.HEARTBEATS);
       case ANNOUNCEMENTS -> stage == Stage.READY && has(QuorumFeatures.ANNOUNCEMENTS);
       default -> false;
     };
+  }
+
+  /**
+   * Returns a packet of this learner, with {@link ForwardedRequest#VIA_ZOOKEEPER} if that applies.
+   */
+  QuorumPacket marked(QuorumPacket packet) {
+    return features == 0 && packet.is(QuorumPacketType.REQUEST)
+        ? new QuorumPacket(
+            packet.typeCode(), ForwardedRequest.VIA_ZOOKEEPER, packet.data(), packet.authInfo())
+        : packet;
   }
 
   /** A number that grows while the learner processes what it is sent. */

@@ -46,29 +46,18 @@ record LearnerSync(
     for (LearnerLink learner : learners.all()) {
       if (learner.stage() == Stage.EPOCH_ACKED && sendMissing(learner, epoch)) {
         byte[] text = config.text().getBytes(StandardCharsets.UTF_8);
-        learners.send(
-            learner,
-            QuorumPacketType.NEWLEADER,
-            Zxid.beginOf(epoch),
-            wouldForgetPending(learner, config) ? null : text);
+        learners.send(learner, QuorumPacketType.NEWLEADER, Zxid.beginOf(epoch), text);
+        if (!learner.observer && learner.features == 0) {
+          // ZooKeeper's followers would forget a pending configuration at NEWLEADER, and some fail
+          // at the COMMIT of an earlier proposal (ZOOKEEPER-4394).
+          sendUncommitted.accept(learner, history.committedZxid());
+        }
         learner.syncedZxid = history.committedZxid();
         learner.heardMs = nowMs;
         learner.stage(Stage.SYNCHRONISING);
       }
     }
     preemptSnapshots();
-  }
-
-  /**
-   * Whether NEWLEADER must not name the configuration, because ZooKeeper's followers would forget
-   * the pending one, whose transaction they have just received.
-   */
-  private boolean wouldForgetPending(LearnerLink learner, Membership config) {
-    return learner.features == 0
-        && !learner.observer
-        && learners.memberships.isPending()
-        && config == learners.memberships.current()
-        && config.version() == learner.configVersion;
   }
 
   /**
@@ -99,7 +88,9 @@ record LearnerSync(
     if (!sendHistory(learner)) {
       return false;
     }
-    sendUncommitted.accept(learner, committed);
+    if (learner.features != 0) {
+      sendUncommitted.accept(learner, committed);
+    }
     return true;
   }
 

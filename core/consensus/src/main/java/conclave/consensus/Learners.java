@@ -10,6 +10,7 @@ import conclave.protocol.MalformedRecordException;
 import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
+import conclave.protocol.SessionTouches;
 import conclave.protocol.Zxid;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -160,16 +161,16 @@ final class Learners implements Outboxes {
     }
   }
 
-  /** Handles the answer to a PING, REQUEST and REVALIDATE. */
+  /** Handles PING, REQUEST and REVALIDATE. */
   void forward(LearnerLink learner, QuorumPacket packet) {
-    if (packet.is(QuorumPacketType.PING)) {
+    if (packet.is(QuorumPacketType.PING) && packet.zxid() != SessionTouches.UNASKED) {
       learner.pingsAnswered++;
       learner.verifiedZxid = learner.has(QuorumFeatures.IDENTITY) ? packet.zxid() : 0;
     } else if (all.get(0) != learner && !packet.is(QuorumPacketType.HEARTBEAT)) {
       all.remove(learner);
       all.add(0, learner);
     }
-    port.fromLearner(learner.link, learner.sid, packet);
+    port.fromLearner(learner.link, learner.sid, learner.marked(packet));
   }
 
   @Override

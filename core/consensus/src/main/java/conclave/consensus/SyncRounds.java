@@ -31,6 +31,11 @@ final class SyncRounds {
     return begun + 1;
   }
 
+  /** The last round that a quorum has answered. */
+  long ended() {
+    return ended;
+  }
+
   /** See {@link Leading#isConfirmedByRequest}. */
   boolean isQuorumWith(long link) {
     return quorum.isQuorum(follower -> follower.link == link && follower.stage() == Stage.READY);

@@ -109,7 +109,7 @@ class CommitTest extends LeaderFixture {
     port.take();
     receive(10, ackEpoch(z(2, 1), -1));
     assertThat(port.take())
-        .containsExactly("10 TRUNC 1.5", "10 PROPOSAL 2.1", "10 NEWLEADER 2.0 config");
+        .containsExactly("10 TRUNC 1.5", "10 NEWLEADER 2.0 config", "10 PROPOSAL 2.1");
     receive(10, ack(z(2, 0)));
     port.take();
     durable(z(2, 1));

@@ -179,11 +179,7 @@ class ConfigurationChangeTest extends LeaderFixture {
     connect(2, info(QuorumPacketType.FOLLOWERINFO, 2, 1, 7, APACHE));
     port.take();
     receive(2, ackEpoch(z(1, 5), 1));
-    assertThat(port.take()).containsSubsequence("2 PROPOSAL 2.1", "2 NEWLEADER 2.0");
-    // A follower that doesn't know the current configuration gets it.
-    connect(5, info(QuorumPacketType.FOLLOWERINFO, 5, 1, 6, APACHE));
-    receive(5, ackEpoch(z(1, 5), 1));
-    assertThat(port.take()).contains("5 NEWLEADER 2.0 config");
+    assertThat(port.take()).endsWith("2 NEWLEADER 2.0 config", "2 PROPOSAL 2.1");
   }
 
   @Test

@@ -191,7 +191,7 @@ class DiscoveryTest extends LeaderFixture {
     port.take();
     receive(1, packet(QuorumPacketType.REQUEST, -1));
     receive(1, packet(QuorumPacketType.REVALIDATE, -1));
-    assertThat(port.take()).containsExactly("from 1 REQUEST -1", "from 1 REVALIDATE -1");
+    assertThat(port.take()).containsExactly("from 1 REQUEST -2", "from 1 REVALIDATE -1");
   }
 
   @Test

@@ -73,7 +73,7 @@ class HostingTest {
     assertThat(port.take()).containsExactly("4 UPTODATE -1", "ready 4");
     receive(4, ack(z(2, 0)));
     receive(4, packet(QuorumPacketType.REQUEST, -1));
-    assertThat(port.take()).containsExactly("from 4 REQUEST -1");
+    assertThat(port.take()).containsExactly("from 4 REQUEST -2");
     pass(TICK / 2);
     assertThat(port.take()).containsExactly("4 PING 2.2");
     receive(4, pong());

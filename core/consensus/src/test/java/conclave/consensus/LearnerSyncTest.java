@@ -36,7 +36,7 @@ class LearnerSyncTest extends LeaderFixture {
   }
 
   @Test
-  void zookeeper3104NewLeaderIsLast() {
+  void zookeeper3104And4394NewLeaderFollowsExactlyTheCommittedTransactions() {
     lead(APACHE);
     propose(z(2, 1), z(2, 2));
     acked(1, z(2, 1));
@@ -51,9 +51,9 @@ class LearnerSyncTest extends LeaderFixture {
             "2 DIFF 2.1",
             "2 PROPOSAL 2.1",
             "2 COMMIT 2.1",
+            "2 NEWLEADER 2.0 config",
             "2 PROPOSAL 2.2",
-            "2 PROPOSAL 2.3",
-            "2 NEWLEADER 2.0 config");
+            "2 PROPOSAL 2.3");
     propose(z(2, 4));
     acked(1, z(2, 2));
     durable(z(2, 2));
@@ -178,7 +178,7 @@ class LearnerSyncTest extends LeaderFixture {
     port.snapshotsLater = false;
     pass(TICK / 2);
     assertThat(port.take())
-        .containsSubsequence("2 SNAP 1.5", "2 PROPOSAL 2.1", "2 NEWLEADER 2.0 config");
+        .containsSubsequence("2 SNAP 1.5", "2 NEWLEADER 2.0 config", "2 PROPOSAL 2.1");
   }
 
   /** Snapshots are sent one at a time, and an unknown server could block them. */

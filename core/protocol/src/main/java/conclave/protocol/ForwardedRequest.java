@@ -15,6 +15,12 @@ public record ForwardedRequest(long sessionId, int cxid, int opCode, byte[] data
   /** The zxid of this packet in ZooKeeper: the leader hasn't assigned one yet. */
   public static final long NO_ZXID = -1;
 
+  /**
+   * Replaces {@link #NO_ZXID} if a ZooKeeper server has sent the request, so that the leader also
+   * recognises such requests behind a follower that hosts observers.
+   */
+  public static final long VIA_ZOOKEEPER = -2;
+
   /** The request's body, without copying it. */
   public JuteReader body() {
     return new JuteReader(data, BODY_OFFSET, data.length - BODY_OFFSET);

@@ -88,6 +88,9 @@ public final class QuorumFeatures {
   /** A learner accepts WAIT before LEADERINFO, too. */
   public static final int EARLY_WAITING = 1 << 19;
 
+  /** A leader accepts a PING with {@link SessionTouches#UNASKED}, and counts it as no answer. */
+  public static final int UNASKED_PINGS = 1 << 20;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -107,7 +110,8 @@ public final class QuorumFeatures {
           | WAITING
           | WITHDRAWALS
           | PEER_URLS
-          | EARLY_WAITING;
+          | EARLY_WAITING
+          | UNASKED_PINGS;
 
   private static final int MAGIC = 0x434e434c;
 

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  * many.
  */
 public final class SessionTouches {
+  /** The zxid of a PING that answers none. ZooKeeper ignores the zxids of PINGs. */
+  public static final long UNASKED = -1;
+
   private static final int LENGTH = 8 + 4;
 
   private SessionTouches() {}

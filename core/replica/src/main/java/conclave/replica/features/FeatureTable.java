@@ -48,6 +48,11 @@ public record FeatureTable(long version, SortedMap<Long, Integer> features) {
     return allHave(members.stream().filter(sid -> !isUnstarted(sid)).toList(), feature);
   }
 
+  /** Whether every member in this table has the feature. */
+  public boolean noneLacks(int feature) {
+    return allHave(features.keySet(), feature);
+  }
+
   /** Whether a change of members introduces no kind of line that a started member can't read. */
   public boolean permits(MembershipText current, MembershipText next) {
     boolean introduces =

@@ -404,7 +404,8 @@ public final class KeyCalls {
         changesDeadlineMs(), waiting.isEmpty() ? Long.MAX_VALUE : waiting.getFirst().deadlineMs());
   }
 
-  private void fail(KeyCall call, Reason why) {
+  /** Ends a call without an answer of the leader. */
+  public void fail(KeyCall call, Reason why) {
     release(call);
     call.answer().completeExceptionally(new UnavailableException(why));
   }

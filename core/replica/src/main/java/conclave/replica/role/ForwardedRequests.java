@@ -27,6 +27,12 @@ final class ForwardedRequests {
   /** Sync requests begin with a path. It is null in those that carry a question of the learner. */
   static final int NO_PATH = -1;
 
+  /**
+   * The cxid of this member's own syncs, which have no session. With 0, a ZooKeeper follower would
+   * take a leader's own transaction for the answer, and apply it twice.
+   */
+  private static final int OWN_CXID = -1;
+
   private record Validation(long session, Consumer<QuorumPacket> onReply) {}
 
   private final ReplicaContext context;
@@ -115,7 +121,7 @@ final class ForwardedRequests {
         new QuorumPacket(
             QuorumPacketType.REQUEST,
             ForwardedRequest.NO_ZXID,
-            ForwardedRequest.toBytes(0, 0, OpCode.SYNC.code(), body, 0, body.length)));
+            ForwardedRequest.toBytes(0, OWN_CXID, OpCode.SYNC.code(), body, 0, body.length)));
   }
 
   // --- of hosted observers

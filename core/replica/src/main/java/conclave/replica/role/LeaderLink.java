@@ -4,6 +4,10 @@ import conclave.consensus.Election;
 import conclave.consensus.Following;
 import conclave.consensus.LearnerPhase;
 import conclave.protocol.Notification;
+import conclave.protocol.QuorumFeatures;
+import conclave.protocol.QuorumPacket;
+import conclave.protocol.QuorumPacketType;
+import conclave.protocol.SessionTouches;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
 import conclave.replica.identity.LeaderCheck;
@@ -28,8 +32,8 @@ final class LeaderLink {
   private final long startedMs;
   private boolean isReading = true;
 
-  /** When {@link #showLifeIfDue} acts, while the leader's packets aren't read. */
-  private long nextSignOfLifeMs = Long.MAX_VALUE;
+  /** When the last PING left. */
+  private long reportedMs;
 
   /**
    * @param isCompleteObserver whether a follower may host this member
@@ -50,6 +54,7 @@ final class LeaderLink {
     this.watch = watch;
     this.leader = leader;
     this.startedMs = context.nowMs();
+    this.reportedMs = startedMs;
     ReplicaConfig.Ensemble ensemble = context.ensemble();
     long pauseMs = context.pauseMs(ensemble, ensemble.pauses().connectingMs());
     // An observer master's history may be older than what this member has served.
@@ -94,11 +99,14 @@ final class LeaderLink {
 
   void tick() {
     connectIfDue();
-    showLifeIfDue();
+    if (context.nowMs() >= nextReportMs()) {
+      role.send(
+          new QuorumPacket(QuorumPacketType.PING, SessionTouches.UNASKED, role.touchedSessions()));
+    }
   }
 
   long nextWakeMs() {
-    return Math.min(connection.nextAttemptMs(), nextSignOfLifeMs);
+    return Math.min(connection.nextAttemptMs(), nextReportMs());
   }
 
   /**
@@ -181,22 +189,23 @@ final class LeaderLink {
       isReading = reads;
       context.peers().setReading(connection.link(), reads);
       watch.reading(reads);
-      nextSignOfLifeMs =
-          reads || !following.isServing() || watch.hasHeartbeats()
-              ? Long.MAX_VALUE
-              : role.inHalfATickMs();
     }
   }
 
+  /** A PING reports the active sessions. */
+  void reported() {
+    reportedMs = context.nowMs();
+  }
+
   /**
-   * A learner that reads no PING can't report its sessions, and the leader lets the sessions of a
-   * silent learner expire ({@code LearnerReports}). Without heartbeats, it sends a sync, which
-   * every leader accepts.
+   * A learner that doesn't read can't answer PINGs, which alone renew its clients' sessions. So it
+   * sends them unasked. With heartbeats, the leader waits for the answers instead.
    */
-  private void showLifeIfDue() {
-    if (context.nowMs() >= nextSignOfLifeMs) {
-      nextSignOfLifeMs = role.inHalfATickMs();
-      role.requests().addSync(() -> {});
-    }
+  private long nextReportMs() {
+    // Without the feature, Conclave's leaders would count such a PING as the answer to theirs.
+    boolean isAccepted = following.features() == 0 || role.leaderHas(QuorumFeatures.UNASKED_PINGS);
+    return !isReading && following.isServing() && !watch.hasHeartbeats() && isAccepted
+        ? reportedMs + Math.max(1, context.config.tickTimeMs() / 2)
+        : Long.MAX_VALUE;
   }
 }

@@ -398,8 +398,8 @@ final class LeaderRole extends ServingRole {
       SessionClaim.accept(forwarded, link, context.sessions);
       boolean isConfirmed = KeyForwarding.isRead(forwarded) && leading.isConfirmedByRequest(link);
       long round = isConfirmed ? 0 : leading.confirm();
-      byte[] answer = KeyForwarding.answer(forwarded, order);
-      tasks.add(round, () -> links.reply(link, new QuorumPacket(QuorumPacketType.SYNC, 0, answer)));
+      boolean isViaZooKeeper = packet.zxid() == ForwardedRequest.VIA_ZOOKEEPER;
+      leading.answerSync(link, KeyForwarding.answer(forwarded, order), round, isViaZooKeeper);
       return;
     }
     if (forwarded.opCode() == KeyForwarding.OPERATION) {
@@ -419,7 +419,7 @@ final class LeaderRole extends ServingRole {
         propose(decisions.refusal(caller, leading.nextZxid(), error), null);
       }
     } else {
-      propose(request, caller, null, link);
+      propose(request, caller, null, sourceOf(forwarded, packet, link));
     }
   }
 
@@ -430,7 +430,9 @@ final class LeaderRole extends ServingRole {
       context.sessions.timeouts.touch(ask.sessionId(), ask.timeoutMs());
       afterMove(ask.sessionId(), zxid -> links.reply(link, revalidated(ask, zxid)));
     } else {
-      links.reply(link, revalidated(ask, -1));
+      // A ZooKeeper follower compares an answer only with the oldest question of its observers.
+      QuorumPacket refusal = revalidated(ask, -1);
+      tasks.add(0, () -> links.reply(link, refusal));
     }
   }
 
@@ -532,9 +534,13 @@ final class LeaderRole extends ServingRole {
     return !handOver.isActive() && !hasRequestsInFlight();
   }
 
+  private int pendingSyncs() {
+    return tasks.size() + leading.pendingSyncs();
+  }
+
   private boolean hasRequestsInFlight() {
     return context.history.tailSize() > 0
-        || tasks.size() > 0
+        || pendingSyncs() > 0
         || handOver.isDraining() && !context.writes.isEmpty();
   }
 
@@ -594,7 +600,7 @@ final class LeaderRole extends ServingRole {
     if (!hasRequestsInFlight()) {
       handOver.completeIfReady();
     }
-    links.figures.pendingSyncs(tasks.size());
+    links.figures.pendingSyncs(pendingSyncs());
     if (links.needsFlush()) {
       links.flush();
       // A task may have proposed a transaction.
@@ -603,10 +609,13 @@ final class LeaderRole extends ServingRole {
     context.host.flushClients();
   }
 
-  /** Large changes must continue while a member is down. */
+  /**
+   * Large changes must continue while a member is down. The leader knows hosted observers only by
+   * their announcements.
+   */
   private boolean allHave(int feature) {
     return feature == QuorumFeatures.LARGE_CHANGES
         ? context.announcements.allMembersHave(feature)
-        : leading.allHave(feature);
+        : leading.allHave(feature) && context.announcements.table().noneLacks(feature);
   }
 }

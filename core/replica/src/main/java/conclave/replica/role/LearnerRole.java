@@ -7,6 +7,7 @@ import conclave.consensus.LearnerPort;
 import conclave.consensus.LearnerSettings;
 import conclave.consensus.Membership;
 import conclave.consensus.Proposal;
+import conclave.keyspace.UnavailableException.Reason;
 import conclave.protocol.Activation;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteReader;
@@ -258,17 +259,23 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   @Override
   void submit(KeyCall call) {
-    keys.submit(call);
+    if (call instanceof KeyCall.Execute && !leaderHas(QuorumFeatures.KEYS)) {
+      // ZooKeeper never answers an operation that it doesn't know.
+      context.keyCalls.fail(call, Reason.UNSUPPORTED);
+    } else {
+      keys.submit(call);
+    }
   }
 
   /**
-   * The features for hosted observers. Only the leader can log the moves of their sessions, and
-   * collect announcements.
+   * The features for hosted observers. Only the leader can change keys, log the moves of their
+   * sessions, and collect announcements.
    */
   int hostingFeatures() {
     return context.features()
         & (following.features()
-            | ~(QuorumFeatures.KEPT_CONNECTIONS
+            | ~(QuorumFeatures.KEYS
+                | QuorumFeatures.KEPT_CONNECTIONS
                 | QuorumFeatures.ANNOUNCEMENTS
                 | QuorumFeatures.HEARTBEATS))
         & ~(QuorumFeatures.MEMBER_RECORD | QuorumFeatures.PROMOTION);
@@ -387,10 +394,6 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   void stateReplaced(boolean succeeded) {
     link.updateReading();
     following.stateReplaced(succeeded, context.nowMs());
-  }
-
-  long inHalfATickMs() {
-    return context.nowMs() + Math.max(1, context.config.tickTimeMs() / 2);
   }
 
   @Override
@@ -543,6 +546,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
 
   @Override
   public byte[] touchedSessions() {
+    link.reported();
     long appliedZxid = context.state().lastAppliedZxid();
     watch.reported(
         observers == null ? new Reported(context.nowMs(), appliedZxid, 0) : observers.reported());
@@ -579,7 +583,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   void tick() {
     link.tick();
     if (context.nowMs() >= nextExpiryMs) {
-      nextExpiryMs = inHalfATickMs();
+      nextExpiryMs = context.nowMs() + Math.max(1, context.config.tickTimeMs() / 2);
       context.sessions.timeouts.expire(ActivityReports.COMPLETE);
     }
     resynchronisation.tick();

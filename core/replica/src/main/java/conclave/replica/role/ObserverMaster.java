@@ -229,7 +229,8 @@ final class ObserverMaster implements LearnerMaster, LearnerMasterPort {
     if (request.opCode() == OpCode.SYNC.code()) {
       follower.requests().addSync(packet, reply -> hosting.outboxes().send(link, reply));
     } else if (request.opCode() == KeyForwarding.OPERATION
-        || context.sessions.admit(request.sessionId(), request.opCode(), link)
+        || context.sessions.admit(
+                request.sessionId(), request.opCode(), ServingRole.sourceOf(request, packet, link))
             == SessionTable.Admission.OK) {
       follower.send(packet);
     } else {

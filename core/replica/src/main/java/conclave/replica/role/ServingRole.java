@@ -2,11 +2,15 @@ package conclave.replica.role;
 
 import conclave.consensus.LeaderSettings;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.ForwardedRequest;
+import conclave.protocol.OpCode;
+import conclave.protocol.QuorumPacket;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
 import conclave.replica.ReplicaConfig;
 import conclave.replica.Serving;
 import conclave.replica.Submission;
+import conclave.replica.tracking.SessionTable;
 import conclave.state.Caller;
 import conclave.state.Outcome;
 import conclave.state.SessionExpiry;
@@ -38,6 +42,15 @@ abstract class ServingRole extends Role {
         features,
         ensemble.lastCounter(),
         ensemble.leading());
+  }
+
+  /**
+   * Returns a forwarded request's source for {@link SessionTable#admit}. ZooKeeper's learners
+   * forget a session at any answer to its closeSession, so that request isn't refused after a move.
+   */
+  static long sourceOf(ForwardedRequest request, QuorumPacket packet, long link) {
+    boolean closes = request.opCode() == OpCode.CLOSE_SESSION.code();
+    return closes && packet.zxid() == ForwardedRequest.VIA_ZOOKEEPER ? SessionTable.NONE : link;
   }
 
   final void serve(Serving clients) {

@@ -323,7 +323,8 @@ public final class SessionTable {
    * session moves only by {@link #move}, as in ZooKeeper.
    *
    * <p>Differs from ZooKeeper in closing a session: a late request from a server that the client
-   * has left must not end the session.
+   * has left must not end the session. ZooKeeper's own learners need its behaviour, and their
+   * requests to close have the source {@link #NONE}.
    */
   public Admission admit(long id, int opCode, long source) {
     boolean creates = opCode == OpCode.CREATE_SESSION.code();

@@ -27,6 +27,7 @@ import conclave.state.StateMachine;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,10 +229,14 @@ public abstract class OneMember {
   }
 
   static void synchronise(Replica member, long lastZxid) {
+    synchronise(member, lastZxid, QuorumFeatures.ALL);
+  }
+
+  static void synchronise(Replica member, long lastZxid, int featuresOfLeader) {
     member.notified(2, notification(ServerState.FOLLOWING, 3));
     member.notified(3, notification(ServerState.LEADING, 3));
     member.leaderConnected(-1);
-    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, QuorumFeatures.ALL).toBytes();
+    byte[] info = new LeaderInfo(LearnerInfo.PROTOCOL_VERSION, featuresOfLeader).toBytes();
     member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.LEADERINFO, Zxid.beginOf(1), info));
     member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.DIFF, lastZxid));
     member.leaderPacket(-1, new QuorumPacket(QuorumPacketType.NEWLEADER, Zxid.beginOf(1)));
@@ -241,17 +246,26 @@ public abstract class OneMember {
 
   /** Lets server 3 lead in epoch 1, with these followers. Their links have their numbers. */
   static void establish(Replica leader, long... followers) {
+    establish(leader, 0, LongStream.of(followers).boxed().toList());
+  }
+
+  static void establish(Replica leader, int featuresOfFollowers, List<Long> followers) {
     leader.notified(1, notification(ServerState.LOOKING, 3));
     leader.notified(2, notification(ServerState.LOOKING, 3));
     for (long sid : followers) {
-      byte[] info = new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, 0).toBytes();
-      leader.learnerConnected(sid);
-      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.FOLLOWERINFO, 0, info));
-      byte[] ack = new AckEpoch(0).toBytes();
-      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACKEPOCH, 0, ack));
-      leader.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
-      leader.finish();
+      introduce(leader, QuorumPacketType.FOLLOWERINFO, sid, featuresOfFollowers);
     }
+  }
+
+  /** Synchronises an empty learner in epoch 1, on the link with its number. */
+  static void introduce(Replica to, QuorumPacketType as, long sid, int features) {
+    byte[] info = new LearnerInfo(sid, LearnerInfo.PROTOCOL_VERSION, 0, features).toBytes();
+    to.learnerConnected(sid);
+    to.learnerPacket(sid, new QuorumPacket(as, 0, info));
+    to.learnerPacket(
+        sid, new QuorumPacket(QuorumPacketType.ACKEPOCH, 0, new AckEpoch(0).toBytes()));
+    to.learnerPacket(sid, new QuorumPacket(QuorumPacketType.ACK, Zxid.beginOf(1)));
+    to.finish();
   }
 
   /** Lets time pass. As in the server, a tick comes only when the replica needs it. */

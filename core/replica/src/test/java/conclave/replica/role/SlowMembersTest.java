@@ -1,15 +1,18 @@
 package conclave.replica.role;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import conclave.protocol.ForwardedRequest;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketType;
 import conclave.protocol.Request;
 import conclave.protocol.Revalidation;
+import conclave.protocol.SessionTouches;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
@@ -239,7 +242,7 @@ class SlowMembersTest extends OneMember {
 
   /** Proposes writes until the follower stops reading. Returns the last zxid. */
   private long fillBacklog(Replica follower) {
-    long zxid = Zxid.beginOf(1);
+    long zxid = Math.max(Zxid.beginOf(1), follower.history().lastZxid());
     while (isReading && Zxid.counter(zxid) < 100) {
       JuteWriter body = new JuteWriter();
       new LoggedTxn(
@@ -254,26 +257,50 @@ class SlowMembersTest extends OneMember {
     return zxid;
   }
 
-  @Test
-  void followerThatReadsNothingIsNotSilent() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, QuorumFeatures.UNASKED_PINGS})
+  void followerThatReadsNothingReportsItsSessions(int featuresOfLeader) {
     Replica follower = start(1);
-    synchronise(follower);
+    synchronise(follower, 0, featuresOfLeader);
     long zxid = fillBacklog(follower);
     for (int i = 0; i < 4; i++) {
       sent.clear();
       pass(follower, TICK_MS / 2);
-      assertThat(sent).extracting(QuorumPacket::type).containsExactly(QuorumPacketType.REQUEST);
+      assertThat(sent)
+          .extracting(QuorumPacket::type, QuorumPacket::zxid)
+          .containsExactly(tuple(QuorumPacketType.PING, SessionTouches.UNASKED));
     }
 
     follower.durable(zxid);
     follower.finish();
-    for (int i = 0; i < 4; i++) {
-      follower.leaderPacket(-1, new QuorumPacket(QuorumPacketType.SYNC, 0));
-    }
     sent.clear();
     pass(follower, TICK_MS);
     assertThat(sent).isEmpty();
     assertThat(follower.role().serving()).isEqualTo(Serving.ALL);
+  }
+
+  /** The leader's PINGs wait behind more proposals than the follower reads in half a tick. */
+  @Test
+  void followerThatReadsInShortIntervalsReportsItsSessions() {
+    Replica follower = start(1);
+    synchronise(follower, 0, 0);
+    for (int i = 0; i < 4; i++) {
+      long zxid = fillBacklog(follower);
+      pass(follower, TICK_MS / 4);
+      follower.durable(zxid);
+      follower.finish();
+    }
+    assertThat(sent).filteredOn(packet -> packet.is(QuorumPacketType.PING)).hasSize(2);
+  }
+
+  @Test
+  void leaderThatWouldCountAnUnaskedPingGetsNone() {
+    Replica follower = start(1);
+    synchronise(follower, 0, QuorumFeatures.ALL & ~QuorumFeatures.UNASKED_PINGS);
+    fillBacklog(follower);
+    sent.clear();
+    pass(follower, TICK_MS);
+    assertThat(sent).isEmpty();
   }
 
   @Test
