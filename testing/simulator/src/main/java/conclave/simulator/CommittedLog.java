@@ -24,13 +24,15 @@ final class CommittedLog extends ZxidTable {
   /**
    * @param client the session
    * @param refused whether the transaction changed nothing
+   * @param mayBeLate whether it may follow its client's reconnection
    */
-  private record Origin(long client, int cxid, boolean refused) {}
+  private record Origin(long client, int cxid, boolean refused, boolean mayBeLate) {}
 
   private final List<Origin> origins = new ArrayList<>();
   private final TreeModel model = new TreeModel();
   private final KeyModel keys = new KeyModel();
   final boolean withLocalSessions;
+  private final boolean besideZooKeeper;
   private long ensembleId;
 
   /** The newest committed request of each session. */
@@ -47,8 +49,10 @@ final class CommittedLog extends ZxidTable {
 
   /**
    * @param withLocalSessions whether there are sessions that began without a transaction
+   * @param besideZooKeeper whether a closeSession is executed although its client has reconnected
    */
-  CommittedLog(boolean withLocalSessions) {
+  CommittedLog(boolean withLocalSessions, boolean besideZooKeeper) {
+    this.besideZooKeeper = besideZooKeeper;
     this.withLocalSessions = withLocalSessions;
   }
 
@@ -84,7 +88,7 @@ final class CommittedLog extends ZxidTable {
       checkEnsembleId(Lineage.parse(set.data()).ensembleId());
     }
     add(zxid, hash);
-    origins.add(new Origin(client, cxid, refused));
+    origins.add(new Origin(client, cxid, refused, refused || mayBeLate(txn)));
   }
 
   private void checkEnsembleId(long written) {
@@ -110,7 +114,7 @@ final class CommittedLog extends ZxidTable {
         throw new Violation("a session that has ended writes nothing", brief(txn));
       }
     }
-    if (cxid > 0) {
+    if (cxid > 0 && !mayBeLate(txn)) {
       if (cxid <= settledCxid.getOrDefault(client, 0)) {
         throw late(client, cxid, txn.zxid());
       }
@@ -121,6 +125,10 @@ final class CommittedLog extends ZxidTable {
             brief(txn) + " previous=" + previous);
       }
     }
+  }
+
+  private boolean mayBeLate(LoggedTxn txn) {
+    return besideZooKeeper && txn.txn() instanceof Txn.CloseSession;
   }
 
   private static String brief(LoggedTxn txn) {
@@ -142,7 +150,7 @@ final class CommittedLog extends ZxidTable {
     for (int index = indexBehind(zxid); index < size(); index++) {
       Origin origin = origins.get(index);
       if (origin.client() == client
-          && !origin.refused()
+          && !origin.mayBeLate()
           && origin.cxid() > 0
           && origin.cxid() <= cxid) {
         throw late(client, origin.cxid(), zxid(index));

@@ -1,6 +1,8 @@
 package conclave.simulator;
 
 import conclave.protocol.JuteWriter;
+import conclave.protocol.LeaderInfo;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.QuorumPacket;
 import conclave.protocol.QuorumPacketDecoder;
 import conclave.protocol.QuorumPacketType;
@@ -27,6 +29,8 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
 
   /** What Netty reads from a socket between two batches. */
   private static final int READ_BYTES = 1 << 20;
+
+  private static final long READING = Long.MAX_VALUE;
 
   /** The size of the pieces in which a snapshot is sent. */
   private static final int PIECE_BYTES = 2048;
@@ -81,12 +85,22 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
 
   private final List<QuorumPacket> held = new ArrayList<>();
 
+  /** Used on a link to a leader. */
+  private final ZooKeeperChecker zooKeeper;
+
+  private boolean hasHeartbeats;
+  private boolean isUpToDate;
+
+  /** The batch in which the replica has stopped reading. */
+  private long pausedMs = READING;
+
   QuorumLink(QuorumLinks links, SimulatedHost host, SplittableRandom random, long number) {
     this.links = links;
     this.host = host;
     this.random = random;
     this.number = number;
     this.isAdmitted = number < 0;
+    this.zooKeeper = new ZooKeeperChecker(host.member.sid(), host.ensemble.options().tickTimeMs);
   }
 
   void connected(Network.End established) {
@@ -149,6 +163,9 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
     hasSent = true;
     if (number < 0 && packet.is(QuorumPacketType.PING)) {
       activity = host.activity.takeUnreported();
+    }
+    if (number < 0) {
+      host.ensemble.mutation().check(() -> zooKeeper.sent(packet, host.batches.nowMs()));
     }
   }
 
@@ -253,8 +270,26 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
     readAvailable();
   }
 
+  /**
+   * Only a serving learner's link without heartbeats pauses, because its sessions depend on PINGs.
+   * The others show that the replica handles the packets that are already on their way to it.
+   */
+  void setReading(boolean isReading) {
+    if (isUpToDate && !hasHeartbeats) {
+      pausedMs = isReading ? READING : host.batches.nowMs();
+      host.after(0, this::readAvailable);
+    }
+  }
+
+  void batchEnded() {
+    long nowMs = host.batches.nowMs();
+    if (pausedMs < nowMs) {
+      host.ensemble.mutation().check(() -> zooKeeper.stayedUnread(nowMs));
+    }
+  }
+
   private void readAvailable() {
-    while (!unread.isEmpty() && unprocessedBytes < READ_BYTES) {
+    while (!unread.isEmpty() && unprocessedBytes < READ_BYTES && pausedMs == READING) {
       Chunk chunk = unread.removeFirst();
       read(chunk);
       if (host.ensemble.options().starved) {
@@ -371,6 +406,7 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
       return;
     }
     observe(packet);
+    mutation.check(() -> zooKeeper.received(packet, host.batches.nowMs()));
     if (mutation.entersEpochAt(packet)) {
       host.writeCurrent(Zxid.epoch(packet.zxid()));
     }
@@ -385,6 +421,10 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
   private void observe(QuorumPacket packet) {
     if (packet.is(QuorumPacketType.LEADERINFO)) {
       host.memberState.proposedEpoch = Zxid.epoch(packet.zxid());
+      // A confused leader may send an unreadable packet.
+      host.ensemble.mutation().check(() -> noteFeatures(packet));
+    } else if (packet.is(QuorumPacketType.UPTODATE)) {
+      isUpToDate = true;
     } else if (packet.is(QuorumPacketType.PROMOTE)) {
       host.memberState.isObserving = false;
     } else if (packet.is(QuorumPacketType.DIFF)) {
@@ -396,6 +436,11 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
     } else if (packet.is(QuorumPacketType.NEWLEADER)) {
       host.memberState.beforeNewLeader = sentZxid;
     }
+  }
+
+  private void noteFeatures(QuorumPacket leaderInfo) {
+    int features = LeaderInfo.read(leaderInfo.requiredData()).features() & host.features();
+    hasHeartbeats = (features & QuorumFeatures.HEARTBEATS) != 0;
   }
 
   /** Returns false if more bytes of the snapshot are needed. */

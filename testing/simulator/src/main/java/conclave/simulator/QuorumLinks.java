@@ -95,6 +95,17 @@ final class QuorumLinks {
     return link == null ? 0 : link.roomBytes();
   }
 
+  void setReading(long number, boolean isReading) {
+    QuorumLink link = links.get(number);
+    if (link != null) {
+      link.setReading(isReading);
+    }
+  }
+
+  void batchEnded() {
+    links.values().forEach(QuorumLink::batchEnded);
+  }
+
   void sendSnapshot(long number, SnapshotImage image) {
     QuorumLink link = links.get(number);
     if (link == null) {

@@ -127,6 +127,7 @@ final class ReplicaBatches {
     }
     host.check(invariants -> invariants.finished(host, served));
     host.ensemble.mixUps().finished(host);
+    host.quorumLinks.batchEnded();
     host.effect();
   }
 

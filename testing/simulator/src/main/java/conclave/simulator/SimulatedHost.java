@@ -82,7 +82,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   private @Nullable Replica replica;
   final ReplicaBatches batches = new ReplicaBatches(this);
   private final ElectionLinks electionLinks;
-  private final QuorumLinks quorumLinks;
+  final QuorumLinks quorumLinks;
   final SimulatedClients clients;
 
   private Keyspace reportedKeys = Keyspace.EMPTY;
@@ -672,9 +672,10 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     }
   }
 
-  /** The replica doesn't rely on it: packets may already be on their way to it. */
   @Override
-  public void setReading(long link, boolean isReading) {}
+  public void setReading(long link, boolean isReading) {
+    quorumLinks.setReading(link, isReading);
+  }
 
   @Override
   public void close(long link, String why) {

@@ -89,7 +89,8 @@ public final class Simulation {
       network.addProxies();
     }
     InitialConfiguration configuration = new InitialConfiguration(options);
-    CommittedLog log = new CommittedLog(options.sessions != Options.Sessions.GLOBAL);
+    CommittedLog log =
+        new CommittedLog(options.sessions != Options.Sessions.GLOBAL, options.mixedVersions);
     this.invariants =
         new Invariants(scheduler, options, members, configuration.quorums(members), log);
     this.checker = new HistoryChecker(log, invariants::isCommitted);
@@ -175,7 +176,7 @@ public final class Simulation {
     return new Simulation(seed, options, mutation, trace).run(faults, Long.MAX_VALUE);
   }
 
-  private Verdict run(List<Timed> planned, long maxSteps) {
+  Verdict run(List<Timed> planned, long maxSteps) {
     scheduler.stopAfter(maxSteps);
     Violation violation = null;
     try {

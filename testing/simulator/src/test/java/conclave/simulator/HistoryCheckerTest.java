@@ -25,13 +25,13 @@ class HistoryCheckerTest {
   private static final long BOB = 0x200;
   private static final long EPOCH = 1L << 32;
 
-  private final CommittedLog log = new CommittedLog(false);
+  private final CommittedLog log = new CommittedLog(false, false);
   private final HistoryChecker checker = new HistoryChecker(log, (server, zxid) -> true);
   private final HistoryChecker.Session alice = checker.session();
   private final HistoryChecker.Session bob = checker.session();
 
   private CommittedLog logWithLocalSessions() {
-    CommittedLog other = new CommittedLog(true);
+    CommittedLog other = new CommittedLog(true, false);
     other.commit(txn(1, ALICE, 0, new Txn.CreateSession(4000)), 1);
     other.commit(txn(2, ALICE, 1, create("/a")), 2);
     return other;
