@@ -99,14 +99,13 @@ final class LeaderLink {
 
   void tick() {
     connectIfDue();
-    if (context.nowMs() >= nextReportMs()) {
-      role.send(
-          new QuorumPacket(QuorumPacketType.PING, SessionTouches.UNASKED, role.touchedSessions()));
+    if (!isReading) {
+      reportIfDue();
     }
   }
 
   long nextWakeMs() {
-    return Math.min(connection.nextAttemptMs(), nextReportMs());
+    return Math.min(connection.nextAttemptMs(), isReading ? Long.MAX_VALUE : nextReportMs());
   }
 
   /**
@@ -194,17 +193,26 @@ final class LeaderLink {
 
   /** A PING reports the active sessions. */
   void reported() {
-    reportedMs = context.nowMs();
+    reportedMs = context.nowMs() + context.host.batchElapsedMs();
   }
 
   /**
-   * A learner that doesn't read can't answer PINGs, which alone renew its clients' sessions. So it
-   * sends them unasked. With heartbeats, the leader waits for the answers instead.
+   * Only PINGs renew sessions. A learner can't answer them while it waits for its disk or is in a
+   * long batch, so it sends them unasked. With heartbeats, the leader waits for the answers
+   * instead.
    */
+  void reportIfDue() {
+    if (context.nowMs() + context.host.batchElapsedMs() >= nextReportMs()) {
+      role.send(
+          new QuorumPacket(QuorumPacketType.PING, SessionTouches.UNASKED, role.touchedSessions()));
+      context.peers().flushHeartbeats();
+    }
+  }
+
   private long nextReportMs() {
     // Without the feature, Conclave's leaders would count such a PING as the answer to theirs.
     boolean isAccepted = following.features() == 0 || role.leaderHas(QuorumFeatures.UNASKED_PINGS);
-    return !isReading && following.isServing() && !watch.hasHeartbeats() && isAccepted
+    return following.isServing() && !watch.hasHeartbeats() && isAccepted
         ? reportedMs + Math.max(1, context.config.tickTimeMs() / 2)
         : Long.MAX_VALUE;
   }

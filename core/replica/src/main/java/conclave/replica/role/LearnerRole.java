@@ -563,6 +563,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
   @Override
   void keepAlive() {
     watch.keepAlive();
+    link.reportIfDue();
     if (observers != null) {
       observers.keepAlive();
     }

@@ -244,17 +244,34 @@ class SlowMembersTest extends OneMember {
   private long fillBacklog(Replica follower) {
     long zxid = Math.max(Zxid.beginOf(1), follower.history().lastZxid());
     while (isReading && Zxid.counter(zxid) < 100) {
-      JuteWriter body = new JuteWriter();
-      new LoggedTxn(
-              new TxnHeader(SESSION, 1, ++zxid, 0),
-              new Txn.SetData(OpCode.SET_DATA, "/", DATA, 1),
-              null)
-          .write(body);
-      follower.leaderPacket(
-          -1, new QuorumPacket(QuorumPacketType.PROPOSAL, zxid, body.toByteArray()));
+      propose(follower, ++zxid);
       follower.finish();
     }
     return zxid;
+  }
+
+  private static void propose(Replica follower, long zxid) {
+    JuteWriter body = new JuteWriter();
+    new LoggedTxn(
+            new TxnHeader(SESSION, 1, zxid, 0),
+            new Txn.SetData(OpCode.SET_DATA, "/", DATA, 1),
+            null)
+        .write(body);
+    follower.leaderPacket(
+        -1, new QuorumPacket(QuorumPacketType.PROPOSAL, zxid, body.toByteArray()));
+  }
+
+  @Test
+  void followerReportsItsSessionsDuringALongBatch() {
+    Replica follower = start(1);
+    synchronise(follower, 0, 0);
+    sent.clear();
+    stepMs = TICK_MS / 10;
+    for (int i = 1; i <= 5; i++) {
+      propose(follower, Zxid.beginOf(1) + i);
+    }
+    assertThat(sent).extracting(QuorumPacket::type).containsOnly(QuorumPacketType.PING);
+    assertThat(called).containsSubsequence("send", "flushHeartbeats");
   }
 
   @ParameterizedTest
