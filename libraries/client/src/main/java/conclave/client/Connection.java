@@ -112,6 +112,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   /** The times at which the unanswered pings were sent. */
   private final Deque<Long> pingsSentNanos = new ArrayDeque<>();
 
+  private final LeaderProbe probe;
+
+  /** Whether the server also answers while it is cut off from the quorum. */
+  private boolean lacksHeartbeats;
+
   private @Nullable SaslLogin saslLogin;
   private @Nullable CompletableFuture<LoginStep> loginStep;
   private @Nullable ConnectResponse agreed;
@@ -133,6 +138,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     this.hello = hello;
     this.withinMs = withinMs;
     this.frames = new FrameSplitter(options.maxReplyBytes());
+    this.probe = new LeaderProbe(this, keeper);
   }
 
   InetSocketAddress server() {
@@ -188,6 +194,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
             keeper.lose(EXPIRED);
           }
         });
+  }
+
+  /** Reports whether the server has Conclave's extensions. From any thread. */
+  void identifiedSoon(boolean isConclave) {
+    keeper.execute(() -> chooseProof(lacksHeartbeats || !isConclave));
+  }
+
+  private void chooseProof(boolean withoutHeartbeats) {
+    lacksHeartbeats = withoutHeartbeats;
+    if (mayProbe() && lacksHeartbeats) {
+      probe.start(helloNanos);
+    } else if (mayProbe()) {
+      keeper.trustAnswers(helloNanos);
+    }
+  }
+
+  private boolean mayProbe() {
+    SessionStatus status = keeper.status();
+    return isUsable && status.isHolder() && status.view().state() == SessionState.CONNECTED;
   }
 
   /** Passes replies and events to the receiver from now on, on the client's thread. */
@@ -367,8 +392,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   private void received(Inbox.Frame frame) {
     JuteReader in = new JuteReader(frame.bytes());
     ReplyHeader header = ReplyHeader.read(in);
+    if (header.xid() == Xid.PING && in.remaining() > 0) {
+      // Not an answer: the server reports that syncLimit applies, or no longer does.
+      chooseProof(in.readBool());
+      return;
+    }
     if (header.xid() == Xid.PING) {
       pingAnswered();
+      return;
+    }
+    if (probe.awaits(header.xid())) {
+      probeAnswered(header, in);
       return;
     }
     if (ownXid != 0 && header.xid() == ownXid) {
@@ -404,8 +438,20 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   }
 
   private void proven(long sentNanos) {
-    keeper.status().proven(sentNanos);
+    if (!keeper.needsProbes()) {
+      keeper.status().proven(sentNanos);
+    }
     isBacklogged = false;
+  }
+
+  /** A failed check is a transaction, too. Other errors may come from the server alone. */
+  private void probeAnswered(ReplyHeader header, JuteReader in) {
+    if (reportsExpiry(header, header.err() == 0 ? Reply.read(OpCode.MULTI, in) : Reply.NOTHING)) {
+      flushInbox();
+      keeper.lose(EXPIRED);
+    } else if (header.err() == 0) {
+      probe.committed();
+    }
   }
 
   private void flushInbox() {
@@ -561,6 +607,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
       pingsSentNanos.add(now);
       writeRequest(Xid.PING, new Request.Ping());
       beating.pinged(now);
+      if (keeper.needsProbes() && mayProbe()) {
+        // The client's thread may be too busy to identify this server.
+        probe.start(helloNanos);
+      }
     }
     timer =
         current
@@ -605,7 +655,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     writeRequest(ownXid, request);
   }
 
-  private void writeRequest(int xid, Request request) {
+  void writeRequest(int xid, Request request) {
     JuteWriter frame = new JuteWriter();
     ConnectionOutput.encode(xid, request, frame);
     write(frame);
@@ -619,6 +669,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
     abandon();
     flushInbox();
     cancelTimer();
+    probe.stop();
     CompletableFuture<LoginStep> step = loginStep;
     if (step != null) {
       // Prevents the start of a login that still waits for another connection's login.

@@ -98,24 +98,47 @@ final class Pipeline {
 
   /** Asks for the server's extensions if this request is the first that needs one. */
   void prepareFor(PendingRequest<?> pending) {
-    if (!hasAskedForExtensions && isUsable() && pending.request().usesExtension()) {
-      hasAskedForExtensions = true;
-      PendingRequest<PendingRequest.Answer> asking =
-          PendingRequest.own(new Request.GetData(Extensions.PATH, false), 0);
-      asking
-          .future()
-          .whenComplete(
-              (answer, failure) -> {
-                extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body());
-                // The server closes the connection after this refusal, which applies to any
-                // request.
-                if (answer != null
-                    && answer.header().err() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code()) {
-                  pending.answered(answer.header(), answer.body());
-                }
-              });
-      send(asking);
+    if (isUsable() && pending.request().usesExtension()) {
+      askForExtensions(pending);
     }
+  }
+
+  /**
+   * Lets the connection learn the kind of its server, which decides how a holder's session is
+   * proven.
+   *
+   * @param next the request that follows, or null
+   */
+  void identifyServer(@Nullable PendingRequest<?> next) {
+    if (extensions != null) {
+      connection.identifiedSoon(!extensions.isEmpty());
+    }
+    askForExtensions(next);
+  }
+
+  private void askForExtensions(@Nullable PendingRequest<?> next) {
+    if (hasAskedForExtensions) {
+      return;
+    }
+    hasAskedForExtensions = true;
+    PendingRequest<PendingRequest.Answer> asking =
+        PendingRequest.own(new Request.GetData(Extensions.PATH, false), 0);
+    asking
+        .future()
+        .whenComplete(
+            (answer, failure) -> {
+              extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body());
+              if (answer == null) {
+                return;
+              }
+              connection.identifiedSoon(!extensions.isEmpty());
+              // The server closes the connection after this refusal, which applies to any request.
+              if (next != null
+                  && answer.header().err() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code()) {
+                next.answered(answer.header(), answer.body());
+              }
+            });
+    send(asking);
   }
 
   /** Whether the server can decode the request. */
@@ -138,6 +161,10 @@ final class Pipeline {
 
   /** Sends {@code form} in place of the pending request itself. */
   void send(PendingRequest<?> pending, Request form) {
+    if (!session.status().isHolder() && form.ephemeralCount() > 0) {
+      session.status().becomeHolder(session.view().generation());
+      identifyServer(pending);
+    }
     int xid = pending.xid() == 0 ? connection.nextXid() : pending.xid();
     if (xid == Xid.AUTH) {
       authInFlight.add(pending);

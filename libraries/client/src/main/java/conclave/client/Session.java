@@ -448,6 +448,9 @@ final class Session {
         which.send(PendingRequest.own(auth, Xid.AUTH));
       }
     }
+    if (status().isHolder()) {
+      which.identifyServer(null);
+    }
     watches.restore(which);
   }
 

@@ -100,6 +100,9 @@ final class SessionKeeper implements ServerSearch.Owner {
    */
   private boolean knownToQuorum;
 
+  /** Whether only a {@link LeaderProbe} proves the session. The loss timer then always runs. */
+  private boolean needsProbes;
+
   SessionKeeper(Session session, ConnectString target, ClientOptions options, ClientPorts ports) {
     this.session = session;
     this.options = options;
@@ -247,12 +250,16 @@ final class SessionKeeper implements ServerSearch.Owner {
     boolean readOnly = Boolean.TRUE.equals(response.readOnly());
     byte[] given = response.passwd();
     password = given == null ? NO_PASSWORD : given;
+    // A deposed leader and a read-only server also accept a handshake.
+    needsProbes = knownToQuorum && status.isHolder() && (needsProbes || readOnly);
     knownToQuorum = knownToQuorum || !readOnly;
     connected = true;
     search.connected();
-    cancelLossTimer();
+    if (!needsProbes) {
+      cancelLossTimer();
+      status.provenOnly(askedNanos);
+    }
     if (closing) {
-      status.proven(askedNanos);
       which.deliverTo(this::report, frames -> {});
       which.closeSession();
       return;
@@ -262,13 +269,38 @@ final class SessionKeeper implements ServerSearch.Owner {
     status.connected(
         readOnly ? SessionState.CONNECTED_READ_ONLY : SessionState.CONNECTED,
         response.sessionId(),
-        response.timeoutMs(),
-        askedNanos);
+        response.timeoutMs());
     logConnection(which, isResumed);
     hasConnected = true;
     announceConnection(which);
     if (readOnly) {
       search.findQuorum(which.server(), () -> !over && connection == which, which::close);
+    }
+  }
+
+  boolean needsProbes() {
+    return needsProbes;
+  }
+
+  /** Makes only probes count from now on, and answers only up to that time. */
+  void distrustAnswers(long provenNanos) {
+    needsProbes = true;
+    status.provenOnly(provenNanos);
+    startLossTimer();
+  }
+
+  /** Makes all answers count, beginning with that to the handshake sent at this time. */
+  void trustAnswers(long askedNanos) {
+    needsProbes = false;
+    cancelLossTimer();
+    status.proven(askedNanos);
+  }
+
+  /** A probe has shown that the leader counts the timeout from that time or later. */
+  void probed(long provenNanos) {
+    status.proven(provenNanos);
+    if (needsProbes) {
+      startLossTimer();
     }
   }
 
@@ -351,8 +383,10 @@ final class SessionKeeper implements ServerSearch.Owner {
           loop.schedule(
               () ->
                   lose(
-                      "no server has answered within the session timeout: "
-                          + search.describeFailures()),
+                      connected
+                          ? "no leader has confirmed it within the session timeout"
+                          : "no server has answered within the session timeout: "
+                              + search.describeFailures()),
               status.untilExpiryNanos(),
               TimeUnit.NANOSECONDS);
     }

@@ -18,8 +18,11 @@ final class SessionStatus {
   /** How the last session ends; null until the client is closing or has ended. */
   private volatile @Nullable SessionState end;
 
-  /** The time at which the newest answered request of this session was sent. */
+  /** No server counts this session's timeout from an earlier time. */
   private volatile long provenNanos;
+
+  /** The generation of the newest session that has requested an ephemeral znode. */
+  private volatile int holderGeneration = -1;
 
   /** Guarded by this object. */
   private final Set<Alarm> alarms = new LinkedHashSet<>();
@@ -58,7 +61,8 @@ final class SessionStatus {
    * Returns how long the session is certain to stay valid.
    *
    * <p>A server counts from the arrival of a request, which is later than its sending. The newest
-   * answered request is the newest one that certainly arrived.
+   * answered request is the newest one that certainly arrived. {@link LeaderProbe} replaces this
+   * rule where the leader may not learn of that request.
    */
   long certainForNanos(int generation) {
     // Read before the view: a later session's time would prolong the session that it has replaced.
@@ -82,11 +86,26 @@ final class SessionStatus {
     }
   }
 
-  /**
-   * @param askedNanos when the handshake was sent
-   */
-  void connected(SessionState state, long id, int timeoutMs, long askedNanos) {
-    provenNanos = askedNanos;
+  long provenNanos() {
+    return provenNanos;
+  }
+
+  /** As {@link #proven}, but also replaces a later time. */
+  void provenOnly(long sentNanos) {
+    provenNanos = sentNanos;
+  }
+
+  /** Records that a session requests an ephemeral znode. From the client's thread. */
+  void becomeHolder(int generation) {
+    holderGeneration = generation;
+  }
+
+  /** Whether the session may own an ephemeral znode, such as a lock's. */
+  boolean isHolder() {
+    return holderGeneration == view.generation();
+  }
+
+  void connected(SessionState state, long id, int timeoutMs) {
     view = new SessionView(state, id, timeoutMs, view.generation());
   }
 

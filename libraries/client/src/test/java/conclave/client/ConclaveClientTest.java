@@ -75,7 +75,7 @@ class ConclaveClientTest {
       CompletableFuture<Outcome<Node>> first = session.client.getData("/a");
       CompletableFuture<Outcome<Children>> second = session.client.getChildren("/b");
       CompletableFuture<Outcome<Created>> third =
-          session.client.create("/c", new byte[] {1}, CreateMode.EPHEMERAL);
+          session.client.create("/c", new byte[] {1}, CreateMode.PERSISTENT);
 
       Received one = session.peer.readRequest();
       Received two = session.peer.readRequest();
@@ -175,7 +175,7 @@ class ConclaveClientTest {
         assertThat(parent.request()).isEqualTo(new Request.Delete("/a", -1));
         session.peer.refuse(parent.xid(), 1, ErrorCode.NOT_EMPTY.code());
         if (conflict == 0) {
-          Received question = session.peer.readRequest();
+          Received question = session.peer.readAny();
           assertThat(question.request()).isEqualTo(new Request.GetData(Extensions.PATH, false));
           session.peer.refuse(question.xid(), 1, ErrorCode.NO_NODE.code());
         }

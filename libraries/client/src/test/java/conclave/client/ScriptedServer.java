@@ -2,6 +2,7 @@ package conclave.client;
 
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.ConnectResponse;
+import conclave.protocol.Extensions;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
@@ -112,11 +113,13 @@ final class ScriptedServer implements AutoCloseable {
       send(w -> new ConnectResponse(0, 0, 0, new byte[16], false).write(w));
     }
 
-    /** Reads the next request that is not a ping. */
+    /** Reads the next request that is not a ping. Answers a request for the extensions itself. */
     Received readRequest() throws IOException {
       while (true) {
         Received received = readAny();
-        if (received.xid != Xid.PING) {
+        if (received.request.equals(new Request.GetData(Extensions.PATH, false))) {
+          reply(received.xid, 0, Extensions.announcement());
+        } else if (received.xid != Xid.PING) {
           return received;
         }
       }

@@ -4,6 +4,7 @@ import conclave.protocol.ConnectRequest;
 import conclave.protocol.ConnectResponse;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.EventType;
+import conclave.protocol.Extensions;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.OpCode;
@@ -15,6 +16,7 @@ import conclave.protocol.Xid;
 import conclave.simulator.ClientMachine;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -34,6 +36,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FaultyServerSimulation implements Machine {
   private static final long LATENCY_NANOS = 500_000;
+
+  /** An extension that recipes don't use, so that the client sends neither others nor probes. */
+  private static final Reply ANNOUNCEMENT =
+      new Reply.OfData(
+          Integer.toString(OpCode.GET_OWNER.code()).getBytes(StandardCharsets.US_ASCII),
+          Extensions.announcement().stat());
+
   private static final int SESSION_TIMEOUT_MS = 30_000;
   private static final int STORM = 3_000;
   private static final long EPOCH_MS = 1_700_000_000_000L;
@@ -243,10 +252,16 @@ public final class FaultyServerSimulation implements Machine {
         }
         return;
       }
+      boolean hasPath = op == OpCode.GET_DATA || script != null && op != OpCode.MULTI;
+      String path = hasPath ? frame.readString() : "";
+      if (path.equals(Extensions.PATH)) {
+        reply(xid, ErrorCode.OK, ANNOUNCEMENT);
+        return;
+      }
       requests.merge(op, 1, Integer::sum);
       count++;
       if (script != null) {
-        Response response = script.respond(op, op == OpCode.MULTI ? "" : frame.readString());
+        Response response = script.respond(op, path);
         if (response == null) {
           after(LATENCY_NANOS, this::closeConnection);
         } else {
