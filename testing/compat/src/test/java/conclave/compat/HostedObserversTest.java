@@ -6,7 +6,6 @@ import static conclave.compat.Requests.setData;
 import static conclave.compat.Requests.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.harness.FreePorts;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
@@ -18,14 +17,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The contract of an ensemble whose observers connect to server 1, a follower, by
  * observerMasterPort: observers of both kinds with a Conclave follower, and Conclave's observers
- * with a ZooKeeper follower. All servers have the same address here, so only one of them can use
- * that port.
+ * with a ZooKeeper follower.
  */
 @ParameterizedClass(name = "{0}")
 @MethodSource("mixes")
 final class HostedObserversTest extends EnsembleContract {
   private static final byte[] NONE = {};
-  private static final int HOST = 1;
+  private static final int HOST = ObserverHost.SID;
 
   static List<Mix> mixes() {
     return Mix.selected("CAA+CA", "ACC+C");
@@ -33,13 +31,7 @@ final class HostedObserversTest extends EnsembleContract {
 
   @Override
   Ensemble newEnsemble(Mix of) {
-    String port = Integer.toString(FreePorts.next());
-    return Ensemble.start(
-        of,
-        sid ->
-            sid == HOST || of.isObserver(sid)
-                ? Ensemble.spec().with("observerMasterPort", port)
-                : Ensemble.spec());
+    return Ensemble.start(of, ObserverHost.specs(Ensemble.spec(), of::isObserver));
   }
 
   @Override
