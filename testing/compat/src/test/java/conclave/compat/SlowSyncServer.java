@@ -1,5 +1,7 @@
 package conclave.compat;
 
+import conclave.harness.Command;
+import conclave.harness.Jvm;
 import conclave.server.ConclaveServer;
 import conclave.server.config.ZooCfg;
 import conclave.server.loop.FatalErrorHandler;
@@ -19,6 +21,14 @@ final class SlowSyncServer extends ForwardingDisk {
   private SlowSyncServer(Path delayFile) {
     super(new RealDisk());
     this.delayFile = delayFile;
+  }
+
+  /** Starts a stopped server with such a disk, and with the heap of its configuration. */
+  static void launch(ServerProcess server, Path delayFile) throws IOException {
+    server.start(
+        Command.of(Jvm.shortLived("-Xmx" + server.spec().heapMiB() + "m"))
+            .with("-cp", System.getProperty("java.class.path"))
+            .with(SlowSyncServer.class.getName(), server.configFile(), delayFile));
   }
 
   /** Takes zoo.cfg and the file with the delay, which may appear later. */
