@@ -271,10 +271,9 @@ public final class ConclaveClient implements AutoCloseable {
    * expires it earlier. Returns 0 when it may have expired, and for a client {@linkplain
    * #inThisSession bound to its session} when that session has been replaced.
    *
-   * <p>At a ZooKeeper server, this holds for a session that has created an ephemeral znode. The
-   * result is then about half the session timeout. A Conclave member that uses {@code syncLimit} to
-   * detect a silent leader answers for that long after it is cut off, while the leader may already
-   * expire the session. If the clock alone decides there, leave that much of the result unused.
+   * <p>While an ensemble uses {@code syncLimit} to detect a silent leader, as with ZooKeeper's
+   * servers, this holds for a session that has created an ephemeral znode. The result is then about
+   * half the session timeout.
    */
   public Duration certainFor() {
     return Duration.ofNanos(session.status().certainForNanos(currentGeneration()));

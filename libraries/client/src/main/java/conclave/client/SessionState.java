@@ -10,9 +10,9 @@ package conclave.client;
  *
  * <p>{@code LOST} comes when a server reports the expiry, or continues with another session. It
  * also comes when nothing that was sent within the last session timeout was answered. So it is
- * never later than the earliest time at which a server can expire the session. At a ZooKeeper
- * server, a session with an ephemeral znode counts only answers from the leader, and is lost about
- * half a timeout after the last one.
+ * never later than the earliest time at which a server can expire the session. While the ensemble
+ * uses {@code syncLimit}, as with ZooKeeper's servers, a session with an ephemeral znode counts
+ * only answers from the leader, and is lost about half a timeout after the last one.
  *
  * <p>A server without a quorum makes up a session of its own. The change from there to a server
  * with a quorum isn't {@code LOST}: the client gets a new session id, and its watches are set

@@ -20,12 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A lock's holder whose ZooKeeper server is cut off, but keeps answering for syncLimit. */
+/** A lock's holder whose server is cut off, but keeps answering for syncLimit. */
 @Timeout(600)
 @Tag("full")
 final class CutOffHolderTest {
@@ -37,10 +37,9 @@ final class CutOffHolderTest {
   private Link first;
   private Link second;
 
-  @BeforeEach
-  void startEnsemble() throws Exception {
+  private void startEnsemble(String mix) throws Exception {
     for (int attempts = 3; attempts > 0; attempts--) {
-      ensemble = Ensemble.prepare(Mix.of("AAA"), Ensemble.spec().with("syncLimit", "60"));
+      ensemble = Ensemble.prepare(Mix.of(mix), Ensemble.spec().with("syncLimit", "60"));
       toClose.push(ensemble);
       first = linkToLeader(1);
       second = linkToLeader(2);
@@ -62,14 +61,18 @@ final class CutOffHolderTest {
     }
   }
 
-  @Test
-  void holderAtACutOffFollowerLosesItsLockBeforeARivalGetsIt() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"AAA", "CAA"})
+  void holderAtACutOffFollowerLosesItsLockBeforeARivalGetsIt(String mix) throws Exception {
+    startEnsemble(mix);
     assertNoOverlap(1, first::cut);
   }
 
   /** The old leader also answers a sync and a handshake, while the new one expires the session. */
-  @Test
-  void holderAtADeposedLeaderLosesItsLockBeforeARivalGetsIt() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"AAA", "AAC"})
+  void holderAtADeposedLeaderLosesItsLockBeforeARivalGetsIt(String mix) throws Exception {
+    startEnsemble(mix);
     assertNoOverlap(
         LEADER,
         () -> {

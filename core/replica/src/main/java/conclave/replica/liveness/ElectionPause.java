@@ -38,6 +38,9 @@ public final class ElectionPause {
    */
   private volatile long answersUntilMs = NEVER;
 
+  /** Written before the permission, so an event loop that uses the permission sees its kind. */
+  private volatile boolean usesSyncLimit;
+
   /** The epoch in which the connections were last served. */
   private long epoch;
 
@@ -75,7 +78,10 @@ public final class ElectionPause {
   }
 
   /** Sets until when the role may answer clients. Must precede {@link #serve}. */
-  public void permit(long untilMs) {
+  public void permit(long untilMs, boolean isBySyncLimit) {
+    if (usesSyncLimit != isBySyncLimit) {
+      usesSyncLimit = isBySyncLimit;
+    }
     if (untilMs != permittedUntilMs) {
       permittedUntilMs = untilMs;
       publish();
@@ -96,6 +102,11 @@ public final class ElectionPause {
   /** Until when the event loops may answer sessions; any thread. */
   public long answersUntilMs() {
     return answersUntilMs;
+  }
+
+  /** Whether the permission may outlast the sessions that it is used for; any thread. */
+  public boolean usesSyncLimit() {
+    return usesSyncLimit;
   }
 
   /** The role begins to serve these clients. */
@@ -136,7 +147,7 @@ public final class ElectionPause {
     } else {
       closeConnections();
     }
-    permit(NEVER);
+    permit(NEVER, usesSyncLimit);
   }
 
   private static boolean logsMoves(int features) {

@@ -70,10 +70,13 @@ public final class LeaderWatch {
 
   /** Until when this member may answer its clients. */
   public long permittedUntilMs() {
+    return usesSyncLimit() ? following.heardMs() + replica.syncLimitMs() : permittedUntilMs;
+  }
+
+  /** Whether syncLimit replaces the leader's permission. */
+  public boolean usesSyncLimit() {
     boolean isFirstAwaited = hasHeartbeats() && latest.sentMs() == Heartbeat.LONG_AGO;
-    return isFirstAwaited || latest.timeoutMs() != 0
-        ? permittedUntilMs
-        : following.heardMs() + replica.syncLimitMs();
+    return !isFirstAwaited && latest.timeoutMs() == 0;
   }
 
   /** For how long the leader may be silent; 0 if syncLimit applies. */

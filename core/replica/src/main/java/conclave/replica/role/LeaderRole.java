@@ -501,7 +501,7 @@ final class LeaderRole extends ServingRole {
     context.configuration(context.memberships.current().text());
     election.established(newEpoch);
     links.begin();
-    context.pause.permit(contact.permittedUntilMs());
+    context.pause.permit(contact.permittedUntilMs(), contact.timeoutMs() == 0);
     serve(ensemble.leaderServes() ? Serving.ALL : Serving.NONE);
     context.keyCalls.termBegan(newEpoch);
     resumeClients(newEpoch);
@@ -594,7 +594,7 @@ final class LeaderRole extends ServingRole {
       end("a transaction in this server's log doesn't fit its keys");
     } else if (isEstablished()) {
       context.commitRecord.update(links.epoch());
-      context.pause.permit(contact.permittedUntilMs());
+      context.pause.permit(contact.permittedUntilMs(), contact.timeoutMs() == 0);
     }
     tasks.run(links.confirmedRound());
     if (!hasRequestsInFlight()) {

@@ -487,7 +487,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     context.host.withTreeLocked(() -> context.state().endCatchingUp());
     context.configuration(context.memberships.current().text());
     context.pause.termBegan(epoch, following.features(), link.server() != leader);
-    context.pause.permit(watch.permittedUntilMs());
+    context.pause.permit(watch.permittedUntilMs(), watch.usesSyncLimit());
     serve(Serving.ALL);
     context.keyCalls.termBegan(epoch);
     if (context.pause.isActive()) {
@@ -635,7 +635,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     }
     if (serving == Serving.ALL) {
       // After the transactions that precede the heartbeat: they may end or move sessions.
-      context.pause.permit(watch.permittedUntilMs());
+      context.pause.permit(watch.permittedUntilMs(), watch.usesSyncLimit());
     }
     context.host.flushClients();
     if (clientsFirst) {

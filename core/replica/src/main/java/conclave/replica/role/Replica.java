@@ -544,6 +544,11 @@ public final class Replica implements PeerListener {
     return context.pause.answersUntilMs();
   }
 
+  /** Whether this member would keep answering for syncLimit if it were cut off; any thread. */
+  public boolean usesSyncLimit() {
+    return context.pause.usesSyncLimit();
+  }
+
   /** Whether this member is in a term, but has long had no contact with a quorum; any thread. */
   public boolean isCutOff(long nowMs) {
     return nowMs >= context.cutOff.fromMs();

@@ -82,6 +82,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
   private SessionExpiry.@Nullable Handle session;
   private boolean hasWatches;
   private final Dialect dialect = new Dialect();
+  private boolean hasAnnouncedSyncLimit;
   private boolean hasInputEnded;
   private @Nullable LongReply longReply;
 
@@ -388,7 +389,24 @@ public class ClientSession implements Client, Waiter, MovableClient {
     return writer;
   }
 
+  /** Notifies Conclave's client whether the following replies prove that its session is alive. */
+  private void announceSyncLimit() {
+    if (dialect.isConclave() && hasAnnouncedSyncLimit != loop.usesSyncLimit()) {
+      hasAnnouncedSyncLimit = !hasAnnouncedSyncLimit;
+      JuteWriter notice = new JuteWriter();
+      notice.writeInt(0);
+      ReplyHeader.write(notice, Xid.PING, newestZxid, ErrorCode.OK.code());
+      notice.writeBool(hasAnnouncedSyncLimit);
+      send(notice);
+    }
+  }
+
   void endReply(JuteWriter writer) {
+    announceSyncLimit();
+    send(writer);
+  }
+
+  private void send(JuteWriter writer) {
     writer.putInt(0, writer.length() - Integer.BYTES);
     tenant().sent(writer.length(), loop.nowNanos());
     if (isSendingPieces()) {
@@ -417,6 +435,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
     JuteWriter writer = beginReply();
     ReplyHeader.write(writer, xid, zxid, body.error().code());
     if (body.remainingBytes() > loop.settings().pieceBytes()) {
+      announceSyncLimit();
       longReply().begin(writer, body);
     } else {
       body.write(writer, Integer.MAX_VALUE);

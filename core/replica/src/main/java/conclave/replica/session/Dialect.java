@@ -11,12 +11,18 @@ import conclave.protocol.Request;
  */
 final class Dialect {
   private boolean hasReadAnnouncement;
+  private boolean isConclave;
   private boolean hasReadKeeperVersion;
   private volatile boolean hasReadKeeperFlags;
 
   /** Any thread. */
   boolean hasReadKeeperFlags() {
     return hasReadKeeperFlags;
+  }
+
+  /** Whether the client understands a notice about syncLimit. */
+  boolean isConclave() {
+    return isConclave;
   }
 
   boolean isClickHouse() {
@@ -29,6 +35,8 @@ final class Dialect {
       hasReadAnnouncement = true;
       if (get.path().equals(KeeperFlag.PATH)) {
         hasReadKeeperFlags = true;
+      } else {
+        isConclave = true;
       }
     } else if (request instanceof Request.GetData get) {
       hasReadKeeperVersion |= get.path().equals(KeeperFlag.VERSION_PATH);

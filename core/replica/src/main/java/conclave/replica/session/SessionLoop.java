@@ -312,6 +312,11 @@ public abstract class SessionLoop {
     return Long.MAX_VALUE;
   }
 
+  /** Whether {@link #answersUntilMs} rests on syncLimit, and so may outlast a session. */
+  protected boolean usesSyncLimit() {
+    return false;
+  }
+
   /**
    * Whether the leader may be ending a session that it has last known to be active at that time.
    */

@@ -31,6 +31,7 @@ class LeaderWatchTest extends OneMember {
   @Test
   void permissionCountsFromTheEchoedReply() {
     assertThat(follower.answersUntilMs()).isEqualTo(1000);
+    assertThat(follower.usesSyncLimit()).isFalse();
 
     pass(follower, 300);
     receive(1100, 1500, 800);
@@ -80,5 +81,6 @@ class LeaderWatchTest extends OneMember {
     receive(1000, 1500, 0);
 
     assertThat(follower.answersUntilMs()).isEqualTo(1000 + 5 * TICK_MS);
+    assertThat(follower.usesSyncLimit()).isTrue();
   }
 }

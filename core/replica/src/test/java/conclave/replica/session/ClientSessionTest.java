@@ -6,6 +6,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.ConnectRequest;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.EventType;
+import conclave.protocol.Extensions;
 import conclave.protocol.Id;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
@@ -111,6 +112,33 @@ class ClientSessionTest {
     assertThat(link.closed).isTrue();
     assertThat(link.news()).isEmpty();
     assertThat(link.closings).singleElement().asString().contains("session timeout");
+  }
+
+  @Test
+  void eachChangeOfSyncLimitIsAnnouncedBeforeTheNextReply() {
+    open();
+    server.usesSyncLimit = true;
+    session.request(1, new Request.GetData(Extensions.PATH, false), 0);
+    session.request(2, READ, 0);
+    assertThat(link.news()).containsExactly("syncLimit 1", "1@1", "2@1");
+
+    session.request(3, WRITE, 0);
+    server.usesSyncLimit = false;
+    answer(5);
+    assertThat(link.news()).containsExactly("syncLimit 0", "3@5");
+
+    server.usesSyncLimit = true;
+    session.request(-2, new Request.Ping(), 0);
+    assertThat(link.news()).containsExactly("syncLimit 1", "-2@5");
+  }
+
+  @Test
+  void clientsOfZooKeeperAndClickHouseGetNoNoticeAboutSyncLimit() {
+    open();
+    server.usesSyncLimit = true;
+    session.request(1, READ, 0);
+    session.request(2, new Request.GetData(KeeperFlag.PATH, false), 0);
+    assertThat(link.news()).containsExactly("1@1", "2@1");
   }
 
   @Test

@@ -41,6 +41,7 @@ final class FakeServer extends SessionLoop {
   long lastAppliedZxid = 1;
   long nowNanos;
   long answersUntilMs = Long.MAX_VALUE;
+  boolean usesSyncLimit;
 
   /** Runs after a reply was made and before the session looks for events; once. */
   Runnable betweenReadAndReply = () -> {};
@@ -78,6 +79,11 @@ final class FakeServer extends SessionLoop {
   @Override
   protected long answersUntilMs() {
     return answersUntilMs;
+  }
+
+  @Override
+  protected boolean usesSyncLimit() {
+    return usesSyncLimit;
   }
 
   @Override

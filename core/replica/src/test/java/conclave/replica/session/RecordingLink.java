@@ -3,6 +3,7 @@ package conclave.replica.session;
 import conclave.protocol.BigEndian;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.Request;
+import conclave.protocol.Xid;
 import conclave.state.WatchEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,7 +33,9 @@ final class RecordingLink implements ClientLink {
   @Override
   public void sendReply(byte[] frame, int length) {
     lastReply = Arrays.copyOf(frame, length);
-    sent.add(BigEndian.getInt(frame, 4) + "@" + BigEndian.getLong(frame, 8));
+    int xid = BigEndian.getInt(frame, 4);
+    boolean isNotice = xid == Xid.PING && length > 20;
+    sent.add(isNotice ? "syncLimit " + frame[20] : xid + "@" + BigEndian.getLong(frame, 8));
   }
 
   @Override

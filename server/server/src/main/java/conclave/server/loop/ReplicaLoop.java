@@ -302,6 +302,11 @@ public final class ReplicaLoop {
     return replica.role();
   }
 
+  /** See {@link Replica#usesSyncLimit}. */
+  public boolean usesSyncLimit() {
+    return replica.usesSyncLimit();
+  }
+
   /** See {@link Replica#answersUntilMs}. */
   public long answersUntilMs() {
     return replica.answersUntilMs();

@@ -401,6 +401,11 @@ final class IoLoop extends SessionLoop {
   }
 
   @Override
+  protected boolean usesSyncLimit() {
+    return server != null && server.replica().usesSyncLimit();
+  }
+
+  @Override
   protected long electionPauseMs() {
     return server().replica().electionPauseMs();
   }

@@ -11,9 +11,8 @@ import picocli.CommandLine.Option;
 final class LossOptions {
   /** For the help of the commands with these options. */
   static final String LIMIT =
-      "While a member runs ZooKeeper or Conclave before 0.4.0, or has leaderTimeoutMs=0, a Conclave "
-          + "server that is cut off keeps answering for syncLimit. Two commands can overlap for that "
-          + "long. At a ZooKeeper server, keep --grace below a third of the session timeout.";
+      "While a member runs ZooKeeper or has leaderTimeoutMs=0, keep --grace below a third of the "
+          + "session timeout.";
 
   static final String CRASH =
       "On Linux, if conclave is killed or crashes, a helper process sends SIGKILL to the command and "
