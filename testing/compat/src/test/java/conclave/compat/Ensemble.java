@@ -131,7 +131,17 @@ final class Ensemble extends ChildEnsemble<ServerProcess> {
     int favourite = mix.voters().size();
     server(favourite).launch();
     await("server " + favourite + " listens", () -> listens(favourite));
-    votersBut(favourite).forEach(sid -> server(sid).launch());
+    List<Integer> others = votersBut(favourite);
+    boolean couldWinWithoutIt =
+        !mix.kind(favourite).isApache()
+            && others.stream().allMatch(sid -> mix.kind(sid).isApache());
+    // An empty Conclave server abstains at first, because the observers don't answer.
+    int needed = couldWinWithoutIt && !mix.observers().isEmpty() ? favourite / 2 : others.size();
+    others.subList(0, needed).forEach(sid -> server(sid).launch());
+    if (needed < others.size()) {
+      awaitServing();
+      others.subList(needed, others.size()).forEach(sid -> server(sid).launch());
+    }
     if (!mix.observers().isEmpty()) {
       awaitServing();
       ids().stream().filter(mix::isObserver).forEach(sid -> server(sid).launch());
