@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.harness.ChildProcess;
 import conclave.harness.Command;
+import conclave.harness.NetworkNamespace;
 import conclave.recipes.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;

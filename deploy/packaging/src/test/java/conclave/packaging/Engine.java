@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import conclave.harness.ChildProcess;
 import conclave.harness.Command;
 import conclave.harness.Jvm;
+import conclave.harness.NetworkNamespace;
 import conclave.harness.S3Server;
 import java.io.IOException;
 import java.nio.file.Files;
