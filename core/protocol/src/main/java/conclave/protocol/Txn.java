@@ -135,6 +135,16 @@ public sealed interface Txn {
       return OpCode.MULTI;
     }
 
+    /** Whether it changes nothing. ZooKeeper also logs the operations before the failed one. */
+    public boolean isRefused() {
+      for (Txn part : txns) {
+        if (part instanceof Error) {
+          return true;
+        }
+      }
+      return false;
+    }
+
     @Override
     public void write(JuteWriter out) {
       out.writeInt(txns.size());

@@ -256,7 +256,7 @@ final class Applier {
 
   private Outcome multi(TxnHeader header, Txn.Multi txn, EventSink events) {
     List<OpResult> results = new ArrayList<>(txn.txns().size());
-    if (isRefused(txn)) {
+    if (txn.isRefused()) {
       boolean behind = false;
       for (Txn part : txn.txns()) {
         // As in ZooKeeper, operations before the failed one have the code OK, though they were
@@ -278,15 +278,6 @@ final class Applier {
       }
     }
     return Outcome.of(new Reply.OfMulti(results));
-  }
-
-  private static boolean isRefused(Txn.Multi txn) {
-    for (Txn part : txn.txns()) {
-      if (part instanceof Txn.Error) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** Creates that return a Stat have the reply of create2. */

@@ -28,7 +28,7 @@ final class DigestPreview {
   }
 
   private void add(Txn txn) {
-    if (txn instanceof Txn.Multi multi) {
+    if (txn instanceof Txn.Multi multi && !multi.isRefused()) {
       multi.txns().forEach(this::add);
     } else if (txn instanceof Txn.CreateNode create) {
       create(create);

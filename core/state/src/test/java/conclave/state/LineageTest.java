@@ -7,8 +7,12 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.LoggedTxn;
+import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
+import conclave.protocol.Txn;
+import conclave.protocol.TxnDigest;
+import conclave.protocol.TxnHeader;
 import conclave.protocol.Zxid;
 import conclave.state.Lineage.Relation;
 import conclave.state.Lineage.Term;
@@ -178,6 +182,24 @@ class LineageTest {
       follower.apply(txn, EventSink.NONE);
     }
     assertThat(follower.digestMismatches()).isZero();
+  }
+
+  /** ZooKeeper logs the operations before the failed one, where Conclave logs errors. */
+  @Test
+  void aFailedMultiOfZooKeeperFitsTheUnchangedTree() {
+    Harness tree = new Harness(StateConfig.DEFAULT);
+    tree.create("/a");
+    Txn failed =
+        new Txn.Multi(
+            List.of(
+                new Txn.SetData(OpCode.SET_DATA, "/a", null, 1), new Txn.Error(ErrorCode.NO_NODE)));
+    LoggedTxn txn =
+        new LoggedTxn(
+            new TxnHeader(1, 1, tree.zxid + 1, 0),
+            failed,
+            new TxnDigest(TxnDigest.VERSION, tree.state.digest()));
+
+    assertThat(tree.state.isContradictedBy(txn)).isFalse();
   }
 
   @Test

@@ -83,7 +83,7 @@ final class ReplicaMetrics {
     } else if (txn instanceof Txn.Delete delete) {
       wrote(delete.path(), null);
       recorder.znodeDeleted(delete.path());
-    } else if (txn instanceof Txn.Multi multi) {
+    } else if (txn instanceof Txn.Multi multi && !multi.isRefused()) {
       multi.txns().forEach(this::wrote);
     }
   }

@@ -85,8 +85,7 @@ final class HeadTracker {
 
   private static boolean createsPersistent(Txn txn) {
     return txn instanceof Txn.Multi multi
-        ? multi.txns().stream().anyMatch(HeadTracker::createsPersistent)
-            && multi.txns().stream().noneMatch(Txn.Error.class::isInstance)
+        ? !multi.isRefused() && multi.txns().stream().anyMatch(HeadTracker::createsPersistent)
         : txn instanceof Txn.Create create && !create.ephemeral();
   }
 
