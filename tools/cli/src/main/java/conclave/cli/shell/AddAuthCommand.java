@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,8 +18,6 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "scheme auth | -f file",
     header = "Add credentials to the session, as in addauth digest user:password")
 final class AddAuthCommand implements ShellCommand {
-  private static final Pattern ADDAUTH = Pattern.compile("^(\\s*addauth\\s+[^-\\s]\\S*)\\s.*");
-
   @Option(
       names = "-f",
       paramLabel = "FILE",
@@ -29,11 +26,6 @@ final class AddAuthCommand implements ShellCommand {
 
   @Parameters(arity = "0..2", paramLabel = "CREDENTIALS", description = "Scheme and credentials.")
   List<String> credentials = new ArrayList<>();
-
-  /** Masks the credentials in a history line. */
-  static String withoutSecret(String line) {
-    return ADDAUTH.matcher(line).replaceFirst("$1 ***");
-  }
 
   @Override
   public void run(Shell shell) throws CommandFailure, Console.Stopped {

@@ -12,6 +12,7 @@ import conclave.client.ConclaveClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import org.jline.reader.Candidate;
 import org.jline.reader.EndOfFileException;
@@ -20,6 +21,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.UserInterruptException;
 import org.jline.reader.impl.DefaultParser;
+import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
@@ -111,12 +113,20 @@ final class Interactive {
             .parser(parser)
             .completer((lineReader, line, candidates) -> complete(completion, line, candidates))
             .variable(LineReader.HISTORY_FILE, historyFile())
-            // Don't store passwords in the history file.
-            .variable(LineReader.HISTORY_IGNORE, "*addauth*")
+            .history(new HistoryWithoutPasswords())
             .variable(LineReader.LIST_MAX, COMPLETIONS_WITHOUT_ASKING)
             .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
             .build();
     return reader;
+  }
+
+  private static final class HistoryWithoutPasswords extends DefaultHistory {
+    @Override
+    public void add(Instant time, String line) {
+      if (HistoryCommand.withoutPasswords(line).equals(line)) {
+        super.add(time, line);
+      }
+    }
   }
 
   private static Path historyFile() {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the shell's commands with a server, without a terminal. Each test has its own chroot. */
@@ -296,6 +297,26 @@ class ShellTest {
         .last()
         .isEqualTo(number + 2 + " - history");
     assertThat(failing(ExitCode.USAGE, "redo 99")).contains("Command index out of range");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ADDAUTH digest bob:secret             | ADDAUTH digest ***
+          "addauth" digest bob:secret           | "addauth" digest ***
+          addauth -- digest bob:secret          | addauth ***
+          addauth digest:bob:secret             | addauth ***
+          addauth  -f none                      | addauth  -f none
+          setAcl /none auth:bob:secret:cdrwa    | setAcl /none auth:bob:***:cdrwa
+          setAcl /none auth:a:b:r,auth:c:d:e:w  | setAcl /none auth:a:***:r,auth:c:***:w
+          setAcl /none auth::r,world:anyone:r   | setAcl /none auth::r,world:anyone:r
+          """)
+  void theHistoryMasksPasswords(String line, String shown) {
+    shell.execute(line);
+
+    assertThat(run("history")).contains(shell.history().size() - 2 + " - " + shown);
   }
 
   @Test

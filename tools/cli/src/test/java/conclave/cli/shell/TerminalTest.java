@@ -116,6 +116,10 @@ class TerminalTest {
     tmux.await("hello");
     tmux.keys("addauth digest bob:secret", "Enter");
     tmux.await("(CONNECTED) 2]");
+    tmux.keys("ADDAUTH digest bob:secret", "Enter");
+    tmux.await("(CONNECTED) 3]");
+    tmux.keys("setAcl /none auth:bob:secret:cdrwa", "Enter");
+    tmux.await("(CONNECTED) 4]");
     tmux.keys("C-d");
     tmux.await("ended with 0");
     tmux.close();
