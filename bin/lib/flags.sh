@@ -116,7 +116,7 @@ add_common_flags() {
   fi
 }
 
-# Configures JMX with the variables and defaults of ZooKeeper's zkServer.sh. Without a port, no flag is necessary: tools
+# Configures JMX with the variables of ZooKeeper's zkServer.sh. Without a port, no flag is necessary: tools
 # such as jconsole can attach to any JVM of the same user, and starting the JMX agent takes a tenth of a second.
 jmx_flags() {
   jmx=()
@@ -126,7 +126,11 @@ jmx_flags() {
       "-Dcom.sun.management.jmxremote.authenticate=${JMXAUTH:-false}"
       "-Dcom.sun.management.jmxremote.ssl=${JMXSSL:-false}")
     [ -z "${JMXHOSTNAME:-}" ] || jmx+=("-Djava.rmi.server.hostname=$JMXHOSTNAME")
-    if [ "${JMXAUTH:-false}" = false ]; then
+    # The JVM takes every other word for false.
+    case ${JMXAUTH:-} in [Tt][Rr][Uu][Ee]) return 0 ;; esac
+    if [ -z "${JMXHOSTNAME:-}" ]; then
+      jmx+=(-Dcom.sun.management.jmxremote.host=127.0.0.1 -Djava.rmi.server.hostname=127.0.0.1)
+    else
       echo "JMX port $JMXPORT has no authentication: a client that reaches it can run code as this server's user." \
         "Protect it with a firewall, or set JMXAUTH=true and JMXSSL=true." >&2
     fi

@@ -1,10 +1,13 @@
 package conclave.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import conclave.harness.Await;
+import conclave.harness.ChildProcesses;
 import conclave.harness.Command;
 import conclave.harness.Jvm;
+import conclave.harness.OtherHost;
 import conclave.harness.Scripts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -503,10 +506,26 @@ class StartScriptTest {
   }
 
   @Test
+  void jmxPortIsOnLoopbackWithoutALoginOrAHostName() throws Exception {
+    for (String auth : List.of("", "false", "yes")) {
+      Called called = call(Map.of("JMXPORT", "9010", "JMXAUTH", auth), "server");
+      assertThat(jmx(called))
+          .endsWith(JMX + ".host=127.0.0.1", "-Djava.rmi.server.hostname=127.0.0.1");
+      assertThat(called.said()).isEmpty();
+    }
+    assertThat(jmx(call(Map.of("JMXPORT", "9010", "JMXAUTH", "TRUE"), "server"))).hasSize(4);
+  }
+
+  @Test
   void jmxPortOpensRemoteJmx() throws Exception {
-    Called called = call(Map.of("JMXPORT", "9010"), "server");
+    Called called = call(Map.of("JMXPORT", "9010", "JMXHOSTNAME", "zk1"), "server");
     assertThat(jmx(called))
-        .containsExactly(JMX, JMX + ".port=9010", JMX + ".authenticate=false", JMX + ".ssl=false");
+        .containsExactly(
+            JMX,
+            JMX + ".port=9010",
+            JMX + ".authenticate=false",
+            JMX + ".ssl=false",
+            "-Djava.rmi.server.hostname=zk1");
     assertThat(called.said()).startsWith("JMX port 9010 has no authentication");
 
     Called careful =
@@ -521,6 +540,25 @@ class StartScriptTest {
             JMX + ".ssl=true",
             "-Djava.rmi.server.hostname=zk1");
     assertThat(careful.said()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', false", OtherHost.SERVER_ADDRESS + ", true"})
+  void anotherHostReachesJmxOnlyIfItHasAHostName(String hostName, boolean isReached)
+      throws Exception {
+    assumeTrue(OtherHost.isAvailable(), "needs root");
+    List<String> flags = jmx(call(Map.of("JMXPORT", "9010", "JMXHOSTNAME", hostName), "server"));
+    Path config = home.resolve("zoo.cfg");
+    Files.writeString(config, "clientPort=2181\ndataDir=" + home.resolve("data"));
+    try (OtherHost other = new OtherHost();
+        ChildProcesses processes = new ChildProcesses(home)) {
+      processes.start(
+          other.onServer().with(Jvm.conclave(flags.toArray(String[]::new))).with("server", config));
+      Await.until("the server listens", () -> other.listensLocally(2181));
+
+      assertThat(other.listensLocally(9010)).isTrue();
+      assertThat(other.reaches(9010)).isEqualTo(isReached);
+    }
   }
 
   @Test
@@ -558,7 +596,7 @@ class StartScriptTest {
   void withoutAPortJmxIsLocal() throws Exception {
     assertThat(jmx(call(Map.of("JMXLOCALONLY", "true"), "server")))
         .containsExactly(JMX, JMX + ".local.only=true");
-    assertThat(jmx(call(Map.of("JMXDISABLE", "false", "JMXPORT", "1"), "server"))).hasSize(4);
+    assertThat(jmx(call(Map.of("JMXDISABLE", "false", "JMXPORT", "1"), "server"))).hasSize(6);
     assertThat(jmx(call(Map.of("JMXDISABLE", "true", "JMXPORT", "1"), "server"))).isEmpty();
     assertThat(jmx(call(Map.of("JMXDISABLE", "true", "JMXLOCALONLY", "1"), "server"))).isEmpty();
   }
