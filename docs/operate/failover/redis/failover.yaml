@@ -3,6 +3,7 @@
 
 ensemble: zk1:2181,zk2:2181,zk3:2181
 parent: /failover/redis          # holds the lock and the breadcrumb
+secretFile: failover.secret      # beside this file, with the same word on both machines
 
 session:
   timeout: 10s                   # a dead machine is noticed after that

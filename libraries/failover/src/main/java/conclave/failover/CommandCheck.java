@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -28,8 +29,9 @@ public final class CommandCheck {
   private final List<String> problems = new ArrayList<>();
   private final List<String> missing = new ArrayList<>();
 
-  /** Checks the health check, the hooks and the fencing methods. */
+  /** Checks the health check, the hooks, the fencing methods and the secret. */
   public CommandCheck(FailoverConfig config) {
+    Optional.ofNullable(config.missingSecret()).ifPresent(problems::add);
     Map<String, Call> calls = new LinkedHashMap<>();
     calls.put("health", config.health().check());
     for (Transition transition : Transition.values()) {
@@ -50,7 +52,7 @@ public final class CommandCheck {
         });
   }
 
-  /** The reasons why commands can't run, one sentence each. */
+  /** The reasons why the controller or its commands can't run. */
   public List<String> problems() {
     return List.copyOf(problems);
   }

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /**
  * The HTTP interface of a controller. {@code GET /status} (JSON) and {@code GET /metrics}
  * (Prometheus) need no authentication. {@code POST /yield}, {@code POST /standdown} and {@code POST
- * /take} need the secret, if one is configured.
+ * /take} need the secret, if one is configured, and are refused to browsers.
  */
 final class ControlServer implements AutoCloseable {
   /** Passes requests to the controller's thread. */
@@ -65,6 +65,7 @@ final class ControlServer implements AutoCloseable {
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
   private static final int UNAUTHORIZED = 401;
+  private static final int FORBIDDEN = 403;
   private static final int WRONG_METHOD = 405;
   private static final int CONFLICT = 409;
   static final int TOO_LATE = 504;
@@ -180,6 +181,11 @@ final class ControlServer implements AutoCloseable {
   private Routes.Handler command(
       Function<Map<String, String>, CompletableFuture<ControlClient.Answer>> ask) {
     return exchange -> {
+      // Any website can make a browser post to a port on loopback.
+      if (!exchange.request().headers("Origin").isEmpty()) {
+        exchange.respond(Page.plain(FORBIDDEN, "requests from browsers are refused\n"));
+        return;
+      }
       if (!hasSecret(exchange.request())) {
         exchange.respond(Page.plain(UNAUTHORIZED, "the configured secret is missing or wrong\n"));
         return;

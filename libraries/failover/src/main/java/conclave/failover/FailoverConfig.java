@@ -1,6 +1,8 @@
 package conclave.failover;
 
 import conclave.client.ClientOptions;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param ensemble the servers to connect to, optionally with a chroot
  * @param parent the parent znode of the lock and the breadcrumb
  * @param self the node of this controller
- * @param secret authenticates requests between controllers; empty for no authentication
+ * @param secret authenticates requests between controllers; may be empty only on loopback
  * @param client TLS, SASL and further credentials for the ensemble; the timeouts are ignored
  */
 public record FailoverConfig(
@@ -111,6 +113,21 @@ public record FailoverConfig(
   /** See {@link MachineOptions}; failBackAfterMs is negative for never. */
   record Election(
       long pauseMs, long cooldownMs, long priorityDelayMs, long failBackAfterMs, long stopMs) {}
+
+  /** Returns why this node's controller must not start, or null. Resolves its host's name. */
+  @Nullable String missingSecret() {
+    String listen = self.controller();
+    if (!secret.isEmpty()) {
+      return null;
+    }
+    InetAddress host =
+        new InetSocketAddress(listen.substring(0, listen.lastIndexOf(':')), 0).getAddress();
+    return host != null && host.isLoopbackAddress()
+        ? null
+        : ("%s needs a secretFile, because any host that reaches %s could stop the active service."
+                + " Write one random word into that file, the same on all nodes.")
+            .formatted(file, listen);
+  }
 
   /** Returns the node with this name, or null. */
   @Nullable NodeConfig find(String name) {

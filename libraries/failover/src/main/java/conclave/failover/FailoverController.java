@@ -86,8 +86,16 @@ public final class FailoverController implements AutoCloseable {
         HostProof.ofThisHost(InetAddress.getByName(host)));
   }
 
-  /** Starts a controller that connects to the ensemble of its configuration. */
+  /**
+   * Starts a controller that connects to the ensemble of its configuration.
+   *
+   * @throws IllegalArgumentException if it has no secret, and its address isn't on loopback
+   */
   public static FailoverController start(FailoverConfig config) throws IOException {
+    String missingSecret = config.missingSecret();
+    if (missingSecret != null) {
+      throw new IllegalArgumentException(missingSecret);
+    }
     FailoverController controller = new FailoverController(config);
     thread("conclave-failover", controller::run).start();
     controller.startWorker("conclave-failover-health", controller::watchHealth);

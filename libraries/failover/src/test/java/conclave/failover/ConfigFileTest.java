@@ -106,7 +106,8 @@ class ConfigFileTest {
   @Test
   void theConfigurationInTheDocumentationIsValid() throws Exception {
     Path file = Path.of("../..", "docs", "operate", "failover", "redis", "failover.yaml");
-    assertThat(ConfigFile.load(file, "redis2").self().address()).isEqualTo("10.0.0.2:6379");
+    Files.writeString(directory.resolve("failover.secret"), "s3cret\n");
+    assertThat(load(Files.readString(file), "redis2").self().address()).isEqualTo("10.0.0.2:6379");
   }
 
   @ParameterizedTest
@@ -221,6 +222,7 @@ class ConfigFileTest {
     String text =
         GOOD.replace("pkill redis", "pkill\u00a0redis")
             .replace("promote", "echo 'a\u00a0b'")
+            .replace("10.0.0.1:7420", "127.0.0.1:7420")
             .replace("/bin/fence", script.toString());
     assertThat(new CommandCheck(load(text, null)).problems())
         .satisfiesExactly(

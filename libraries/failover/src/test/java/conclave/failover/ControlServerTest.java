@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ControlServerTest implements ControlServer.RequestHandler {
   private final HttpClient http = ControlClient.newHttpClient();
@@ -82,6 +84,15 @@ class ControlServerTest implements ControlServer.RequestHandler {
     assertThat(answer("POST", "/take?ms=1&within=x", "secret")).startsWith("400 within must be");
     assertThat(answer("POST", "/standdown", "secret"))
         .isEqualTo("400 token must be a decimal zxid");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/yield?ms=5", "/take?ms=5&within=1", "/standdown?token=1"})
+  void commandsFromWebsitesAreRefused(String path) throws Exception {
+    Http website =
+        Http.at("http://" + address).authorization("Bearer secret").header("Origin", "null");
+
+    assertThat(text(website.post(path, ""))).isEqualTo("403 requests from browsers are refused");
   }
 
   @Test

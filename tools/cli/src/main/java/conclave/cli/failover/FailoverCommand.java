@@ -242,6 +242,8 @@ public final class FailoverCommand implements Callable<Integer> {
       FailoverController.End end = controller.ended().get();
       print(out, end.detail());
       return end.clean() ? ExitCode.DONE : ExitCode.REFUSED;
+    } catch (IllegalArgumentException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
     } catch (IOException e) {
       throw new CommandFailure(
           PORT,
