@@ -161,17 +161,18 @@ start() {
     # This user may have no write permission for the installation.
     { mkdir -p "$logs" && [ -w "$logs" ]; } 2>/dev/null || logs=$pid_directory
   fi
-  if ! mkdir -p "$pid_directory" || ! mkdir -p "$logs"; then
+  # By default, this is dataDir.
+  if ! (umask 077 && mkdir -p "$pid_directory") || ! mkdir -p "$logs"; then
     echo "Set dataDir, ZOOPIDFILE and ZOO_LOG_DIR to directories that $(id -un) can write to." >&2
     exit 1
   fi
   out=$logs/zookeeper-$(id -un)-server-$(uname -n).out
   printf 'Starting zookeeper ... '
   # Otherwise, the output of an earlier run would look like a successful start.
-  : >"$out"
+  (umask o= && : >"$out")
   ZOOPIDFILE=$ZOOPIDFILE nohup "$bin/conclave" server "$config" >"$out" 2>&1 </dev/null &
   pid=$!
-  if ! echo "$pid" >"$ZOOPIDFILE"; then
+  if ! (umask o= && echo "$pid" >"$ZOOPIDFILE"); then
     kill "$pid"
     echo "FAILED TO WRITE PID"
     exit 1

@@ -13,5 +13,5 @@ for file in java.env zookeeper-env.sh; do
   [ ! -f "/opt/bitnami/zookeeper/conf/$file" ] || ZOOCFGDIR=/opt/bitnami/zookeeper/conf
 done
 # The next container may have another uid in the same group.
-umask 002
+umask 007
 exec /opt/conclave/bin/conclave container

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Starts the server as Bitnami's image of etcd does, if its variables or its volume are present. Otherwise as etcd's own.
 set -euo pipefail
+umask o=
 
 die() {
   echo "$1" >&2

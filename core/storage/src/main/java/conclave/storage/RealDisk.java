@@ -14,36 +14,58 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The operating system's file system. */
 public final class RealDisk implements Disk {
   private static final boolean IS_WINDOWS = System.getProperty("os.name").startsWith("Windows");
 
-  private final FileAttribute<?>[] ofNewFiles;
+  /** Null to follow each file's directory. */
+  private final @Nullable Set<PosixFilePermission> ofNewFiles;
 
-  /** Creates new files with the system's default permissions. */
+  /**
+   * Gives new files and directories the group's permissions of their directory, and none for other
+   * users. The umask applies, too.
+   */
   public RealDisk() {
-    this(new FileAttribute<?>[0]);
+    this(null);
   }
 
-  private RealDisk(FileAttribute<?>[] ofNewFiles) {
+  private RealDisk(@Nullable Set<PosixFilePermission> ofNewFiles) {
     this.ofNewFiles = ofNewFiles;
   }
 
   /** Creates new files with the read permissions of {@code file}. */
   public static RealDisk withPermissionsOf(Path file) throws IOException {
-    PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-    return view == null
-        ? new RealDisk()
-        : new RealDisk(
-            new FileAttribute<?>[] {
-              PosixFilePermissions.asFileAttribute(view.readAttributes().permissions())
-            });
+    return new RealDisk(hasModes(file) ? Files.getPosixFilePermissions(file) : null);
+  }
+
+  private static boolean hasModes(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  private FileAttribute<?>[] modeOfNew(Path path, boolean isDirectory) throws IOException {
+    if (!hasModes(path)) {
+      return new FileAttribute<?>[0];
+    }
+    Set<PosixFilePermission> mode = ofNewFiles;
+    if (mode == null || isDirectory) {
+      Path parent = path.toAbsolutePath().resolveSibling("");
+      mode =
+          new HashSet<>(PosixFilePermissions.fromString(isDirectory ? "rwx------" : "rw-------"));
+      if (Files.exists(parent)) {
+        Set<PosixFilePermission> ofGroup = new HashSet<>(Files.getPosixFilePermissions(parent));
+        ofGroup.retainAll(PosixFilePermissions.fromString(isDirectory ? "---rwx---" : "---rw----"));
+        mode.addAll(ofGroup);
+      }
+    }
+    return new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(mode)};
   }
 
   @Override
@@ -66,7 +88,7 @@ public final class RealDisk implements Disk {
 
   @Override
   public void createDirectories(Path directory) throws IOException {
-    Files.createDirectories(directory);
+    Files.createDirectories(directory, modeOfNew(directory, true));
   }
 
   @Override
@@ -76,7 +98,7 @@ public final class RealDisk implements Disk {
             path,
             Set.of(
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
-            ofNewFiles));
+            modeOfNew(path, false)));
   }
 
   @Override
@@ -148,7 +170,10 @@ public final class RealDisk implements Disk {
   @Override
   public Lock lock(Path path) throws IOException {
     FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel.open(
+            path,
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+            modeOfNew(path, false));
     FileLock lock = null;
     try {
       lock = channel.tryLock();

@@ -84,6 +84,9 @@ class ImageTest {
     assertThat(one.exec("cat /proc/$(pidof java)/maps").orFail())
         .contains("native_epoll", "snappyjava", "/opt/conclave/archive/");
     checkHelperPrograms(one);
+    assertThat(one.exec("find /data /datalog -mindepth 1 -perm +007 -o ! -perm -040").orFail())
+        .as("open to other users, or closed to the group")
+        .isEmpty();
     assertThat(one.exec("touch /tmp/a").err()).contains("Read-only");
     assertThat(one.log().lines().limit(2))
         .satisfiesExactly(

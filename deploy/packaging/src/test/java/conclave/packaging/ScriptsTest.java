@@ -126,6 +126,13 @@ class ScriptsTest {
       Result cli = run(Map.of(), "zkCli.sh", "-server", "127.0.0.1:" + port, "create", "/a", "b");
       assertThat(cli.exitCode()).as(cli.err()).isZero();
       assertThat(run(here, "zkCleanup.sh", "-n", "3").exitCode()).isZero();
+      assertThat(
+              Command.of("find", "data", "logs", "-perm", "/o=rwx", "-not", "-name", "logs")
+                  .in(dir)
+                  .run()
+                  .orFail())
+          .as("what other users can access")
+          .isEmpty();
     } finally {
       Result stopped = run(here, "zkServer.sh", "stop");
       assertThat(stopped.out()).isEqualTo("Stopping zookeeper ... STOPPED\n");

@@ -41,8 +41,8 @@ class SettingsArchitectureTest {
   }
 
   @Test
-  void privateFilesHaveOneWriter() throws IOException {
-    assertThat(sourcesWith("\"rw-------\"")).containsExactly("PrivateFiles.java");
+  void privateFilesHaveOneWriterInServersAndOneInTools() throws IOException {
+    assertThat(sourcesWith("\"rw-------\"")).containsExactly("RealDisk.java", "PrivateFiles.java");
   }
 
   private static List<String> sourcesWith(String regex) throws IOException {

@@ -2,7 +2,9 @@ package conclave.server.host;
 
 import conclave.server.config.ServerConfig;
 import conclave.storage.RealDisk;
+import conclave.storage.StorageOptions;
 import conclave.storage.recovery.Storage;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -24,9 +26,14 @@ public final class MemberReset {
    *
    * @throws conclave.storage.StorageException if the member runs, or its files can't be moved
    */
-  public static List<Path> run(ServerConfig config, boolean mayVote) {
-    try (Storage storage = Storage.open(ServerFiles.options(config), new RealDisk())) {
-      return storage.reset(mayVote);
+  public static List<Path> run(ServerConfig config, boolean mayVote) throws IOException {
+    StorageOptions options = ServerFiles.options(config);
+    try (Storage storage = Storage.open(options, new RealDisk())) {
+      List<Path> places = storage.reset(mayVote);
+      for (Path directory : List.of(options.snapshotDirectory(), options.logDirectory())) {
+        FileOwners.copyToAll(directory, directory);
+      }
+      return places;
     }
   }
 }

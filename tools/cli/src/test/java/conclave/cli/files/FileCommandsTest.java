@@ -1,6 +1,7 @@
 package conclave.cli.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import conclave.cli.common.Captured;
 import conclave.cli.common.CommandFailure;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -375,5 +377,22 @@ class FileCommandsTest {
     assertThat(errors()).contains("not a transaction log");
     snapshot(ExitCode.REFUSED, "dump", file("log.1"));
     assertThat(errors()).contains("not a snapshot");
+  }
+
+  @Test
+  @Tag("full")
+  void resetByRootLeavesFilesThatTheServersUserCanRead() throws IOException {
+    assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+    Files.setAttribute(data.resolve("version-2"), "unix:uid", 1234);
+    Files.writeString(data.resolve("myid"), "1");
+    Path config = dir.resolve("zoo.cfg");
+    Files.writeString(
+        config,
+        "dataDir=%s\nclientPort=1\ninitLimit=5\nsyncLimit=5\nserver.1=127.0.0.1:2:3\nserver.2=127.0.0.1:4:5"
+            .formatted(data));
+
+    assertThat(execute(new ResetMemberCommand(), "--vote", config)).as(captured.err()).isZero();
+
+    assertThat(Files.getAttribute(file("conclave.invitation"), "unix:uid")).isEqualTo(1234);
   }
 }

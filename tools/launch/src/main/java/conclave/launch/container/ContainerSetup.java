@@ -213,6 +213,9 @@ public final class ContainerSetup {
     DataFolders.requireWritable(dataDir);
     DataFolders.requireWritable(logDir);
     folders.refuseEmptyBesideData(dataDir, logDir);
+    // A server would create them without the group, which a container with another uid needs.
+    Files.createDirectories(dataDir);
+    Files.createDirectories(logDir);
     Mounts mounts = Mounts.below(root);
     Stream.of(dataDir, logDir)
         .distinct()

@@ -1,5 +1,6 @@
 package conclave.launch.ensemble;
 
+import conclave.admin.files.PrivateFiles;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.OperatorFolder;
 import conclave.launch.secure.Site;
@@ -234,7 +235,7 @@ public final class EnsembleLayout {
     for (int i = 0; i < size; i++) {
       Path home = directory.resolve(Integer.toString(i + 1));
       Path data = home.resolve("data");
-      Files.createDirectories(data);
+      PrivateFiles.createDirectories(data);
       Files.writeString(data.resolve("myid"), (i + 1) + "\n");
       StringBuilder text =
           new StringBuilder(

@@ -18,13 +18,10 @@ import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -207,9 +204,7 @@ record MemberDirectory(Path path, Path home, Path logPath) {
   /** Only the group of the data directory keeps its access, for example for backups. */
   void createMemberFolder() throws IOException {
     if (!Files.isDirectory(memberFolder())) {
-      Set<PosixFilePermission> permitted = new HashSet<>(Files.getPosixFilePermissions(path));
-      permitted.retainAll(PosixFilePermissions.fromString("rwxrwx---"));
-      Files.createDirectory(memberFolder(), PosixFilePermissions.asFileAttribute(permitted));
+      new RealDisk().createDirectories(memberFolder());
       FileOwners.copy(path, memberFolder());
       new RealDisk().forceDirectory(path);
     }

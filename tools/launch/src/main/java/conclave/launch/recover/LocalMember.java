@@ -11,7 +11,6 @@ import conclave.storage.RealDisk;
 import conclave.storage.StorageOptions;
 import conclave.storage.recovery.Storage;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -97,12 +96,7 @@ public final class LocalMember implements AutoCloseable {
     }
     try (Storage unused = storage) {
       for (Map.Entry<Path, Path> each : ownerModels.entrySet()) {
-        FileOwners.copy(each.getValue(), each.getKey());
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(each.getKey())) {
-          for (Path file : files) {
-            FileOwners.copy(each.getValue(), file);
-          }
-        }
+        FileOwners.copyToAll(each.getValue(), each.getKey());
       }
     }
   }

@@ -69,7 +69,7 @@ public final class OperatorFolder {
     for (String name : names) {
       folder.requireAbsent(name);
     }
-    Files.createDirectories(directory);
+    PrivateFiles.createDirectories(directory);
     String login = "super:" + randomHex(16);
     folder.register.create(
         new Register.Settings(sites.get(0).ports(), Identities.digest("SHA1", login), true),
