@@ -91,6 +91,9 @@ public final class QuorumFeatures {
   /** A leader accepts a PING with {@link SessionTouches#UNASKED}, and counts it as no answer. */
   public static final int UNASKED_PINGS = 1 << 20;
 
+  /** The server accepts tokens of etcd's users that contain their time of issue. */
+  public static final int TIMED_TOKENS = 1 << 21;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -111,7 +114,8 @@ public final class QuorumFeatures {
           | WITHDRAWALS
           | PEER_URLS
           | EARLY_WAITING
-          | UNASKED_PINGS;
+          | UNASKED_PINGS
+          | TIMED_TOKENS;
 
   private static final int MAGIC = 0x434e434c;
 

@@ -1,10 +1,22 @@
 package conclave.etcd;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
+import conclave.etcd.wire.AuthenticateRequest;
+import conclave.etcd.wire.AuthenticateResponse;
+import conclave.etcd.wire.PutRequest;
+import conclave.etcd.wire.WatchCreateRequest;
+import conclave.etcd.wire.WatchRequest;
+import conclave.etcd.wire.WatchResponse;
+import conclave.harness.Await;
 import conclave.harness.Etcdctl;
+import io.grpc.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,10 +24,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Users and roles with {@code etcdctl}. The same test runs against etcd. */
 abstract class AuthContract {
   private static final String DENIED = "Error: etcdserver: permission denied";
+  private static final Message PUT = PutRequest.newBuilder().setKey(copyFromUtf8("a")).build();
+  private static final Message WATCH =
+      WatchRequest.newBuilder()
+          .setCreateRequest(WatchCreateRequest.newBuilder().setKey(copyFromUtf8("a")))
+          .build();
 
   private Etcdctl etcdctl = new Etcdctl(0);
 
   abstract TestServer start(Path directory) throws IOException;
+
+  abstract TestServer startWithTokenTtl(Path directory, int seconds) throws IOException;
 
   private String run(String command) throws Exception {
     return etcdctl.run(command.split(" "));
@@ -39,6 +58,44 @@ abstract class AuthContract {
       checkPermissions();
       manageAsRoot();
     }
+  }
+
+  @Test
+  @Tag("full")
+  void unusedTokenExpiresButItsWatcherContinues(@TempDir Path directory) throws Exception {
+    try (TestServer server = startWithTokenTtl(directory, 2);
+        ApiClient client = new ApiClient(server.port())) {
+      etcdctl = new Etcdctl(server.port());
+      run("user add root:r");
+      run("auth enable");
+      ApiClient idle = asRoot(client);
+      var watch = idle.open("Watch/Watch", WatchResponse.getDefaultInstance());
+      watch.send(WATCH);
+      assertThat(watch.next().getCanceled()).isFalse();
+
+      // etcd looks for expired tokens once a second.
+      long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3_500);
+      Await.until("the token is older than its TTL", () -> System.nanoTime() > endNanos);
+
+      assertThatThrownBy(() -> idle.call("KV/Put", PUT.toByteArray()))
+          .hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
+      var late = idle.open("Watch/Watch", WatchResponse.getDefaultInstance());
+      late.send(WATCH);
+      assertThat(late.next().getCanceled()).isTrue();
+      asRoot(client).call("KV/Put", PUT.toByteArray());
+      assertThat(watch.next().getEventsCount()).isOne();
+    }
+  }
+
+  private static ApiClient asRoot(ApiClient client) {
+    Message login = AuthenticateRequest.newBuilder().setName("root").setPassword("r").build();
+    Metadata headers = new Metadata();
+    headers.put(
+        Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER),
+        client
+            .call("Auth/Authenticate", login, AuthenticateResponse.getDefaultInstance())
+            .getToken());
+    return client.with(headers);
   }
 
   private void manageUsersAndRoles() throws Exception {

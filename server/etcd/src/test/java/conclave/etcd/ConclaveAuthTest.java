@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import com.google.protobuf.Message;
 import conclave.etcd.host.EtcdOptions;
+import conclave.etcd.values.EtcdVersions;
 import conclave.etcd.wire.AuthEnableRequest;
 import conclave.etcd.wire.AuthEnableResponse;
 import conclave.etcd.wire.AuthStatusResponse;
@@ -29,6 +30,7 @@ import conclave.etcd.wire.WatchCreateRequest;
 import conclave.etcd.wire.WatchRequest;
 import conclave.etcd.wire.WatchResponse;
 import conclave.keyspace.ImportStep;
+import conclave.keyspace.Limits;
 import io.grpc.Metadata;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -42,6 +44,25 @@ class ConclaveAuthTest extends AuthContract {
   @Override
   TestServer start(Path directory) throws IOException {
     return TestServer.conclave(new MemoryKeyspace(), EtcdOptions.DEFAULT);
+  }
+
+  @Override
+  TestServer startWithTokenTtl(Path directory, int seconds) throws IOException {
+    return TestServer.conclave(
+        new MemoryKeyspace(),
+        new EtcdOptions(
+            Limits.DEFAULT,
+            1_000_000,
+            100,
+            10,
+            2_000_000,
+            60_000,
+            60_000,
+            60_000,
+            60_000,
+            EtcdVersions.API,
+            5_000,
+            seconds * 1_000L));
   }
 
   private static String login(ApiClient client, String password) {

@@ -15,4 +15,9 @@ class EtcdAuthTest extends AuthContract {
         TestServer.isEtcdInstalled(), "needs etcd 3.4 (Debian 12: apt-get install etcd-server)");
     return TestServer.etcd(directory);
   }
+
+  @Override
+  TestServer startWithTokenTtl(Path directory, int seconds) throws IOException {
+    return TestServer.etcd(directory, "--auth-token-ttl=" + seconds);
+  }
 }

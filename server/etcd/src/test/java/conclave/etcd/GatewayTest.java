@@ -33,7 +33,8 @@ class GatewayTest {
           60_000,
           1_000,
           EtcdVersions.API,
-          5_000);
+          5_000,
+          300_000);
   private static final String CLOSE = "Connection: close\r\n";
 
   private TestServer server;

@@ -106,22 +106,22 @@ public interface TestServer extends AutoCloseable {
   /**
    * etcd itself, which is the reference. Returns when it serves clients.
    *
-   * @param tlsFlags none for a port without TLS
+   * @param flags with {@code --cert-file}, the port has TLS
    */
-  static TestServer etcd(Path directory, String... tlsFlags) throws IOException {
-    return etcdFrom(null, directory, tlsFlags);
+  static TestServer etcd(Path directory, String... flags) throws IOException {
+    return etcdFrom(null, directory, flags);
   }
 
   /** Like {@link #etcd}, restored from a snapshot unless that is null. */
-  static TestServer etcdFrom(Path snapshot, Path directory, String... tlsFlags) throws IOException {
+  static TestServer etcdFrom(Path snapshot, Path directory, String... flags) throws IOException {
     MemberPorts ports = MemberPorts.free();
     ChildServer etcd = new ChildServer(directory.resolve("etcd-" + ports.client()), ports.client());
     if (snapshot != null) {
       EtcdCommand.restore(snapshot, ports, etcd.dataDirectory());
     }
-    String scheme = tlsFlags.length == 0 ? "http" : "https";
+    String scheme = String.join(" ", flags).contains("--cert-file") ? "https" : "http";
     etcd.start(
-        EtcdCommand.of(List.of(ports), 1, etcd.dataDirectory(), scheme).with(List.of(tlsFlags)));
+        EtcdCommand.of(List.of(ports), 1, etcd.dataDirectory(), scheme).with(List.of(flags)));
     etcd.awaitServing(() -> etcd.log().contains("ready to serve client requests"));
     return server(etcd.port(), etcd::close);
   }

@@ -102,7 +102,9 @@ class EtcdMaintenanceTest extends EtcdFlagsFixture {
     found(chosen, "--auth-token-ttl=300 --experimental-enable-lease-checkpoint");
 
     if (chosen == Program.CONCLAVE) {
-      assertThat(processes.get(1).log()).contains("tokens don't expire", "renews all leases");
+      assertThat(processes.get(1).log())
+          .contains("renews all leases")
+          .doesNotContain("auth-token-ttl");
     }
   }
 }

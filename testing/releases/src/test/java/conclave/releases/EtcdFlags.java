@@ -33,7 +33,7 @@ final class EtcdFlags implements Surface {
       --quota-backend-bytes=10000000 --auto-compaction-mode=revision --auto-compaction-retention=700
       --max-txn-ops=300 --max-request-bytes=1000000 --max-concurrent-streams=500
       --experimental-watch-progress-notify-interval=7s --warning-apply-duration=250ms
-      --grpc-keepalive-min-time=3s
+      --grpc-keepalive-min-time=3s --auth-token-ttl=1
       --log-level=warn --log-format=console --unsafe-no-fsync=true
       --cert-file=cert.pem --key-file=key.pem --trusted-ca-file=ca.pem --client-cert-auth=true
       --peer-cert-file=peer.pem --peer-key-file=peer-key.pem --peer-trusted-ca-file=peer-ca.pem

@@ -78,12 +78,14 @@ public final class AuthMethods {
               + " bytes");
 
   private final KeyspaceService service;
+  private final Tokens tokens;
 
   /** Hashes passwords, each of which takes a core for some 50 ms. */
   private final WorkerPool logins;
 
-  public AuthMethods(KeyspaceService service) {
+  public AuthMethods(KeyspaceService service, Tokens tokens) {
     this.service = service;
+    this.tokens = tokens;
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     this.logins =
         new WorkerPool(threads, MAX_LOGINS, new DefaultThreadFactory("conclave-etcd-login", true));
@@ -303,7 +305,7 @@ public final class AuthMethods {
                   replies.reply(
                       AuthenticateResponse.newBuilder()
                           .setHeader(header(keyspace.revision()))
-                          .setToken(Credentials.token(auth, request.getName()))
+                          .setToken(tokens.issue(auth, request.getName()))
                           .build());
                 } else {
                   replies.end(refusal.get());

@@ -22,13 +22,15 @@ public record ClientIdentity(String token, String commonName) {
    * Returns the user: empty for none, null if the token isn't valid. While users are disabled, a
    * token is ignored. With {@code protect.keys} it is invalid instead, because a console sends one
    * to keep its own certificate from its visitors.
+   *
+   * @param admitted the user that the call has proved earlier; empty for none
    */
-  public @Nullable String user(Auth auth, boolean protectsKeys) {
+  public @Nullable String user(Auth auth, Tokens tokens, String admitted, boolean protectsKeys) {
     if (token.isEmpty()) {
       return commonName;
     }
     if (auth.isEnabled()) {
-      return Credentials.userOf(auth, token);
+      return tokens.use(auth, token, admitted);
     }
     return protectsKeys ? null : commonName;
   }

@@ -1,6 +1,5 @@
 package conclave.etcd.auth;
 
-import conclave.keyspace.Auth;
 import conclave.keyspace.BcryptSecret;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,20 +8,13 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
-/**
- * Hashes of passwords, and tokens.
- *
- * <p>A token consists of the user and a signature, which every member can check. It is valid until
- * the user's password changes, or authentication is disabled.
- */
-public final class Credentials {
+/** Hashes of passwords, and the key that signs tokens. */
+final class Credentials {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int ITERATIONS = 100_000;
   private static final int SALT_BYTES = 16;
@@ -131,47 +123,5 @@ public final class Credentials {
     int iterations = ByteBuffer.wrap(hash).getInt();
     byte[] salt = Arrays.copyOfRange(hash, Integer.BYTES, Integer.BYTES + SALT_BYTES);
     return MessageDigest.isEqual(hash, hash(password, iterations, salt));
-  }
-
-  // --- tokens
-
-  static String token(Auth auth, String user) {
-    byte[] name = user.getBytes(StandardCharsets.UTF_8);
-    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-    return base64.encodeToString(name) + '.' + base64.encodeToString(sign(auth, user, name));
-  }
-
-  /** The user of a token, or null if it isn't valid. */
-  public static @Nullable String userOf(Auth auth, String token) {
-    int dot = token.indexOf('.');
-    if (dot < 0) {
-      return null;
-    }
-    try {
-      byte[] name = Base64.getUrlDecoder().decode(token.substring(0, dot));
-      byte[] signature = Base64.getUrlDecoder().decode(token.substring(dot + 1));
-      String user = new String(name, StandardCharsets.UTF_8);
-      byte[] password = auth.password(user);
-      return password != null
-              && password.length > 0
-              && MessageDigest.isEqual(signature, sign(auth, user, name))
-          ? user
-          : null;
-    } catch (IllegalArgumentException notBase64) {
-      return null;
-    }
-  }
-
-  private static byte[] sign(Auth auth, String user, byte[] name) {
-    try {
-      Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(auth.secret(), "HmacSHA256"));
-      byte[] password = auth.password(user);
-      // A hash's first bytes determine its length, so the parts can't be confused.
-      mac.update(password == null ? new byte[0] : password);
-      return mac.doFinal(name);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM can't sign tokens", e);
-    }
   }
 }

@@ -127,7 +127,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
 
   @Override
   public final boolean authenticate() {
-    String known = methods.userOf(identity);
+    String known = methods.userOf(identity, user);
     if (known != null) {
       user = known;
     }

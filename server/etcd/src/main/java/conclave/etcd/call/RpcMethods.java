@@ -2,6 +2,7 @@ package conclave.etcd.call;
 
 import conclave.etcd.auth.AuthMethods;
 import conclave.etcd.auth.ClientIdentity;
+import conclave.etcd.auth.Tokens;
 import conclave.etcd.cluster.ClusterMethods;
 import conclave.etcd.cluster.HealthMethods;
 import conclave.etcd.cluster.HealthPages;
@@ -144,6 +145,7 @@ public final class RpcMethods {
   private final KeyspaceService service;
   private final EtcdOptions options;
   private final PortSecurity security;
+  private final Tokens tokens;
   private final CallObserver observer;
   private final Set<String> timedPaths = new HashSet<>();
   private final PortMetrics metrics;
@@ -167,6 +169,9 @@ public final class RpcMethods {
     this.service = service;
     this.options = options;
     this.security = host.security();
+    this.tokens =
+        new Tokens(
+            options.tokenTtlMs(), System::currentTimeMillis, host.members()::readTimedTokens);
     this.observer = host.observer();
     this.memory = new Budget(options.maxBytes());
     this.pieceMemory = new Budget(options.maxBytes() / 2, memory);
@@ -177,7 +182,7 @@ public final class RpcMethods {
     add(new ClusterMethods(service, host).all());
     add(new SnapshotMethods(service, options.keyspace()).all());
     add(new HealthMethods(service).all());
-    add(new AuthMethods(service).all());
+    add(new AuthMethods(service, tokens).all());
     add(new LockMethods(service, options, this::hub).all());
     add(List.of(RpcMethod.streaming(WATCH, WatchRequest.getDefaultInstance(), this::watch)));
   }
@@ -229,8 +234,8 @@ public final class RpcMethods {
   }
 
   /** The user of a call: empty if it names none, null if its token isn't valid. */
-  @Nullable String userOf(ClientIdentity identity) {
-    return identity.user(service.applied().auth(), security.protectsKeys());
+  @Nullable String userOf(ClientIdentity identity, String admitted) {
+    return identity.user(service.applied().auth(), tokens, admitted, security.protectsKeys());
   }
 
   /** Returns the user that a connection's certificate names; empty for none. */

@@ -46,5 +46,10 @@ public record EtcdHost(
     default boolean needRoot() {
       return true;
     }
+
+    /** Whether all members accept tokens that contain their time of issue. */
+    default boolean readTimedTokens() {
+      return true;
+    }
   }
 }

@@ -19,6 +19,7 @@ import conclave.keyspace.Limits;
  * @param idleTimeoutMs the time after which an HTTP/1.1 connection without a call is closed
  * @param statusVersion the version of etcd that {@code Status} reports
  * @param minPingIntervalMs a client with a call that pings more often is disconnected
+ * @param tokenTtlMs the time without a use after which a token is refused
  */
 public record EtcdOptions(
     Limits keyspace,
@@ -31,7 +32,8 @@ public record EtcdOptions(
     long leaderTimeoutMs,
     long idleTimeoutMs,
     String statusVersion,
-    long minPingIntervalMs) {
+    long minPingIntervalMs,
+    long tokenTtlMs) {
 
   /** Longer than common clients keep an idle connection, so that they close it first. */
   private static final long IDLE_TIMEOUT_MS = 30 * 60_000;
@@ -41,7 +43,7 @@ public record EtcdOptions(
       new EtcdOptions(
           Limits.DEFAULT, 1_572_864, 10_000, 100_000, 256 << 20, 30_000, 600_000, 3_000);
 
-  /** With the default idle timeout, version and interval of pings. */
+  /** With the default idle timeout, version, interval of pings and lifetime of tokens. */
   public EtcdOptions(
       Limits keyspace,
       int maxRequestBytes,
@@ -62,7 +64,8 @@ public record EtcdOptions(
         leaderTimeoutMs,
         IDLE_TIMEOUT_MS,
         EtcdVersions.API,
-        5_000);
+        5_000,
+        300_000);
   }
 
   /** The maximum size of a message: as in etcd, it is larger than that of a change. */

@@ -13,6 +13,6 @@ public final class TestTokens {
   }
 
   public static String of(Auth auth, String user) {
-    return Credentials.token(auth, user);
+    return new Tokens(1, System::currentTimeMillis, () -> true).issue(auth, user);
   }
 }

@@ -15,6 +15,8 @@ public record EtcdFlag(Form form, String name, String byDefault) {
     /** A positive number, or 0 for no limit. */
     LIMIT,
     /** A duration for a setting in milliseconds; 0 means the default. */
-    DURATION
+    DURATION,
+    /** A number of seconds; 0 means the default. */
+    SECONDS
   }
 }

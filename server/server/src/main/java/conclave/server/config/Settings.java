@@ -3,6 +3,7 @@ package conclave.server.config;
 import static conclave.server.config.EtcdFlag.Form.DURATION;
 import static conclave.server.config.EtcdFlag.Form.LIMIT;
 import static conclave.server.config.EtcdFlag.Form.NUMBER;
+import static conclave.server.config.EtcdFlag.Form.SECONDS;
 import static conclave.server.config.EtcdFlag.Form.TEXT;
 import static conclave.server.config.SettingTable.OWN;
 import static conclave.server.config.SettingType.atLeast;
@@ -159,6 +160,10 @@ public final class Settings {
       ALL.ownInFile("etcdKeepAliveMinTime", integer(5_000, 1, "ms"))
           .etcdFlag(DURATION, "grpc-keepalive-min-time", "5s")
           .help("A gRPC client that pings more often is disconnected.");
+  public static final Setting<Integer> ETCD_AUTH_TOKEN_TTL =
+      ALL.ownInFile("etcdAuthTokenTtl", integer(300, 1, "s"))
+          .etcdFlag(SECONDS, "auth-token-ttl")
+          .help("A [token](../operate/etcd.md#users) expires after this time without a use.");
   public static final Setting<String> ETCD_STATUS_VERSION =
       ALL.own(
               "etcdStatusVersion",

@@ -220,7 +220,8 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
         defaults.leaderTimeoutMs(),
         defaults.idleTimeoutMs(),
         server.get(Settings.ETCD_STATUS_VERSION),
-        server.get(Settings.ETCD_KEEP_ALIVE_MIN_TIME));
+        server.get(Settings.ETCD_KEEP_ALIVE_MIN_TIME),
+        TimeUnit.SECONDS.toMillis(server.get(Settings.ETCD_AUTH_TOKEN_TTL)));
   }
 
   /** See {@link EtcdServer#openMetricsPort}. */

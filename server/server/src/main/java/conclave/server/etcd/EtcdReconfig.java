@@ -13,8 +13,10 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.MemberRecord;
 import conclave.protocol.MembershipText;
 import conclave.protocol.PeerScheme;
+import conclave.protocol.QuorumFeatures;
 import conclave.protocol.Request;
 import conclave.replica.role.LeaderFigures;
+import conclave.server.config.ServerConfig;
 import conclave.server.loop.OwnSession;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
@@ -96,6 +98,15 @@ final class EtcdReconfig implements EtcdHost.Members {
   @Override
   public boolean needRoot() {
     return status.config().ports().etcd().member() == null;
+  }
+
+  @Override
+  public boolean readTimedTokens() {
+    ServerConfig.Ensemble ensemble = status.config().ensemble();
+    return !ensemble.isDistributed()
+        || replica
+            .announced()
+            .allStartedHave(ensemble.servers().keySet(), QuorumFeatures.TIMED_TOKENS);
   }
 
   private CompletionStage<?> awaitVote(long id, boolean awaits) {

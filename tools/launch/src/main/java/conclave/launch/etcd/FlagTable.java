@@ -26,7 +26,6 @@ final class FlagTable {
   /** Clients can notice that these flags have no effect, so each gets a warning of its own. */
   static final Set<String> NOTICEABLE =
       Set.of(
-          "auth-token-ttl",
           "enable-lease-checkpoint",
           "enable-lease-checkpoint-persist",
           "grpc-keepalive-interval",
@@ -150,8 +149,6 @@ final class FlagTable {
     accept(
         "each election and each restart of the ensemble renews all leases to their full time to live",
         "enable-lease-checkpoint? enable-lease-checkpoint-persist?");
-    accept(
-        "tokens don't expire, and are valid until their user's password changes", "auth-token-ttl");
     accept(
         "the server sends no pings, so clients must ping to keep an idle connection open",
         "grpc-keepalive-interval grpc-keepalive-timeout");

@@ -155,12 +155,14 @@ final class Translation {
         long limit = arguments.number(flag.name(), 0);
         yield limit == 0 ? Integer.MAX_VALUE : Math.min(Integer.MAX_VALUE, limit);
       }
-      case DURATION -> {
-        int ms = (int) Math.min(Integer.MAX_VALUE, arguments.durationMs(flag.name()));
-        Object value = ms == 0 ? setting.byDefault() : ms;
-        // A default needs a line only to take precedence over a system property.
-        yield setting.isOnlyInFile() && value.equals(setting.byDefault()) ? null : value;
-      }
+      case DURATION -> timeOrDefault(setting, arguments.durationMs(flag.name()));
+      case SECONDS -> timeOrDefault(setting, arguments.number(flag.name(), 0));
     };
+  }
+
+  private static @Nullable Object timeOrDefault(Setting<?> setting, long time) {
+    Object value = time == 0 ? setting.byDefault() : (int) Math.min(Integer.MAX_VALUE, time);
+    // A default needs a line only to take precedence over a system property.
+    return setting.isOnlyInFile() && value.equals(setting.byDefault()) ? null : value;
   }
 }

@@ -115,6 +115,9 @@ class EtcdStartTest {
           --grpc-keepalive-min-time=500ms                   | etcdKeepAliveMinTime=500
           --grpc-keepalive-min-time=1ns                     | etcdKeepAliveMinTime=1
           --grpc-keepalive-min-time=-1s                     | etcdName=default
+          --auth-token-ttl=3                                | etcdAuthTokenTtl=3
+          --auth-token-ttl=0                                | etcdName=default
+          --auth-token-ttl=9999999999                       | etcdAuthTokenTtl=2147483647
           --proxy=off --auto-tls=false --discovery=         | etcdName=default
           """)
   void flagsFollowGosRules(String words, String line) throws Exception {
