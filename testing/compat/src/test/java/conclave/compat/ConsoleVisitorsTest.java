@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -83,7 +85,8 @@ class ConsoleVisitorsTest {
             .replace(":2379", ":" + ensemble.etcdPort);
     ChildProcess console = ensemble.start(line + " --port " + port + " --from " + HOST + "/data");
     Await.until("the console listens", 120_000, () -> console.log().contains("Ctrl-C"));
-    return Http.at(port);
+    Matcher token = Pattern.compile("token=(\\w+)").matcher(console.log());
+    return token.find() ? Http.at(port).header("Conclave-Token", token.group(1)) : Http.at(port);
   }
 
   /** Returns etcd's port, with the administrator's certificate. */

@@ -274,7 +274,7 @@ class SecuredEnsembleTest {
                     status(port, page, "super:made-up"),
                     status(port, page, "")))
             .as(page)
-            .containsExactly("200", "403", "403");
+            .containsExactly("200", "401", "401");
       }
       String key = "key?key=" + AccessTable.KEY;
       assertThat(status(port, key, "super:" + password)).isEqualTo("200");

@@ -401,7 +401,7 @@ class CertificateRenewalTest {
       String password = Files.readString(dir.resolve("admin/password")).strip();
       URI znode = URI.create("http://127.0.0.1:" + consolePort + "/api/v1/znodes/closed");
       assertThat(status(znode, "super:" + password)).isEqualTo(200);
-      assertThat(status(znode, "super:made-up")).isEqualTo(403);
+      assertThat(status(znode, "super:made-up")).isEqualTo(401);
     }
   }
 }

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class ConsoleCommandTest {
-  private static final Pattern URL = Pattern.compile("console +(https?://127.0.0.1:\\d+/)\n");
+  private static final Pattern URL = Pattern.compile("console +(https?://127.0.0.1:\\d+/)\\S*\n");
   private static final char[] PASSWORD = "password".toCharArray();
 
   @TempDir Path home;

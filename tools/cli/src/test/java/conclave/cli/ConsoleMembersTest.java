@@ -1,10 +1,10 @@
 package conclave.cli;
 
+import static conclave.cli.KindsOfEnsemblesTest.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.console.Console;
 import conclave.harness.Await;
-import conclave.harness.Http;
 import conclave.testkit.TestEnsemble;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -61,9 +61,5 @@ class ConsoleMembersTest {
         assertThat(page(console, "znodes/own")).contains("forbidden").doesNotContain("hidden");
       }
     }
-  }
-
-  private static String page(Console console, String path) throws Exception {
-    return Http.at(console.url()).get("api/v1/" + path).body();
   }
 }

@@ -244,13 +244,11 @@ class EveryCommandTest {
     String path = znode();
     try (ChildProcess console = startProcess("console", "--port", port)) {
       Await.until("it listens", 60_000, () -> console.log().contains("Ctrl-C"));
-      assertThat(page(port, "znodes" + path)).contains("value");
-      assertThat(page(port, "overview")).contains("2 of 3 voters are up");
+      String token = console.log().replaceFirst("(?s).*token=(\\w+).*|.*", "$1");
+      Http api = Http.at(port).header("Conclave-Token", token);
+      assertThat(api.get("/api/v1/znodes" + path).body()).contains("value");
+      assertThat(api.get("/api/v1/overview").body()).contains("2 of 3 voters are up");
     }
-  }
-
-  private static String page(int port, String path) throws Exception {
-    return Http.at(port).get("/api/v1/" + path).body();
   }
 
   /** The options replace all of its profile. */

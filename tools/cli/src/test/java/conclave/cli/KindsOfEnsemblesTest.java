@@ -321,6 +321,8 @@ class KindsOfEnsemblesTest {
   }
 
   static String page(Console console, String path) throws Exception {
-    return Http.at(console.url()).get("api/v1/" + path).body();
+    String[] url = console.url().split("\\?token=");
+    Http http = Http.at(url[0]);
+    return (url.length == 1 ? http : http.header("Conclave-Token", url[1])).get("api/v1/" + path).body();
   }
 }

@@ -4,6 +4,7 @@ import conclave.console.web.BodyMemory;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.SharedHeap;
+import conclave.console.web.Tokens;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.http.Page;
@@ -35,6 +36,7 @@ public final class Console implements AutoCloseable {
           1, new DefaultThreadFactory("conclave-console", true), NioIoHandler.newFactory());
   private final BodyMemory memory = new BodyMemory(SharedHeap.UNLIMITED);
   private final HttpPort port;
+  private final @Nullable String token;
 
   /** Written by the event loop. */
   private volatile @Nullable Site site;
@@ -42,6 +44,7 @@ public final class Console implements AutoCloseable {
   /** Starts listening. The servers needn't be running. */
   public Console(ConsoleOptions options) throws BindException {
     this.options = options;
+    token = options.hasCredentials() ? Tokens.next() : null;
     Routes routes =
         new Routes(Page.NOT_FOUND, Page.WRONG_METHOD)
             .formatRefusals(Problem::reformat)
@@ -69,7 +72,7 @@ public final class Console implements AutoCloseable {
   private Site site() {
     Site loaded = site;
     if (loaded == null) {
-      loaded = new Site(options, memory, loop.next());
+      loaded = new Site(options, token, memory, loop.next());
       site = loaded;
     }
     return loaded;
@@ -80,14 +83,14 @@ public final class Console implements AutoCloseable {
     loop.schedule(() -> site().startMonitoring(), delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Returns a URL of the first page. */
+  /** Returns a URL of the first page, with the token if the console has credentials. */
   public String url() {
     InetSocketAddress address = options.port().address();
     String host = address.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
     return options.port().scheme()
         + "://"
         + NetUtil.toSocketAddressString(host, port.address().getPort())
-        + "/";
+        + (token == null ? "/" : "/?token=" + token);
   }
 
   @Override

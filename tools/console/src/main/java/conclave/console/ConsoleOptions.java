@@ -10,7 +10,9 @@ import conclave.http.SocketShare;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,20 @@ public record ConsoleOptions(
         archive,
         SharedHeap.UNLIMITED,
         SocketShare.unlimited());
+  }
+
+  /** Whether the console may have a password, a ticket or, with any TLS, a certificate. */
+  boolean hasCredentials() {
+    return Stream.of(backend.own(), monitoring, etcd)
+            .filter(Objects::nonNull)
+            .map(Target::options)
+            .anyMatch(it -> it.tls() != null || it.sasl() != null || !it.credentials().isEmpty())
+        || Stream.concat(
+                etcd == null ? Stream.empty() : etcd.etcd().stream(),
+                members.get().stream()
+                    .flatMap(member -> Stream.ofNullable(member.commands()))
+                    .map(commands -> commands.port().url()))
+            .anyMatch(url -> url.getScheme().equals("https"));
   }
 
   /**

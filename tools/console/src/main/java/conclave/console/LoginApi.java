@@ -2,7 +2,6 @@ package conclave.console;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.console.access.ClientPool;
 import conclave.console.access.Credentials;
 import conclave.console.access.Credentials.Account;
 import conclave.console.access.Credentials.Scheme;
@@ -19,7 +18,7 @@ import conclave.http.Page;
 import conclave.protocol.ErrorCode;
 
 /** Exchanges passwords for a token, and reports what this console offers. */
-record LoginApi(ConsoleOptions options, Visitors visitors, Gateway gateway) {
+record LoginApi(ConsoleOptions options, Visitors visitors, Gateway gateway, Admission admission) {
   private static final int LONGEST_ACCOUNT = 1_024;
 
   void addTo(Router router) {
@@ -67,15 +66,15 @@ record LoginApi(ConsoleOptions options, Visitors visitors, Gateway gateway) {
       gateway.logIn(account);
     } else if (scheme == Scheme.SASL) {
       verifySasl(call, credentials);
+    } else if (!admission.isAdmitted(call)) {
+      admission.verify(call, credentials);
     }
     visitors.logins().remove(call.header(Logins.HEADER));
     return Replies.object("token", visitors.logins().add(credentials));
   }
 
   private void verifySasl(Call call, Credentials credentials) {
-    ClientPool.Loan loan = visitors.borrow(credentials);
-    call.onAnswered(loan.release());
-    if (loan.client().join().identities().join().visitor().stream()
+    if (visitors.borrow(call, credentials).join().identities().join().visitor().stream()
         .noneMatch(id -> id.scheme().equals("sasl"))) {
       throw Problem.of(ErrorCode.AUTH_FAILED, "");
     }

@@ -42,6 +42,7 @@ import conclave.http.RequestHead;
 import conclave.protocol.status.MemberState.Protected;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Connects the parts of the console. Every request passes its guards here. */
 final class Site implements AutoCloseable {
@@ -54,12 +55,11 @@ final class Site implements AutoCloseable {
   private final Sampler sampler;
   private final Router router;
 
-  Site(ConsoleOptions options, BodyMemory memory, EventLoop loop) {
+  Site(ConsoleOptions options, @Nullable String token, BodyMemory memory, EventLoop loop) {
     ConsoleOptions.Port port = options.port();
     guard =
         new OriginGuard(
             port.scheme(), port.address().getHostString(), port.origins(), port.corsOrigins());
-    router = new Router(workers, memory, options.heap(), port.isReadOnly());
     Members members = new Members(options.members(), options.monitoring(), workers.probes());
     Members atClientPorts =
         options.monitoring().equals(options.etcd())
@@ -77,6 +77,8 @@ final class Site implements AutoCloseable {
     Gateway gateway =
         new Gateway(options.etcd(), visitors, () -> ofKeys.get().join().contains(Protected.KEYS));
     Overseers overseers = new Overseers(visitors, gateway::isRoot);
+    Admission admission = new Admission(token, visitors, overseers, gateway);
+    router = new Router(workers, memory, options.heap(), port.isReadOnly(), admission);
 
     WithdrawalCheck withdrawals =
         new WithdrawalCheck(
@@ -84,7 +86,7 @@ final class Site implements AutoCloseable {
                 overseers.withPasswords(
                     call, options.backend().own().at(members.servers(options.backend().own()))));
 
-    new LoginApi(options, visitors, gateway).addTo(router);
+    new LoginApi(options, visitors, gateway, admission).addTo(router);
     new ZnodeApi(visitors).addTo(router);
     new ChildrenApi(visitors).addTo(router);
     new TransactionApi(visitors).addTo(router);

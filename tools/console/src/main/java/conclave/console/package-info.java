@@ -7,6 +7,9 @@
  * which a visitor must not inherit. So the console checks the ACL itself, which costs a second
  * request for each operation.
  *
+ * <p><b>A console with credentials admits no stranger.</b> Open znodes would otherwise be readable
+ * without the certificate or ticket that the servers require. See {@code Admission}.
+ *
  * <p><b>{@code openapi.json} defines the HTTP API.</b> The router, the tests and the pages' types
  * all derive from it. By default, every method except GET counts as a change. So a new operation is
  * audited, and refused by a read-only console, without further code.

@@ -103,7 +103,8 @@ final class Fixture implements AutoCloseable {
       Console console =
           new Console(new ConsoleOptions(port, backend, () -> members, keysAt(etcd), archive));
       consoles.add(console);
-      return new Api(console.url(), Map.of());
+      String[] url = console.url().split("\\?token=");
+      return new Api(url[0], url.length == 1 ? Map.of() : Map.of("Conclave-Token", url[1]));
     } catch (IOException | HistoryException e) {
       throw new AssertionError(e);
     }

@@ -4,15 +4,18 @@ import static conclave.console.Api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.connection.HttpEndpoint;
 import conclave.admin.connection.Target;
 import conclave.admin.member.StateQuery;
 import conclave.client.ClientOptions;
 import conclave.client.TlsOptions;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
+import conclave.console.web.JsonEndpoint;
 import conclave.harness.Certificates;
 import conclave.protocol.HostPort;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,10 @@ class SecuredServerTest {
     "protect.subtrees=true",
     "protect.commands=true"
   };
+
+  private static final ConsoleOptions.Port ANY_PORT =
+      new ConsoleOptions.Port(
+          new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of());
 
   @TempDir static Path dir;
   private static Path keys;
@@ -70,10 +77,88 @@ class SecuredServerTest {
     HostPort port = new HostPort("127.0.0.1", fixture.server.server().secureClientPort());
     Target own = Target.of(port.toString(), ClientOptions.defaults().withTls(tls));
     return fixture.open(
-        new ConsoleOptions.Port(
-            new InetSocketAddress("127.0.0.1", 0), null, false, List.of(), List.of()),
+        ANY_PORT,
         new Backend(own, "SHA1", 0xfffff),
         knowsMembers ? List.of(new Member(port, null, true)) : List.of());
+  }
+
+  @Test
+  void aStrangerNeedsTheTokenOrAVerifiedLogin() {
+    Api api = start(true);
+    api.create("/open", "secret");
+    Api stranger = new Api(api.url(), Map.of());
+    for (Api each :
+        List.of(
+            stranger,
+            stranger.as("super:guess"),
+            stranger.with("Conclave-Token", "guess"),
+            stranger.with("Conclave-Login", "anonymous"),
+            stranger.with("Conclave-Login", "guess"))) {
+      Stream.of("znodes/open", "info", "overview", "keys", "history/open", "events?path=/open")
+          .forEach(target -> each.get(target).refused("unauthenticated"));
+      each.put("znodes/open", "").refused("unauthenticated");
+      each.post("session", "").refused("unauthenticated");
+      each.post("login", json("{'user':'eve','password':'x'}")).refused("unauthenticated");
+    }
+    stranger.with("Conclave-Session", "guess").get("overview").refused("session-ended");
+
+    assertThat(api.data("/open")).isEqualTo("secret");
+    assertThat(stranger.as(Fixture.SUPER).data("/open")).isEqualTo("secret");
+    String account = json("{'user':'super','password':'secret'}");
+    String login = stranger.post("login", account).json().text("token");
+    assertThat(stranger.with("Conclave-Login", login).data("/open")).isEqualTo("secret");
+    String session = api.inSession().headers().get("Conclave-Session");
+    assertThat(stranger.with("Conclave-Session", session).data("/open")).isEqualTo("secret");
+  }
+
+  @Test
+  void aUserOfEtcdNeedsNoToken() throws Exception {
+    Api stranger = new Api(start(true).url(), Map.of());
+    Fixture.call(fixture.etcd, "auth/user/add", "name", "root", "password", "r");
+    Fixture.call(fixture.etcd, "auth/user/grant", "user", "root", "role", "root");
+    stranger.as("root:r").get("keys").refused("unauthenticated");
+
+    Fixture.call(fixture.etcd, "auth/enable");
+
+    stranger.as("root:r").get("keys").ok();
+    stranger.as("root:guess").get("znodes/").refused("unauthenticated");
+  }
+
+  @Test
+  void aPasswordForMonitoringAndTlsToAnAdminServerAreCredentials() {
+    fixture = new Fixture();
+    Target plain = Target.of(fixture.server.connectString());
+    Target withPassword =
+        plain.with(it -> it.withCredentials("digest", Fixture.SUPER.getBytes(UTF_8)));
+    HostPort port = plain.listed().get(0);
+    JsonEndpoint https = new JsonEndpoint(new HttpEndpoint(URI.create("https://" + port), tls));
+    for (Api api :
+        List.of(
+            fixture.open(ANY_PORT, new Backend(withPassword, "SHA1", 0xfffff), List.of()),
+            fixture.open(
+                ANY_PORT,
+                new Backend(plain, "SHA1", 0xfffff),
+                List.of(new Member(port, https, false))))) {
+      new Api(api.url(), Map.of()).get("info").refused("unauthenticated");
+      api.get("info").ok();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void thePageTakesTheTokenFromItsUrlOrOffersALogin(@TempDir Path profile) throws Exception {
+    Api api = start(true);
+    api.create("/open", "top secret");
+    String view = "#/data?path=/open";
+    try (Browser browser = new Browser(profile)) {
+      browser.open(api.url() + view).sees("Log in first").click("Log in");
+      browser.type("[name=user]", "super").type("[name=password]", "secret").confirm("Log in");
+      browser.sees("top secret").click("Log out").sees("Log in first").lacks("top secret");
+
+      browser.open(api.url() + "?token=" + api.headers().get("Conclave-Token") + view);
+      assertThat(browser.sees("top secret").driver.getCurrentUrl()).isEqualTo(api.url() + view);
+      assertThat(browser.errors()).isEmpty();
+    }
   }
 
   @Test
@@ -119,7 +204,8 @@ class SecuredServerTest {
 
   private static Api bySasl(Api api, String user) {
     String account = json("{'scheme':'sasl','user':'" + user + "','password':'secret'}");
-    return api.with("Conclave-Login", api.post("login", account).json().text("token"));
+    Api stranger = new Api(api.url(), Map.of());
+    return stranger.with("Conclave-Login", stranger.post("login", account).json().text("token"));
   }
 
   @Test

@@ -248,10 +248,15 @@ final class PortExposure {
             "set protect.commands=true");
   }
 
-  /** The console lets visitors use open znodes, also where the client ports admit no stranger. */
+  /** A console that reaches any port by TLS has the server's certificate, and needs a login. */
   private Access console() {
     if (TlsPort.CONSOLE.refusesStrangers(config)) {
       return needsCertificate(TlsPort.CONSOLE);
+    }
+    if (facts.bound().client() < 0
+        || (facts.bound().etcd() >= 0 && config.ports().etcd().tls())
+        || (facts.bound().admin() >= 0 && config.adminServer().forceHttps())) {
+      return Access.closed("nothing: it needs a login");
     }
     String cure =
         config.ports().console().needClientAuth()

@@ -44,7 +44,7 @@ public record Overseers(Visitors visitors, Predicate<Call> isEtcdRoot) {
     return client;
   }
 
-  /** Whether a visitor that has passed {@link #require} did so by its identity. Blocks. */
+  /** Whether the visitor is an administrator by its identity, not by an open server. Blocks. */
   public boolean isAdministrator(GuardedClient client) {
     Identities ids = client.identities().join();
     return ids.isSuper()

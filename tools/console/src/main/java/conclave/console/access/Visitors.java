@@ -83,14 +83,16 @@ public final class Visitors implements AutoCloseable {
     return pool.borrow(credentials.forZnodes());
   }
 
-  /** Returns the client for a request, which may be used until the request is answered. */
-  public CompletableFuture<GuardedClient> connect(Call call) {
-    if (hasSession(call)) {
-      return completedFuture(session(call).client());
-    }
-    ClientPool.Loan loan = borrow(credentials(call));
+  /** Returns a client that may be used until the request is answered. */
+  public CompletableFuture<GuardedClient> borrow(Call call, Credentials credentials) {
+    ClientPool.Loan loan = borrow(credentials);
     call.onAnswered(loan.release());
     return loan.client();
+  }
+
+  /** Returns the client for a request, which may be used until the request is answered. */
+  public CompletableFuture<GuardedClient> connect(Call call) {
+    return hasSession(call) ? completedFuture(session(call).client()) : borrow(call, credentials(call));
   }
 
   /** Like {@link #connect}, but blocks. */

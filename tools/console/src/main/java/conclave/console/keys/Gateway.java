@@ -124,6 +124,19 @@ public final class Gateway {
     new KeyClient(requirePorts(), login(account), AnswerMemory.UNLIMITED).logIn();
   }
 
+  /** Whether the servers accept the account. Blocks. */
+  public boolean isUser(@Nullable Account account) {
+    if (ports == null || account == null) {
+      return false;
+    }
+    try {
+      logIn(account);
+      return true;
+    } catch (KeyException refused) {
+      return false;
+    }
+  }
+
   private KeyLogin login(Account account) {
     if (logins.size() >= Limits.LOGINS) {
       logins.clear();

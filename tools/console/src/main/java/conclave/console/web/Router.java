@@ -28,6 +28,18 @@ public final class Router {
   private static final String PATH = "/{path}";
   private static final int SMALL_REPLY_BYTES = 8 << 10;
 
+  /** The operations that need no admission. */
+  private static final Set<String> PUBLIC = Set.of("logIn", "logOut", "readOpenApi");
+
+  /** Decides which visitors may use the API. */
+  public interface Gate {
+    /** Whether the visitor is admitted without a request to a server. */
+    boolean isAdmitted(Call call);
+
+    /** Fails unless a server confirms the visitor's password. Blocks. */
+    void verify(Call call);
+  }
+
   private record Operation(String id, Set<String> parameters, boolean isChange) {
     String target(Call call) {
       return parameters.contains("key") ? call.query().text("key", "") : call.uncheckedPath();
@@ -41,8 +53,10 @@ public final class Router {
   private final BodyMemory unsent;
   private final SharedHeap heap;
   private final boolean isReadOnly;
+  private final Gate gate;
 
-  public Router(Workers workers, BodyMemory memory, SharedHeap heap, boolean isReadOnly) {
+  public Router(Workers workers, BodyMemory memory, SharedHeap heap, boolean isReadOnly, Gate gate) {
+    this.gate = gate;
     this.heap = heap;
     this.unsent = new BodyMemory(heap);
     this.workers = workers;
@@ -192,6 +206,10 @@ public final class Router {
     }
     call.onAnswered(() -> memory.release(bytes));
     call.memory().reserve((long) CallMemory.JSON_COPIES * bytes);
-    return requireNonNull(handlers.get(operation.id())).apply(call);
+    Function<Call, CompletableFuture<Page>> handler = requireNonNull(handlers.get(operation.id()));
+    return PUBLIC.contains(operation.id()) || gate.isAdmitted(call)
+        ? handler.apply(call)
+        : CompletableFuture.runAsync(() -> gate.verify(call), workers.requests())
+            .thenComposeAsync(verified -> handler.apply(call), call.exchange().eventLoop());
   }
 }

@@ -1,6 +1,6 @@
 import { render } from "preact";
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from "preact/hooks";
-import { get } from "./lib/api.js";
+import { get, takeTokenFromUrl } from "./lib/api.js";
 import { setConsoleTime } from "./lib/clock.js";
 import { html } from "./lib/html.js";
 import { App, useLoad } from "./lib/load.js";
@@ -83,7 +83,7 @@ function Console() {
         ${whenLoaded(loaded, () => html`<${Page} key=${page} page=${page} view=${view} />`)}
       </main><//
     >
-    ${isLoggingIn && html`<${LoginDialog} hasKeys=${info?.hasKeys} close=${() => setLoggingIn(false)} />`}`;
+    ${isLoggingIn && html`<${LoginDialog} hasKeys=${info?.hasKeys ?? true} close=${() => setLoggingIn(false)} />`}`;
 }
 
 /** @param {{page: string, view: View}} props */
@@ -109,6 +109,7 @@ addEventListener("keydown", (event) => {
     search.focus();
   }
 });
+takeTokenFromUrl();
 document.body.replaceChildren();
 render(html`<${Console} />`, document.body);
 

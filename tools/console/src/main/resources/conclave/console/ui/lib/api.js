@@ -4,6 +4,16 @@ import { queryString } from "./route.js";
 
 // Unlike a cookie, the token isn't sent to other ports of this host, or by other sites.
 const LOGIN = `conclave-login:${location.pathname}`;
+const TOKEN = `conclave-token:${location.pathname}`;
+
+/** Moves the console's token out of the URL, so that a copied link doesn't reveal it. */
+export function takeTokenFromUrl() {
+  const token = new URLSearchParams(location.search).get("token");
+  if (token) {
+    sessionStorage.setItem(TOKEN, token);
+    history.replaceState(null, "", location.pathname + location.hash);
+  }
+}
 
 /** A failed request. */
 export class Problem extends Error {
@@ -46,6 +56,7 @@ export function at(resource, path) {
 export async function request(method, target, { query = {}, body, etag, signal } = {}) {
   const headers = {
     "Conclave-Login": sessionStorage.getItem(LOGIN) ?? "anonymous",
+    "Conclave-Token": sessionStorage.getItem(TOKEN) ?? "",
     ...(etag && { "If-Match": `"${etag}"` }),
   };
   const response = await fetch(`api/v1/${target}${queryString(query)}`, {
