@@ -41,6 +41,33 @@ class DataPageTest extends PageFixture {
   }
 
   @Test
+  void draftsEndWithTheirLogin() {
+    api.as("ann:a").post("znodes/closed?acl=auth::cdrwa", "top secret").ok();
+    open("data?path=/closed");
+    for (Runnable end : List.<Runnable>of(() -> browser.click("Log out"), () -> logIn("eve"))) {
+      logIn("ann");
+      browser.sees("top secret").edit("!").click("Overview").sees("Standalone");
+      end.run();
+      browser.lacks("digest:ann").driver.navigate().back();
+      browser.sees("Permission denied");
+      assertThat(browser.driver.findElements(By.cssSelector(".editor"))).isEmpty();
+    }
+    logIn("ann");
+    browser.sees("top secret").edit("!").click("Log out").sees("Permission denied");
+    assertThat(browser.driver.findElements(By.cssSelector(".editor"))).isEmpty();
+    api.as("ann:a").delete("znodes/closed").ok();
+  }
+
+  private void logIn(String user) {
+    browser
+        .type("header button:not(.quiet)", Keys.ENTER)
+        .type("[name=user]", user)
+        .type("[name=password]", "a")
+        .confirm("Log in")
+        .sees("digest:" + user);
+  }
+
+  @Test
   void pathAndValueGoToTheClipboard() {
     api.create("/clip", "board");
     open("data?path=/clip")

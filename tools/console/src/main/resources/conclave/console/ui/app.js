@@ -46,6 +46,8 @@ function useTheme() {
 function Console() {
   useEvent("hashchange");
   useEvent("visibilitychange");
+  // As a key, this discards the state of all components.
+  const logouts = useEvent("logout");
   /** @type {Loaded<Api["Info"]>} */
   const loaded = useLoad([], loadInfo, { version: useEvent("login") });
   const info = loaded.data;
@@ -79,11 +81,11 @@ function Console() {
       </div>
     </header>
     <${App.Provider} value=${{ info, logIn, isLive: !isPaused && !document.hidden }}
-      ><main class="stack">
+      ><main class="stack" key=${logouts}>
         ${whenLoaded(loaded, () => html`<${Page} key=${page} page=${page} view=${view} />`)}
       </main><//
     >
-    ${isLoggingIn && html`<${LoginDialog} hasKeys=${info?.hasKeys ?? true} close=${() => setLoggingIn(false)} />`}`;
+    ${isLoggingIn && html`<${LoginDialog} hasKeys=${info?.hasKeys ?? true} users=${info?.users} close=${() => setLoggingIn(false)} />`}`;
 }
 
 /** @param {{page: string, view: View}} props */

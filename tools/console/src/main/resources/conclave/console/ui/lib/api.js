@@ -29,12 +29,18 @@ export function hasCode(error, ...codes) {
   return error instanceof Problem && codes.some((code) => code === error.json.code);
 }
 
-/** @param {string | null} token */
-export function setLogin(token) {
+/**
+ * @param {string | null} token
+ * @param {boolean} endsAccount whether the page must drop what it has loaded
+ */
+export function setLogin(token, endsAccount = !token) {
   if (token) {
     sessionStorage.setItem(LOGIN, token);
   } else {
     sessionStorage.removeItem(LOGIN);
+  }
+  if (endsAccount) {
+    dispatchEvent(new Event("logout"));
   }
   dispatchEvent(new Event("login"));
 }
@@ -79,7 +85,7 @@ export async function request(method, target, { query = {}, body, etag, signal }
     });
   }
   const problem = new Problem(await response.json());
-  if (problem.json.loginEnded) {
+  if (problem.json.loginEnded && headers["Conclave-Login"] === sessionStorage.getItem(LOGIN)) {
     setLogin(null);
   }
   throw problem;

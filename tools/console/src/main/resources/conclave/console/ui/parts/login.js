@@ -10,8 +10,8 @@ const HINTS = {
   etcd: "A user from etcdctl user add.",
 };
 
-/** @param {{hasKeys: boolean, close: () => void}} props */
-export function LoginDialog({ hasKeys, close }) {
+/** @param {{hasKeys: boolean, users?: string[], close: () => void}} props */
+export function LoginDialog({ hasKeys, users = [], close }) {
   const [scheme, setScheme] = useState("digest");
   const schemes = {
     digest: "Znodes (digest)",
@@ -24,7 +24,9 @@ export function LoginDialog({ hasKeys, close }) {
     const response = await request("POST", "login", {
       body: JSON.stringify({ ...account, scheme }),
     });
-    setLogin((await response.json()).token);
+    const replaced = users.find((user) => user.startsWith(`${scheme}:`));
+    const isOtherUser = replaced !== undefined && replaced !== `${scheme}:${account.user}`;
+    setLogin((await response.json()).token, isOtherUser);
   }
 
   return html`<${Dialog} title="Log in" action="Log in" submit=${submit} close=${close}>

@@ -30,6 +30,7 @@ const FORMATS = { text: "Text", json: "JSON", yaml: "YAML", hex: "Hex" };
 
 /** @type {Map<string, Draft>} unsaved edits, which outlast a visit to another view */
 const drafts = new Map();
+addEventListener("logout", () => drafts.clear());
 addEventListener("beforeunload", (event) => {
   if (drafts.size > 0) {
     event.preventDefault();
