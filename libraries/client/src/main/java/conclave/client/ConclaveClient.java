@@ -225,7 +225,7 @@ public final class ConclaveClient implements AutoCloseable {
   }
 
   /** The same client with the server's paths, which include the chroot. */
-  ConclaveClient outsideChroot() {
+  public ConclaveClient outsideChroot() {
     return new ConclaveClient(
         new ConnectString(target.servers(), target.srvName(), ""),
         options,

@@ -115,6 +115,23 @@ class CertAccessTest {
   }
 
   @Test
+  void aZnodeOfTheAdministratorIsPrivateUntilItIsGivenOut() {
+    as("admin", 0, "create -p /vault/a secret");
+    as("admin", 0, "create -p /shared/own/a secret");
+    as("admin", 0, "create -p /crowded/own");
+    as("admin", 0, "create /crowded/other secret");
+    cert("client reader");
+    as("reader", 1, "get /vault/a");
+
+    cert("client reader --path /vault --path /shared/own");
+
+    as("reader", 0, "set /vault/a changed");
+    as("reader", 0, "set /shared/own/a changed");
+    assertThat(run(2, "cert client reader --path /crowded/own --dir " + dir)).contains("setAcl");
+    as("reader", 1, "get /crowded/other");
+  }
+
+  @Test
   void aRoleWithTheApplicationsNameIsNeitherAdoptedNorDeleted() throws Exception {
     etcd("auth/role/add", "{'name':'web'}");
     etcd("auth/role/grant", "{'name':'web','perm':{'permType':'READWRITE','key':'b2xk'}}");
@@ -142,7 +159,7 @@ class CertAccessTest {
   @Test
   void overlapsAndOpenParentsAreNamed() {
     cert("client narrow --prefix team/");
-    as("admin", 0, "create /teams");
+    as("admin", 0, "create /teams data world:anyone:cdrwa");
 
     assertThat(cert("client wide --prefix team --path /teams/wide"))
         .contains("wide shares keys with narrow", "Every application may change /teams");

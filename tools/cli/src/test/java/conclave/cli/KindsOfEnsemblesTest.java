@@ -323,6 +323,8 @@ class KindsOfEnsemblesTest {
   static String page(Console console, String path) throws Exception {
     String[] url = console.url().split("\\?token=");
     Http http = Http.at(url[0]);
-    return (url.length == 1 ? http : http.header("Conclave-Token", url[1])).get("api/v1/" + path).body();
+    return (url.length == 1 ? http : http.header("Conclave-Token", url[1]))
+        .get("api/v1/" + path)
+        .body();
   }
 }

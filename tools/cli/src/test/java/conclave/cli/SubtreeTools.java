@@ -29,20 +29,25 @@ final class SubtreeTools implements AutoCloseable {
   static final String OWNER = "owner:secret";
   static final String ANONYMOUS = "";
 
-  final TestServer server =
-      TestServer.start(
-          "extendedTypesEnabled=true",
-          "enforceQuota=true",
-          "DigestAuthenticationProvider.superDigest=" + Identities.digest("SHA1", SUPER));
+  final TestServer server;
 
   /** A session of the super user. */
-  final ConclaveClient client =
-      ConclaveClient.connect(
-              server.connectString(),
-              ClientOptions.defaults().withCredentials("digest", SUPER.getBytes(UTF_8)))
-          .join();
+  final ConclaveClient client;
 
   private Console console;
+
+  SubtreeTools(String... settings) {
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.add("extendedTypesEnabled=true");
+    all.add("enforceQuota=true");
+    all.add("DigestAuthenticationProvider.superDigest=" + Identities.digest("SHA1", SUPER));
+    server = TestServer.start(all.toArray(String[]::new));
+    client =
+        ConclaveClient.connect(
+                server.connectString(),
+                ClientOptions.defaults().withCredentials("digest", SUPER.getBytes(UTF_8)))
+            .join();
+  }
 
   /** Runs a command against the server, and returns its output. */
   String run(Captured captured, int exitCode, String login, String... words) {
@@ -71,7 +76,7 @@ final class SubtreeTools implements AutoCloseable {
     return answer.body();
   }
 
-  private Console console() {
+  Console console() {
     if (console == null) {
       Member member =
           new Member(

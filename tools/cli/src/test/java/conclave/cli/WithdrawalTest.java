@@ -521,7 +521,8 @@ class WithdrawalTest {
                 "--profile=" + profile("admin"),
                 "--from=" + ensemble.dataDir())
             .open()) {
-      Http api = Http.at(console.url().replaceFirst("\\?.*", "") + "api/v1/").login("super:" + password);
+      Http api =
+          Http.at(console.url().replaceFirst("\\?.*", "") + "api/v1/").login("super:" + password);
 
       assertThat(api.get("undo/kafka?to=" + before).body()).contains("kafka is withdrawn");
     }

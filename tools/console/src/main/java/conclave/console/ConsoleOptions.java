@@ -51,12 +51,11 @@ public record ConsoleOptions(
         SocketShare.unlimited());
   }
 
-  /** Whether the console may have a password, a ticket or, with any TLS, a certificate. */
+  /** Whether the console may have credentials for any of the servers' ports. */
   boolean hasCredentials() {
     return Stream.of(backend.own(), monitoring, etcd)
             .filter(Objects::nonNull)
-            .map(Target::options)
-            .anyMatch(it -> it.tls() != null || it.sasl() != null || !it.credentials().isEmpty())
+            .anyMatch(Target::hasCredentials)
         || Stream.concat(
                 etcd == null ? Stream.empty() : etcd.etcd().stream(),
                 members.get().stream()

@@ -102,6 +102,11 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
     return new HttpEndpoint(url, options.tls());
   }
 
+  /** Whether the target may have a password, a ticket or, with any TLS, a certificate. */
+  public boolean hasCredentials() {
+    return options.tls() != null || options.sasl() != null || !options.credentials().isEmpty();
+  }
+
   /** Returns the target for sessions that must not have the user's rights. TLS and SASL stay. */
   public Target withoutCredentials() {
     ClientOptions plain =

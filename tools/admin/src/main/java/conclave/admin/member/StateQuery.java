@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -235,6 +236,13 @@ public record StateQuery(Target target, int timeoutMs) {
 
   private Optional<QueriedServer> firstListed(Predicate<QueriedServer> condition) {
     return Queries.first(target.listed(), at -> Optional.of(ask(at)).filter(condition));
+  }
+
+  /** Returns the settings {@code protect.*} of the first listed server that names them, or null. */
+  public @Nullable Set<Protected> protections() {
+    return firstListed(server -> server.state().protections() != null)
+        .map(server -> server.state().protections())
+        .orElse(null);
   }
 
   /** Whether a listed server answers, and all that do have this setting {@code protect.*}. */

@@ -4,15 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.admin.EnsembleReport;
 import conclave.admin.member.QueriedServer;
+import conclave.admin.subtree.TopZnodes;
 import conclave.client.ConclaveClient;
 import conclave.client.ConnectionLostException;
 import conclave.client.Node;
 import conclave.client.Refusal;
 import conclave.client.RefusedException;
-import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
-import conclave.protocol.Id;
 import conclave.protocol.Paths;
 import conclave.protocol.security.Withdrawals;
 import conclave.protocol.status.MemberState.Enforcement;
@@ -26,8 +25,6 @@ import java.util.function.UnaryOperator;
  * @param client a session of the super user, without a chroot
  */
 public record StoredWithdrawals(ConclaveClient client) {
-  private static final List<Acl> ONLY_SUPER_USER = List.of(new Acl(0, Id.ANYONE));
-
   /** A withdrawal of the leader's certificate costs the session its connection. */
   private static final int ATTEMPTS = 5;
 
@@ -72,7 +69,9 @@ public record StoredWithdrawals(ConclaveClient client) {
         }
         byte[] data = next.text().getBytes(UTF_8);
         if (node.isEmpty()) {
-          client.blocking().create(Withdrawals.PATH, data, CreateMode.PERSISTENT, ONLY_SUPER_USER);
+          client
+              .blocking()
+              .create(Withdrawals.PATH, data, CreateMode.PERSISTENT, TopZnodes.ONLY_SUPER_USER);
         } else {
           client.blocking().setData(Withdrawals.PATH, data, node.get().stat().version());
         }

@@ -71,9 +71,9 @@ public final class Comparison implements AutoCloseable {
         planner.delete(copy);
       }
     } else if (copy == null) {
-      create(planner, original);
+      create(planner, destination.session().keepPrivate(original, null));
     } else {
-      update(planner, original, copy);
+      update(planner, destination.session().keepPrivate(original, copy), copy);
     }
   }
 

@@ -22,7 +22,6 @@ import conclave.protocol.Stat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A session with the rights that the servers give it. */
@@ -39,21 +38,17 @@ public final class DirectSession implements TreeSession {
 
   private final ConclaveClient client;
   private final String chroot;
-  private final Supplier<ConclaveClient> another;
+  private final Target target;
   private final Meter meter;
   private @Nullable Boolean isKeeper;
+  private @Nullable List<Acl> topAcl;
   private long acceptedBytes = Batch.LEAST_BYTES;
   private long refusedBytes = Long.MAX_VALUE;
 
-  /**
-   * @param chroot that of the client; empty without one
-   * @param another opens a session with the same servers and credentials
-   */
-  public DirectSession(
-      ConclaveClient client, String chroot, Supplier<ConclaveClient> another, Meter meter) {
+  private DirectSession(Target target, ConclaveClient client, Meter meter) {
     this.client = client;
-    this.chroot = chroot;
-    this.another = another;
+    this.chroot = ConnectString.parse(target.servers()).chroot();
+    this.target = target;
     this.meter = meter;
   }
 
@@ -61,11 +56,7 @@ public final class DirectSession implements TreeSession {
    * @param client a session with the target
    */
   public static DirectSession of(Target target, ConclaveClient client, Meter meter) {
-    return new DirectSession(
-        client,
-        ConnectString.parse(target.servers()).chroot(),
-        () -> Futures.await(target.connect()),
-        meter);
+    return new DirectSession(target, client, meter);
   }
 
   @Override
@@ -150,14 +141,22 @@ public final class DirectSession implements TreeSession {
 
   @Override
   public TreeSession loggedIn(String user, String password) {
-    ConclaveClient other = another.get();
+    ConclaveClient other = Futures.await(target.connect());
     try {
       Futures.await(other.addAuth("digest", (user + ":" + password).getBytes(UTF_8)));
-      return new DirectSession(other, chroot, another, meter);
+      return new DirectSession(target, other, meter);
     } catch (RuntimeException e) {
       other.closeAsync();
       throw e;
     }
+  }
+
+  @Override
+  public List<Acl> topAcl() {
+    if (topAcl == null) {
+      topAcl = TopZnodes.defaultAcl(target, client);
+    }
+    return topAcl;
   }
 
   @Override

@@ -85,7 +85,10 @@ public final class Import implements AutoCloseable {
       if (current == null) {
         create(planner, znode);
       } else {
-        update(planner, znode, current);
+        update(
+            planner,
+            policy == Existing.OVERWRITE ? session.keepPrivate(znode, current) : znode,
+            current);
       }
     }
   }
@@ -140,7 +143,7 @@ public final class Import implements AutoCloseable {
               + " is neither in the file nor on the servers; nothing was changed.");
     }
     missing = isKnownToBeMissing(path) ? missing : path;
-    planner.create(znode);
+    planner.create(session.keepPrivate(znode, null));
   }
 
   private void update(Planner planner, Znode znode, Znode current) {

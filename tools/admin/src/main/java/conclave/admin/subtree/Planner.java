@@ -107,7 +107,7 @@ public final class Planner {
         path = Paths.parent(path)) {
       missing.push(path);
     }
-    missing.forEach(path -> create(Znode.of(path, null, acl)));
+    missing.forEach(path -> create(session.keepPrivate(Znode.of(path, null, acl), null)));
     return missing.size();
   }
 

@@ -72,6 +72,7 @@ public final class BarrierCommand extends GuardedCommand {
   @Override
   int run(ConclaveClient client) throws CommandFailure, InterruptedException {
     DoubleBarrier barrier = new DoubleBarrier(client, path, members);
+    SessionOptions.ensureTop(session.target(), client, path);
     Duration patience = patience();
     CompletableFuture<Boolean> entered =
         patience == null ? barrier.enter().thenApply(in -> true) : barrier.enter(patience);

@@ -103,6 +103,7 @@ public final class ElectCommand extends GuardedCommand {
       return show(client, json);
     }
     requireCommand(command, json);
+    SessionOptions.ensureTop(session.target(), client, path);
     int code;
     do {
       // Each term needs a new candidate, because a term ends with its command.

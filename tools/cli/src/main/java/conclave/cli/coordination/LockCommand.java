@@ -116,6 +116,7 @@ public final class LockCommand extends GuardedCommand {
       return show(client, json);
     }
     requireCommand(command, json);
+    SessionOptions.ensureTop(session.target(), client, path);
     Optional<Held> held = await(acquire(lock(client)), () -> holder(client));
     if (held.isEmpty()) {
       return gaveUp(path + " is locked by another client");

@@ -121,6 +121,7 @@ public final class NameServiceCommand implements Callable<Integer> {
     signals.handle();
     signals.endOfWait().thenRun(() -> over.complete(ExitCode.DONE));
     try (ConclaveClient client = TargetOptions.connect(target)) {
+      SessionOptions.ensureTop(target, client, ROOT);
       for (Mode side : List.of(Mode.provider, Mode.consumer)) {
         client.ensurePath(directory(side)).join();
       }

@@ -1,9 +1,12 @@
 package conclave.cli.coordination;
 
 import conclave.admin.connection.Target;
+import conclave.admin.subtree.SubtreeException;
+import conclave.admin.subtree.TopZnodes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.Explain;
+import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.Timeouts;
 import conclave.client.ConclaveClient;
@@ -51,6 +54,15 @@ public final class SessionOptions {
   /** Connects to the ensemble. */
   public ConclaveClient connect() throws CommandFailure {
     return TargetOptions.connect(target());
+  }
+
+  /** Creates the child of a protected root that leads to a recipe's path, as a private znode. */
+  static void ensureTop(Target target, ConclaveClient client, String path) throws CommandFailure {
+    try {
+      TopZnodes.ensure(target, client, path, null);
+    } catch (SubtreeException e) {
+      throw SubtreeFailure.of(e);
+    }
   }
 
   /** Converts the failure of a future to a message for the user. */

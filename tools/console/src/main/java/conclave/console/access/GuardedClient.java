@@ -3,6 +3,7 @@ package conclave.console.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.admin.subtree.Acls;
+import conclave.admin.subtree.TopZnodes;
 import conclave.client.ChildPage;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
@@ -160,22 +161,53 @@ public final class GuardedClient {
   /**
    * Returns the ACL for a new znode: that of its nearest ancestor. A root in which every client may
    * create passes on the open ACL, because its own only keeps applications from deleting each
-   * other.
+   * other. A protected root passes on {@link #topAcl}.
    */
   public CompletableFuture<List<Acl>> inheritedAcl(String path) {
     return nearestExisting(Paths.parent(path))
         .thenCompose(
             parent ->
-                require(parent, Acl.READ | Acl.ADMIN)
-                    // A child of a lock's parent must not be deleted with it.
-                    .thenApply(Acl::permanent)
+                (parent.equals(Paths.ROOT) ? topAcl() : completedFuture(Acl.OPEN))
                     .thenCompose(
-                        acl ->
-                            acl.equals(Acl.OPEN)
-                                    || parent.equals(Paths.ROOT)
-                                        && AclRules.permits(acl, Acl.CREATE, List.of())
-                                ? completedFuture(Acl.OPEN)
-                                : identities().thenApply(ids -> ids.unmask(acl, parent))));
+                        top -> top.equals(Acl.OPEN) ? aclOfChildren(parent) : completedFuture(top))
+                    .thenCombine(
+                        protections(),
+                        (acl, settings) -> {
+                          // The top znode closes the subtree, until "cert client" gives it out.
+                          boolean isBelowPrivateTop =
+                              settings.contains(Protected.SUBTREES)
+                                  && acl.equals(TopZnodes.ONLY_SUPER_USER)
+                                  && parent.lastIndexOf('/') == 0
+                                  && path.lastIndexOf('/') > 0;
+                          return isBelowPrivateTop ? Acl.OPEN : acl;
+                        }));
+  }
+
+  private CompletableFuture<List<Acl>> aclOfChildren(String parent) {
+    return require(parent, Acl.READ | Acl.ADMIN)
+        // A child of a lock's parent must not be deleted with it.
+        .thenApply(Acl::permanent)
+        .thenCompose(
+            acl ->
+                acl.equals(Acl.OPEN)
+                        || parent.equals(Paths.ROOT) && AclRules.permits(acl, Acl.CREATE, List.of())
+                    ? completedFuture(Acl.OPEN)
+                    : identities().thenApply(ids -> ids.unmask(acl, parent)));
+  }
+
+  /** Returns the ACL for a new child of the root: the private one with {@code protect.root}. */
+  public CompletableFuture<List<Acl>> topAcl() {
+    return protections()
+        .thenCompose(
+            settings ->
+                settings.contains(Protected.ROOT)
+                    ? acl(Paths.ROOT)
+                        .thenCombine(
+                            identities(),
+                            // The settings may be only assumed; if they apply, others are refused.
+                            (root, ids) ->
+                                ids.isAdministrator(root) ? TopZnodes.privateAcl(root) : Acl.OPEN)
+                    : completedFuture(Acl.OPEN));
   }
 
   CompletableFuture<List<Acl>> require(String path, List<Acl> acl, int permissions) {

@@ -92,7 +92,9 @@ public final class Visitors implements AutoCloseable {
 
   /** Returns the client for a request, which may be used until the request is answered. */
   public CompletableFuture<GuardedClient> connect(Call call) {
-    return hasSession(call) ? completedFuture(session(call).client()) : borrow(call, credentials(call));
+    return hasSession(call)
+        ? completedFuture(session(call).client())
+        : borrow(call, credentials(call));
   }
 
   /** Like {@link #connect}, but blocks. */

@@ -2,6 +2,7 @@ package conclave.console.coordination;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.subtree.TopZnodes;
 import conclave.client.ConclaveException;
 import conclave.client.SessionEndedException;
 import conclave.console.access.GuardedClient;
@@ -17,6 +18,7 @@ import conclave.console.web.Router;
 import conclave.console.znodes.ZnodeJson;
 import conclave.http.Page;
 import conclave.protocol.Acl;
+import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.recipes.Held;
@@ -166,17 +168,29 @@ public final class ClaimApi {
         .thenApply(released -> Replies.NO_CONTENT);
   }
 
-  /** Checks all permissions that a recipe uses in its container, or to create that. */
+  /**
+   * Checks all permissions that a recipe uses in its container, or to create that. Then creates a
+   * private top znode.
+   */
   private static CompletableFuture<?> requireEntry(
       Call call, HttpSession session, String container) {
     if (call.body().length > MOST_BODY_BYTES) {
       throw Kind.TOO_LARGE.because("This body may have " + MOST_BODY_BYTES + " bytes.");
     }
     GuardedClient client = session.client();
+    String top = TopZnodes.topOf(container);
     return client
         .sync()
         .thenCompose(
-            synced -> requireEntry(client, container, List.of(Acl.READ, Acl.CREATE, Acl.DELETE)));
+            synced -> requireEntry(client, container, List.of(Acl.READ, Acl.CREATE, Acl.DELETE)))
+        .thenCompose(permitted -> client.exists(top))
+        .thenCompose(exists -> exists ? completedFuture(Acl.OPEN) : client.topAcl())
+        .thenCompose(
+            acl ->
+                // The recipe would create it with the open ACL.
+                acl.equals(Acl.OPEN)
+                    ? completedFuture(null)
+                    : client.unguarded().create(top, null, CreateMode.PERSISTENT, acl));
   }
 
   private static CompletableFuture<Boolean> requireEntry(

@@ -55,7 +55,8 @@ public final class Router {
   private final boolean isReadOnly;
   private final Gate gate;
 
-  public Router(Workers workers, BodyMemory memory, SharedHeap heap, boolean isReadOnly, Gate gate) {
+  public Router(
+      Workers workers, BodyMemory memory, SharedHeap heap, boolean isReadOnly, Gate gate) {
     this.gate = gate;
     this.heap = heap;
     this.unsent = new BodyMemory(heap);

@@ -1,5 +1,6 @@
 package conclave.console.znodes;
 
+import conclave.admin.subtree.TopZnodes;
 import conclave.admin.subtree.Write;
 import conclave.client.ConclaveClient;
 import conclave.console.access.GuardedClient;
@@ -52,7 +53,8 @@ public final class TransactionApi {
                   : aclOfChildren.computeIfAbsent(
                       Paths.parent(create.path()),
                       parent -> client.inheritedAcl(create.path()).join());
-          if (!create.mode().isSequential()) {
+          boolean isInheritingTop = !operation.has("acl") && TopZnodes.isTop(create.path());
+          if (!create.mode().isSequential() && !isInheritingTop) {
             aclOfChildren.put(create.path(), acl);
           }
           write = create.with(acl);

@@ -12,7 +12,6 @@ import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.client.RefusedException;
 import conclave.client.TransactionOutcome;
-import conclave.console.access.ClientPool;
 import conclave.console.access.Credentials;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.GuardedWriter;
@@ -130,18 +129,20 @@ public final class VisitorSession implements TreeSession {
   }
 
   @Override
+  public List<Acl> topAcl() {
+    return guarded.topAcl().join();
+  }
+
+  @Override
   public boolean accepts(long requestBytes) {
     return writer().accepts(requestBytes);
   }
 
   @Override
   public TreeSession loggedIn(String user, String password) {
-    ClientPool.Loan loan =
-        visitors.borrow(
-            Credentials.NONE.with(
-                Credentials.Scheme.DIGEST, new Credentials.Account(user, password)));
-    call.onAnswered(loan.release());
-    return new VisitorSession(visitors, call, loan.client().join(), checksReads);
+    Credentials login =
+        Credentials.NONE.with(Credentials.Scheme.DIGEST, new Credentials.Account(user, password));
+    return new VisitorSession(visitors, call, visitors.borrow(call, login).join(), checksReads);
   }
 
   /** All visitors share the console's secret, so a job includes what it writes. */

@@ -2,6 +2,7 @@ package conclave.console.znodes;
 
 import static java.util.Objects.requireNonNullElse;
 
+import conclave.admin.subtree.TopZnodes;
 import conclave.admin.subtree.Write;
 import conclave.admin.text.DataJson;
 import conclave.client.ConclaveClient;
@@ -98,7 +99,9 @@ public final class ZnodeApi {
     GuardedClient client = visitors.client(call);
     Write.Create create = given.acl().isEmpty() ? inheriting(client, given) : given;
     TransactionOutcome.Result result =
-        call.isSet("parents") ? createWithParents(client, create) : client.writer().apply(create);
+        call.isSet("parents")
+            ? createWithParents(client, create, given.acl().isEmpty())
+            : client.writer().apply(create);
     call.audit().add("createZnode", result.path());
     return tagged(Replies.json(201, ZnodeJson.result(result)), result.stat());
   }
@@ -125,11 +128,14 @@ public final class ZnodeApi {
   }
 
   private static TransactionOutcome.Result createWithParents(
-      GuardedClient client, Write.Create create) {
+      GuardedClient client, Write.Create create, boolean inherits) {
     for (int attempt = 1; ; attempt++) {
       GuardedWriter writer = client.writer();
       // An open parent would let any visitor delete the znode.
       List<Write> writes = writer.missingAncestors(create.path(), create.acl());
+      if (inherits && !writes.isEmpty() && TopZnodes.isTop(writes.get(0).path())) {
+        writes.set(0, inheriting(client, (Write.Create) writes.get(0)));
+      }
       writes.add(create);
       try {
         return writer.commit(writes).get(writes.size() - 1);

@@ -1,6 +1,8 @@
 package conclave.launch.secure;
 
+import conclave.admin.subtree.TopZnodes;
 import conclave.client.BlockingClient;
+import conclave.client.ConclaveClient;
 import conclave.launch.LaunchException;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
@@ -56,10 +58,12 @@ record SubtreeAccess(BlockingClient administrator, String application) {
         continue;
       }
       List<Acl> acl = administrator.getAcl(above);
-      if (!mayRead(acl)) {
+      if (acl.equals(TopZnodes.ONLY_SUPER_USER) && TopZnodes.isTop(above)) {
+        share(above, path);
+      } else if (!mayRead(acl)) {
         throw refusal("%s is below %s, which %s may not read".formatted(path, above, application));
       }
-      if (acl.stream().anyMatch(it -> it.id().equals(Id.ANYONE) && it.perms() != Acl.READ)) {
+      if (acl.stream().anyMatch(it -> it.id().equals(Id.ANYONE) && (it.perms() & ~Acl.READ) != 0)) {
         open.add(above);
       }
     }
@@ -67,6 +71,23 @@ record SubtreeAccess(BlockingClient administrator, String application) {
         parent -> administrator.create(parent, new byte[0], CreateMode.PERSISTENT, SHARED_PARENT));
     close(path);
     return open;
+  }
+
+  /** Lets applications through a private top znode, unless that would reveal other data. */
+  private void share(String top, String path) throws LaunchException {
+    for (String child = path; !child.equals(top); child = Paths.parent(child)) {
+      int expected = administrator.exists(child).isPresent() ? 1 : 0;
+      if (administrator
+          .exists(Paths.parent(child))
+          .filter(stat -> stat.dataLength() > 0 || stat.numChildren() > expected)
+          .isPresent()) {
+        throw new LaunchException(
+            ExitCode.BAD_INVOCATION,
+            "%s is private, and has data besides %s. To let all applications reach its open znodes, run \"conclave shell setAcl %1$s x509:CN=%3$s:cdrwa,world:anyone:r\". Or choose another --path."
+                .formatted(top, path, Register.ADMINISTRATOR));
+      }
+    }
+    administrator.setAcl(top, SHARED_PARENT, ConclaveClient.ANY_VERSION);
   }
 
   private void close(String path) throws LaunchException {

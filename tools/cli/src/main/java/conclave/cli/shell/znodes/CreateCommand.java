@@ -1,5 +1,6 @@
 package conclave.cli.shell.znodes;
 
+import conclave.admin.subtree.TopZnodes;
 import conclave.cli.common.AclText;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
@@ -7,6 +8,7 @@ import conclave.cli.common.PathText;
 import conclave.cli.common.StatText;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.session.ShellCommand;
+import conclave.cli.shell.subtrees.Trees;
 import conclave.cli.shell.terminal.Console;
 import conclave.client.Created;
 import conclave.protocol.Acl;
@@ -46,7 +48,7 @@ public final class CreateCommand implements ShellCommand {
       arity = "0..1",
       paramLabel = "ACL",
       description =
-          "scheme:id:permissions[,...], with permissions from cdrwa. Default: world:anyone:cdrwa.")
+          "scheme:id:permissions[,...], with permissions from cdrwa. Default: world:anyone:cdrwa; with protect.root, a child of / is only for administrators.")
   @Nullable String acl;
 
   @Option(names = "-p", description = "Create missing parents.")
@@ -82,12 +84,21 @@ public final class CreateCommand implements ShellCommand {
     if (acl != null && acl.indexOf(':') < 0) {
       throw shell.wrong("\"" + acl + "\" is not an ACL; put data with spaces in quotes");
     }
-    List<Acl> permissions = acl == null ? Acl.OPEN : AclText.parse(acl);
+    List<Acl> given = acl == null ? null : AclText.parse(acl);
+    Trees.run(shell, session -> create(shell, path, bytes, mode, given));
+  }
+
+  private void create(
+      Shell shell, String path, byte @Nullable [] bytes, CreateMode mode, @Nullable List<Acl> given)
+      throws CommandFailure, Console.Stopped {
     if (parents) {
       // For a top-level znode, create the root: it may be a chroot that doesn't exist.
       String parent = path.lastIndexOf('/') > 0 ? Paths.parent(path) : Paths.ROOT;
+      TopZnodes.ensure(shell.target(), shell.client(), parent, given);
       shell.await(shell.client().ensurePath(parent));
     }
+    List<Acl> permissions =
+        given == null ? TopZnodes.defaultAcl(shell.target(), shell.client(), path) : given;
     Created created =
         shell.ask(
             client ->
