@@ -31,6 +31,7 @@ config:
   autopurge.purgeInterval: 1
   # Bounds the logs between two snapshots, so that they fit the volume.
   snapSizeLimitInKb: 524288
+  # secure.enabled removes conf from this default.
   4lw.commands.whitelist: srvr,mntr,ruok,conf,isro
 
 jvmFlags: ""
@@ -111,8 +112,10 @@ tls:
 
 networkPolicy:
   enabled: true
-  # The peers that may reach the clients' ports, and the metrics. Empty: all.
+  # Required: the pods that may reach the client ports. "namespace" for this namespace, a list of
+  # NetworkPolicy peers, or "all", which includes clients outside the cluster.
   clients: []
+  # The peers that may read the metrics. Empty: all.
   metrics: []
 
 podDisruptionBudget:

@@ -36,6 +36,7 @@ protect.subtrees: true
 protect.snapshots: true
 protect.commands: true
 protect.keys: true
+protect.sessions: true
 audit.enable: true
 {{- end }}
 {{- end }}
@@ -64,7 +65,6 @@ X509AuthenticationProvider.identity: {{ $kind }}
 X509AuthenticationProvider.superUser: {{ print "CN=" .administrator | quote }}
 ssl.quorum.allowedNames: {{ print $kind ":" (join (print "," $kind ":") .members) | quote }}
 ssl.allowedNames: {{ print $kind ":" (join (print "," $kind ":") $clients) | quote }}
-protect.sessions: true
 {{- end }}
 
 {{/* All settings, with strings as values. */}}
@@ -75,6 +75,9 @@ protect.sessions: true
 {{- if regexMatch (printf "(?i)^(%s)$" $fixed) $key }}
 {{- fail (printf "config.%s can't be set, because the chart depends on it" $key) }}
 {{- end }}
+{{- end }}
+{{- if and (.Values.secure).enabled (eq (get .Values.config "4lw.commands.whitelist") "srvr,mntr,ruok,conf,isro") }}
+{{- $_ := set $own "4lw.commands.whitelist" "srvr,mntr,ruok,isro" }}
 {{- end }}
 {{- range $key, $value := merge $own .Values.config }}
 {{- /* toString would print a large number with an exponent. */}}

@@ -1,4 +1,4 @@
-{{- /* It has no accounts, so it listens on loopback, where "kubectl port-forward" reaches it. */}}
+{{- /* Without TLS or SASL it needs no login, so it listens on loopback, where "kubectl port-forward" reaches it. */}}
 {{- if (.Values.console).enabled }}
 {{- $console := .Values.console }}
 apiVersion: apps/v1

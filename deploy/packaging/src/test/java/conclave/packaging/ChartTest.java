@@ -5,6 +5,7 @@ import static conclave.packaging.Documents.list;
 import static conclave.packaging.Documents.text;
 import static conclave.packaging.Documents.texts;
 import static conclave.packaging.RenderedChart.CHART;
+import static conclave.packaging.RenderedChart.CLIENTS;
 import static conclave.packaging.RenderedChart.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -48,9 +49,9 @@ class ChartTest {
 
   @Test
   void lintersPass() throws Exception {
-    helm("lint --strict " + CHART).orFail();
+    helm("lint --strict " + CHART + CLIENTS).orFail();
     helm("lint --strict " + CHART + " " + EVERYTHING).orFail();
-    helm("lint --strict " + CHART + " " + SECURE).orFail();
+    helm("lint --strict " + CHART + CLIENTS + " " + SECURE).orFail();
     Command.of(
             "sh",
             "-c",
@@ -86,9 +87,34 @@ class ChartTest {
     "config.standaloneEnabled=true, the chart depends on it"
   })
   void unsoundValuesAreRefused(String value, String message) throws Exception {
-    Command.Result result = helm("template conclave " + CHART + " --set " + value);
+    Command.Result result = helm("template conclave " + CHART + CLIENTS + " --set " + value);
     assertThat(result.exitCode()).isOne();
     assertThat(result.err()).contains(message);
+  }
+
+  @Test
+  void theUserChoosesWhichPodsReachTheClientPorts() throws Exception {
+    for (String flags : List.of("", SECURE)) {
+      Command.Result unchosen = helm("template conclave " + CHART + " " + flags);
+      assertThat(unchosen.exitCode()).isOne();
+      assertThat(unchosen.err()).contains("clients=namespace", "clients=[{", "clients=all");
+    }
+    assertThat(helm("template conclave " + CHART + " --set networkPolicy.clients=al").exitCode())
+        .isOne();
+    helm("template conclave " + CHART + " --set networkPolicy.enabled=false").orFail();
+
+    assertThat(ingress("--set networkPolicy.clients=namespace", "1.from"))
+        .hasToString("[{podSelector={}}]");
+    assertThat(ingress("--set networkPolicy.clients=namespace", "2"))
+        .hasToString("{ports=[{port=7000}]}");
+    assertThat(ingress("--set networkPolicy.clients=all", "1.from")).isNull();
+    assertThat(ingress(EVERYTHING, "1.from"))
+        .hasToString("[{podSelector={matchLabels={app=kafka}}}]");
+  }
+
+  private static Object ingress(String flags, String path) throws Exception {
+    return at(
+        RenderedChart.with(flags).object("NetworkPolicy", "conclave"), "spec.ingress." + path);
   }
 
   /**
@@ -105,8 +131,8 @@ class ChartTest {
     assertThat(recorded).isNotEmpty();
     for (Path defaults : recorded) {
       Files.write(chart.resolve("values.yaml"), Files.readAllBytes(defaults));
-      helm("template conclave " + chart).orFail();
-      helm("template conclave " + chart + " " + SECURE).orFail();
+      helm("template conclave " + chart + CLIENTS).orFail();
+      helm("template conclave " + chart + CLIENTS + " " + SECURE).orFail();
       helm("template conclave "
               + chart
               + " -f "
@@ -336,7 +362,7 @@ class ChartTest {
         .contains("secretName: own", "/tls/ca.crt")
         .doesNotContain("conclave-authority", ".pem");
 
-    String render = "template conclave " + CHART + " ";
+    String render = "template conclave " + CHART + CLIENTS + " ";
     assertThat(helm(render + values.replace("solr", "root")).toString()).contains("named root");
     assertThat(helm(render + values.replace("ops", "a")).toString())
         .contains("a name of their own");
@@ -350,6 +376,9 @@ class ChartTest {
     assertThat(config.warnings()).isEmpty();
     assertThat(config.security().protection())
         .isEqualTo(new Protection(true, true, true, true, true));
+    assertThat(variables(chart.object("StatefulSet", "conclave")))
+        .containsEntry("CONCLAVE_PROTECT_SESSIONS", "true")
+        .containsEntry("CONCLAVE_4LW_COMMANDS_WHITELIST", "srvr,mntr,ruok,isro");
     assertThat(config.ports().client()).isNull();
     assertThat(chart.yaml()).containsOnlyOnce("conclave-authority");
     Map<String, String> mounted = chart.secret("conclave-certificates");
@@ -397,7 +426,8 @@ class ChartTest {
 
   private static void upgradeKeepsTheAuthoritiesAndRenewsTheCertificates(KubeApiServer api)
       throws Exception {
-    String release = " conclave " + CHART + " --kubeconfig " + api.kubeconfig() + " " + SECURE;
+    String release =
+        " conclave " + CHART + CLIENTS + " --kubeconfig " + api.kubeconfig() + " " + SECURE;
     String authorities =
         "get secret/conclave-authority -o jsonpath={.data.members\\.pem},{.data.clients\\.pem}";
     String member = "get secret/conclave-certificates -o jsonpath={.data.member\\.pem}";
@@ -413,7 +443,7 @@ class ChartTest {
 
   /** No job completes without a kubelet. */
   private static void upgradeNeedsItsJobAndKeepsThePassword(KubeApiServer api) throws Exception {
-    String release = " conclave " + CHART + " --kubeconfig " + api.kubeconfig();
+    String release = " conclave " + CHART + CLIENTS + " --kubeconfig " + api.kubeconfig();
     String state =
         "get statefulset/conclave secret/conclave-super -o jsonpath={..spec.replicas},{..data.password}";
     helm("install" + release + " --no-hooks").orFail();

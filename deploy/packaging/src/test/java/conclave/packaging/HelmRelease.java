@@ -21,6 +21,7 @@ final class HelmRelease implements AutoCloseable {
       """
       image: {repository: localhost/conclave, tag: latest, pullPolicy: Never}
       spread: {nodes: preferred}
+      networkPolicy: {clients: [{podSelector: {}}]}
       resources: {requests: {cpu: 100m, memory: 256Mi}}
       """;
 

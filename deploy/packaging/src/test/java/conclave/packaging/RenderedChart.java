@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 record RenderedChart(String yaml) {
   static final String CHART = "../chart/conclave";
 
+  /** The choice that the chart requires. */
+  static final String CLIENTS = " --set networkPolicy.clients=namespace";
+
   static Command.Result helm(String arguments) throws Exception {
     return KubeApiServer.program("helm", (arguments.strip() + " -n test").split(" +"))
         .withoutVariables("HELM_.*")
@@ -30,7 +33,9 @@ record RenderedChart(String yaml) {
   }
 
   static RenderedChart with(String flags) throws Exception {
-    return new RenderedChart(helm("template conclave " + CHART + " " + flags).orFail());
+    boolean hasChoice = flags.contains("networkPolicy") || flags.contains("everything-values");
+    return new RenderedChart(
+        helm("template conclave " + CHART + (hasChoice ? "" : CLIENTS) + " " + flags).orFail());
   }
 
   Object job(String task) {
