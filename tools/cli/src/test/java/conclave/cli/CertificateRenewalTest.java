@@ -402,6 +402,8 @@ class CertificateRenewalTest {
       URI znode = URI.create("http://127.0.0.1:" + consolePort + "/api/v1/znodes/closed");
       assertThat(status(znode, "super:" + password)).isEqualTo(200);
       assertThat(status(znode, "super:made-up")).isEqualTo(401);
+      assertThat(run(0, "status --security --profile ./admin.profile"))
+          .containsPattern("console.port .* nothing: it needs a login");
     }
   }
 }
