@@ -246,7 +246,7 @@ class SecuredServerTest {
   private static void assertConfined(Api api) {
     Api root = api.as(Fixture.SUPER);
     root.post("znodes/app?acl=digest:" + Api.encode(Fixture.digest("app:a")) + ":cdrw", "").ok();
-    root.post("znodes/public", "").ok();
+    root.post("znodes/public?acl=world:anyone:cdrwa", "").ok();
     api.as("app:a").post("znodes/app/open/a?parents&acl=world:anyone:cdrwa", "secret").ok();
     api.post("znodes/public/a", "").ok();
 
