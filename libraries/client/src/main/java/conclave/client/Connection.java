@@ -115,7 +115,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   private final LeaderProbe probe;
 
   /** Whether the server also answers while it is cut off from the quorum. */
-  private boolean lacksHeartbeats;
+  private volatile boolean lacksHeartbeats;
 
   private @Nullable SaslLogin saslLogin;
   private @Nullable CompletableFuture<LoginStep> loginStep;
@@ -199,6 +199,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
   /** Reports whether the server has Conclave's extensions. From any thread. */
   void identifiedSoon(boolean isConclave) {
     keeper.execute(() -> chooseProof(lacksHeartbeats || !isConclave));
+  }
+
+  /** From any thread. */
+  boolean lacksHeartbeats() {
+    return lacksHeartbeats;
   }
 
   private void chooseProof(boolean withoutHeartbeats) {

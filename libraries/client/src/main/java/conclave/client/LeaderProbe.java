@@ -3,9 +3,7 @@ package conclave.client;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +16,13 @@ final class LeaderProbe {
   private static final Request WRITE =
       new Request.Multi(List.of(new Request.Check(Paths.ZOOKEEPER, -1)));
 
+  /** Three intervals are a little longer than the time between two PINGs of the leader. */
+  private static final int PROBES_PER_TIMEOUT = 11;
+
   private final Connection connection;
   private final SessionKeeper keeper;
-
-  /** When the last three probes were sent. The answer to the next one proves the oldest. */
-  private final Queue<Long> sentNanos = new ArrayDeque<>();
-
+  private ProbeHistory history = new ProbeHistory(0, 0);
+  private long sentNanos;
   private @Nullable ScheduledFuture<?> timer;
   private int xid;
 
@@ -38,11 +37,14 @@ final class LeaderProbe {
     // The leader has seen the handshake, but may not have learned of the latest requests yet.
     long ageNanos = isResumed ? 0 : keeper.status().provenNanos() - helloNanos;
     if (timer == null) {
-      sentNanos.clear();
-      for (int before = 2; before >= 0; before--) {
-        sentNanos.add(helloNanos + Math.max(0, ageNanos - before * timeoutNanos() / 8));
+      history =
+          new ProbeHistory(
+              helloNanos + Math.max(0, ageNanos - timeoutNanos() / 4), timeoutNanos() / 4);
+      for (int before = 1; before >= 0; before--) {
+        long activeNanos = helloNanos + Math.max(0, ageNanos - before * timeoutNanos() / 8);
+        history.add(activeNanos, activeNanos);
       }
-      schedule(this::send, isResumed ? 0 : timeoutNanos() / 8);
+      schedule(this::send, isResumed ? 0 : untilNextNanos(helloNanos + ageNanos));
     }
     if (!isResumed) {
       keeper.distrustAnswers(helloNanos + Math.max(0, ageNanos - timeoutNanos() / 4));
@@ -63,18 +65,25 @@ final class LeaderProbe {
   /** The ensemble has committed the probe. */
   void committed() {
     xid = 0;
-    keeper.probed(sentNanos.remove());
-    schedule(this::send, timeoutNanos() / 8);
+    keeper.probed(history.committed(sentNanos, keeper.ports().nanoTime()));
+    schedule(this::send, untilNextNanos(sentNanos));
+  }
+
+  /** Probes are twice as frequent while less than half of the timeout is certain. */
+  private long untilNextNanos(long lastNanos) {
+    boolean isShort = keeper.status().untilExpiryNanos() < timeoutNanos() / 2;
+    long intervalNanos = timeoutNanos() / PROBES_PER_TIMEOUT / (isShort ? 2 : 1);
+    return lastNanos + intervalNanos - keeper.ports().nanoTime();
   }
 
   private void send() {
     stop();
     if (keeper.needsProbes()) {
-      sentNanos.add(keeper.ports().nanoTime());
+      sentNanos = keeper.ports().nanoTime();
       xid = connection.nextXid();
       connection.writeRequest(xid, WRITE);
-      // Leaves a third of the timeout for reaching another server.
-      long spareNanos = keeper.status().untilExpiryNanos() - timeoutNanos() / 3;
+      // Leaves time to reach another server before "conclave lock" stops its command.
+      long spareNanos = keeper.status().untilExpiryNanos() - timeoutNanos() * 3 / 8;
       schedule(
           () -> connection.close("the server gets no answer from its leader"),
           Math.max(spareNanos, timeoutNanos() / 6));

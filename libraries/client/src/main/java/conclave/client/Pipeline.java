@@ -35,6 +35,11 @@ final class Pipeline {
   /** A writer whose buffer has grown beyond this size is replaced after a flush. */
   private static final int KEEP_BYTES = 128 * 1024;
 
+  /** A {@link LeaderProbe} waits behind the requests in flight, so these limit them. */
+  private static final int MAX_REQUESTS_BEFORE_PROBE = 1_000;
+
+  private static final int MAX_BYTES_BEFORE_PROBE = 4 << 20;
+
   private final Session session;
   private final Connection connection;
   private final InetSocketAddress server;
@@ -64,10 +69,15 @@ final class Pipeline {
 
   private boolean hasAskedForExtensions;
 
+  /** The bytes of all requests that were flushed. */
+  private long sentBytes;
+
   /**
    * @param sentAs the type on the wire, which determines that of the reply
+   * @param offset the bytes of all earlier requests
    */
-  private record Numbered(int xid, long sentNanos, OpCode sentAs, PendingRequest<?> pending) {}
+  private record Numbered(
+      int xid, long sentNanos, OpCode sentAs, long offset, PendingRequest<?> pending) {}
 
   Pipeline(Session session, Connection connection, ClientOptions options) {
     this.session = session;
@@ -93,7 +103,15 @@ final class Pipeline {
       return false;
     }
     Numbered head = inFlight.peek();
-    return head == null || !pending.isSuspect() && !head.pending.isSuspect();
+    return head == null || !pending.isSuspect() && !head.pending.isSuspect() && !delaysProbes(head);
+  }
+
+  private boolean delaysProbes(Numbered head) {
+    return (inFlight.size() >= MAX_REQUESTS_BEFORE_PROBE
+            || sentBytes + writer.length() - head.offset >= MAX_BYTES_BEFORE_PROBE)
+        && session.status().isHolder()
+        && (extensions == null || extensions.isEmpty() || connection.lacksHeartbeats())
+        && !session.isClosing();
   }
 
   /** Asks for the server's extensions if this request is the first that needs one. */
@@ -170,7 +188,7 @@ final class Pipeline {
       authInFlight.add(pending);
     } else {
       long now = receipt == null ? session.ports().nanoTime() : receipt.sentNanos();
-      inFlight.add(new Numbered(xid, now, form.op(), pending));
+      inFlight.add(new Numbered(xid, now, form.op(), sentBytes + writer.length(), pending));
       if (receipt == null && xid > 0) {
         receipt = new Connection.Receipt(xid, form.op(), now);
       }
@@ -323,7 +341,7 @@ final class Pipeline {
     inFlight.remove();
     if (Connection.reportsExpiry(header, body)) {
       inFlight.addFirst(
-          new Numbered(head.xid, head.sentNanos, head.sentAs, head.pending.notDone()));
+          new Numbered(head.xid, head.sentNanos, head.sentAs, head.offset, head.pending.notDone()));
       abandoned = true;
       connection.expireSoon();
       return;
@@ -360,6 +378,7 @@ final class Pipeline {
       // A callback has left the interrupt flag set, which would make the JDK close the socket.
       LOG.debug("Cleared the interrupt flag of the client's own thread");
     }
+    sentBytes += writer.length();
     connection.write(writer, receipt);
     receipt = null;
     if (writer.array().length > KEEP_BYTES) {

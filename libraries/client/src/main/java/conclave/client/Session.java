@@ -311,6 +311,10 @@ final class Session {
     }
   }
 
+  boolean isClosing() {
+    return closing;
+  }
+
   private void beginClose() {
     if (closing || over) {
       return;
@@ -319,6 +323,7 @@ final class Session {
     closing = true;
     Pipeline current = pipeline;
     if (current != null) {
+      sendWaiting();
       current.flush();
     }
     keeper.execute(keeper::close);

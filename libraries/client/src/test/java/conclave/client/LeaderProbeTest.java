@@ -16,6 +16,7 @@ import conclave.protocol.Stat;
 import conclave.protocol.Xid;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which answers extend the certainty of a session that has an ephemeral znode. */
 @Timeout(120)
@@ -113,17 +116,40 @@ class LeaderProbeTest {
   /** ZooKeeper's followers report a request to the leader up to half a tick later. */
   @Test
   @Tag("full")
-  void probeProvesTheTimeOfTheThirdProbeBeforeIt() throws Exception {
+  void probesProveActivityOnlyAfterAQuarterOfTheTimeout() throws Exception {
     hold(12_000, false);
     long heldNanos = System.nanoTime();
-    for (int probes = 0; probes < 3; probes++) {
+    do {
       commit(peer.readRequest());
-    }
-    Received fourth = peer.readRequest();
+    } while (!isCertainSince(heldNanos));
 
-    assertThat(isCertainSince(heldNanos)).isFalse();
-    commit(fourth);
-    await().atMost(Duration.ofMinutes(1)).until(() -> isCertainSince(heldNanos));
+    assertThat(Duration.ofNanos(System.nanoTime() - heldNanos))
+        .isGreaterThan(Duration.ofSeconds(3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 1000", "500000, 9"})
+  @Tag("full")
+  void ownWritesInFlightAreLimitedSoThatAProbeGetsThrough(int bytes, int limit) throws Exception {
+    hold(22_000, false);
+    for (int i = 0; i <= limit; i++) {
+      client.setData("/lock", new byte[bytes]);
+    }
+    List<Received> writes = new ArrayList<>();
+    Received next = peer.readRequest();
+    for (; next.request().op() == OpCode.SET_DATA; next = peer.readRequest()) {
+      writes.add(next);
+    }
+    assertThat(writes).hasSizeLessThanOrEqualTo(limit);
+    assertThat(next.request().op()).isEqualTo(OpCode.MULTI);
+
+    client.closeAsync();
+    for (next = peer.readRequest();
+        next.request().op() != OpCode.CLOSE_SESSION;
+        next = peer.readRequest()) {
+      writes.add(next);
+    }
+    assertThat(writes).hasSize(limit + 1);
   }
 
   private void hold(int sessionTimeoutMs, boolean isConclave) throws Exception {
@@ -164,7 +190,11 @@ class LeaderProbeTest {
 
   private void read() throws Exception {
     CompletableFuture<?> reading = client.exists("/lock");
-    peer.reply(peer.readRequest().xid(), 5, new Reply.OfStat(STAT));
+    Received next = peer.readRequest();
+    for (; next.request().op() == OpCode.MULTI; next = peer.readRequest()) {
+      commit(next);
+    }
+    peer.reply(next.xid(), 5, new Reply.OfStat(STAT));
     reading.get(60, TimeUnit.SECONDS);
   }
 

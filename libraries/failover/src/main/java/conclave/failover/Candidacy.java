@@ -159,6 +159,8 @@ final class Candidacy {
   void onSuspended(Input.SessionSuspended down) {
     if (session.isCurrent(down.generation()) && session.isConnected()) {
       session.onSuspended();
+      // A server without heartbeats may have answered the last reads while it was cut off.
+      leaseEndMs = Math.min(leaseEndMs, turn.nowMs() + down.certainForMs());
       verified = false;
       turn.report(
           Event.Kind.SESSION,

@@ -102,7 +102,8 @@ final class ClientZnodes implements Znodes {
       case CONNECTED ->
           inbox.accept(
               new Input.SessionConnected(generation, event.sessionId(), client.sessionTimeoutMs()));
-      case CONNECTED_READ_ONLY, SUSPENDED -> inbox.accept(new Input.SessionSuspended(generation));
+      case CONNECTED_READ_ONLY, SUSPENDED ->
+          inbox.accept(new Input.SessionSuspended(generation, client.certainFor().toMillis()));
       case LOST ->
           inbox.accept(
               new Input.SessionLost(

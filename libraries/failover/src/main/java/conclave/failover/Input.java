@@ -20,7 +20,10 @@ sealed interface Input {
   /** The session is connected, for the first time or again. */
   record SessionConnected(int generation, long sessionId, int timeoutMs) implements Input {}
 
-  record SessionSuspended(int generation) implements Input {}
+  /**
+   * @param certainForMs how long the session is certain to stay valid
+   */
+  record SessionSuspended(int generation, long certainForMs) implements Input {}
 
   /** The session has ended, or could not be opened. */
   record SessionLost(int generation, String why) implements Input {}

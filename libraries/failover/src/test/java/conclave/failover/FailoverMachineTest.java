@@ -439,7 +439,7 @@ class FailoverMachineTest {
     join();
     tell(new Input.LockSeen(1, null));
     tell(new Input.OperationFailed(1, "connection lost", false));
-    tell(new Input.SessionSuspended(1));
+    tell(new Input.SessionSuspended(1, Integer.MAX_VALUE));
     assertThat(machine.elector()).isEqualTo(ElectorState.NEUTRAL);
     passUntil(nowMs + 500);
     connected(1);
@@ -466,7 +466,7 @@ class FailoverMachineTest {
     passUntil(heardMs + 1_000);
     assertThat(actions).as("checks its lock").containsExactly(new Action.ReadLock(1, false));
     tell(new Input.OperationFailed(1, "connection lost", false));
-    tell(new Input.SessionSuspended(1));
+    tell(new Input.SessionSuspended(1, Integer.MAX_VALUE));
     assertThat(machine.elector()).isEqualTo(ElectorState.NEUTRAL);
     assertThat(machine.service()).isEqualTo(ServiceState.ACTIVE);
     passUntil(heardMs + 4_999);
@@ -477,10 +477,20 @@ class FailoverMachineTest {
   }
 
   @Test
+  void readsOfAServerThatWasCutOffDoNotDelayTheStandby() {
+    long heardMs = becomeActive();
+    tell(new Input.SessionSuspended(1, 2_000));
+    passUntil(heardMs + 999);
+    assertThat(machine.service()).isEqualTo(ServiceState.ACTIVE);
+    passUntil(heardMs + 1_000);
+    assertThat(actions).contains(new Action.CloseSession(1));
+  }
+
+  @Test
   void anActiveNodeThatReconnectsInTimeKeepsItsLock() {
     long heardMs = becomeActive();
     passUntil(heardMs + 500);
-    tell(new Input.SessionSuspended(1));
+    tell(new Input.SessionSuspended(1, Integer.MAX_VALUE));
     passUntil(heardMs + 3_000);
     connected(1);
     assertThat(actions).containsExactly(new Action.ReadLock(1, false));

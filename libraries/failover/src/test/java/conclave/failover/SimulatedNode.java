@@ -462,7 +462,7 @@ final class SimulatedNode {
     if (!linked && its != null && its == session && sessionUp) {
       sessionUp = false;
       fail(life, its, "connection lost");
-      input(life, new Input.SessionSuspended(its.generation));
+      input(life, new Input.SessionSuspended(its.generation, Integer.MAX_VALUE));
     }
   }
 

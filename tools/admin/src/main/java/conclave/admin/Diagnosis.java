@@ -135,8 +135,9 @@ final class Diagnosis {
           Kind.QUORUM,
           null,
           """
-          a member runs an older version, or has leaderTimeoutMs=0. So a silent \
-          leader is replaced after syncLimit, and a lock can have two holders for that long\
+          a member runs ZooKeeper or an older version, or has leaderTimeoutMs=0. So a silent \
+          leader is replaced after syncLimit, and a lock of another client than Conclave's can \
+          have two holders for that long\
           """);
     }
   }

@@ -11,8 +11,9 @@ import picocli.CommandLine.Option;
 final class LossOptions {
   /** For the help of the commands with these options. */
   static final String LIMIT =
-      "While a member runs ZooKeeper or has leaderTimeoutMs=0, keep --grace below a third of the "
-          + "session timeout.";
+      "While a member runs ZooKeeper or has leaderTimeoutMs=0, the command is stopped if the "
+          + "leader pauses for a quarter of the session timeout, or if writes take a tenth of it. "
+          + "Increase --session-timeout then, and keep --grace at most at its default.";
 
   static final String CRASH =
       "On Linux, if conclave is killed or crashes, a helper process sends SIGKILL to the command and "
