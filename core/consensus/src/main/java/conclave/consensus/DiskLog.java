@@ -35,8 +35,8 @@ public interface DiskLog {
     return Long.MAX_VALUE;
   }
 
-  /** Returns this log for a backup, in which a snapshot leaves a gap however cheap it is. */
-  default DiskLog forBackup() {
+  /** Returns this log for a learner that gets so many bytes of it, however cheap a snapshot is. */
+  default DiskLog preferredUpTo(long bytes) {
     return this;
   }
 

@@ -22,6 +22,9 @@ record LearnerSync(
     DiskLog disk,
     ObjLongConsumer<LearnerLink> sendUncommitted) {
 
+  /** ZooKeeper keeps a whole DIFF in its heap. */
+  private static final long ZOOKEEPER_DIFF_BYTES = 32 << 20;
+
   /** Whether {@link #proceed} has more of the log to read. */
   boolean canProceed() {
     for (LearnerLink learner : learners.all()) {
@@ -129,9 +132,15 @@ record LearnerSync(
     return !learners.closeIfLost(learner);
   }
 
-  /** Backups have negative ids. */
+  /**
+   * A snapshot leaves a gap in the log of a backup, which has a negative id. It also leaves one in
+   * ZooKeeper's log, which ZooKeeper sends to its own learners with that gap (ZOOKEEPER-4925).
+   */
   private DiskLog diskFor(LearnerLink learner) {
-    return learner.sid < 0 ? disk.forBackup() : disk;
+    if (learner.sid < 0) {
+      return disk.preferredUpTo(Long.MAX_VALUE);
+    }
+    return learner.features == 0 ? disk.preferredUpTo(ZOOKEEPER_DIFF_BYTES) : disk;
   }
 
   private byte @Nullable [] digestFor(LearnerLink learner) {

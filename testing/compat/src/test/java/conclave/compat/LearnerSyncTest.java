@@ -56,6 +56,24 @@ final class LearnerSyncTest extends EnsembleTests {
     fewMissing(start(mix), mix.size());
   }
 
+  static List<Mix> mixesWithZooKeeperFollower() {
+    return Mix.selected("AAC");
+  }
+
+  /** A snapshot would leave a gap in its log, which ZooKeeper sends to its own learners. */
+  @ParameterizedTest
+  @MethodSource("mixesWithZooKeeperFollower")
+  void aZooKeeperFollowerGetsTheLogAlthoughASnapshotIsSmaller(Mix mix) throws IOException {
+    Ensemble ensemble = start(mix);
+    write(ensemble, "before", 1);
+    ensemble.server(1).kill();
+    write(ensemble, "missed", 150);
+    SyncMessages messages = new SyncMessages(ensemble, 1);
+    ensemble.restoreAll();
+    messages.atOnce(DIFF);
+    EqualServers.check(ensemble);
+  }
+
   private void fewMissing(Ensemble ensemble, int learner) throws IOException {
     write(ensemble, "before", 20);
     ensemble.server(learner).kill();

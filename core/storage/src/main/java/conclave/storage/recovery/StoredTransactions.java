@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param snapshotSizeFactor a learner that connects gets a snapshot if it lacks more than this
  *     fraction of a snapshot's size; as in ZooKeeper, 0 for no limit, and negative for always
+ * @param preferredBytes a learner that lacks at most this much gets the log despite that fraction
  */
 public record StoredTransactions(
     Storage storage,
     double snapshotSizeFactor,
+    long preferredBytes,
     Limits limits,
     LogIndex index,
     Consumer<String> warnings)
@@ -34,7 +36,7 @@ public record StoredTransactions(
 
   public StoredTransactions(
       Storage storage, double snapshotSizeFactor, Limits limits, Consumer<String> warnings) {
-    this(storage, snapshotSizeFactor, limits, new LogIndex(), warnings);
+    this(storage, snapshotSizeFactor, 0, limits, new LogIndex(), warnings);
   }
 
   @Override
@@ -47,13 +49,13 @@ public record StoredTransactions(
   }
 
   private Search compareWithSnapshot(LogHistory history) throws IOException {
-    if (snapshotSizeFactor == 0) {
+    if (snapshotSizeFactor == 0 || preferredBytes == Long.MAX_VALUE) {
       return Search.FOUND;
     }
     boolean isMeasured = history.measure();
     // The file has no keys, and lacks what was written after it.
     long snapshotBytes = Math.max(storage.newestSnapshotBytes(), limits.stateBytes().getAsLong());
-    if (history.measuredBytes() > snapshotSizeFactor * snapshotBytes) {
+    if (history.measuredBytes() > Math.max(preferredBytes, snapshotSizeFactor * snapshotBytes)) {
       return Search.FAILED;
     }
     return isMeasured ? Search.FOUND : Search.CONTINUES;
@@ -111,10 +113,8 @@ public record StoredTransactions(
   }
 
   @Override
-  public DiskLog forBackup() {
-    return snapshotSizeFactor < 0
-        ? this
-        : new StoredTransactions(storage, 0, limits, index, warnings);
+  public DiskLog preferredUpTo(long bytes) {
+    return new StoredTransactions(storage, snapshotSizeFactor, bytes, limits, index, warnings);
   }
 
   /** Decides whether a history is usable, when the search has reached its first transaction. */
